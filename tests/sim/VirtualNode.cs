@@ -106,14 +106,14 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     public void Stall(TimeSpan time)
     {
         (stalledUntil, wakesAt) = (cluster.Now + time, null);
-        Wake(stalledUntil);
+        Schedule(stalledUntil);
     }
 
     /// <summary>Something comes in.</summary>
     public void Hear(Action<Instant> input)
     {
         inbox.Enqueue(input);
-        Wake(cluster.Now);
+        Schedule(cluster.Now);
     }
 
     /// <summary>Its kernel keeps the answer to a ping until the speaker does something else.</summary>
@@ -150,7 +150,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
             answer();
     }
 
-    private void Wake(Instant at)
+    private void Schedule(Instant at)
     {
         var due = at < stalledUntil ? stalledUntil : at;
         if (wakesAt <= due)
@@ -179,7 +179,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
             cluster.Send(this, transmission);
         outbox.Clear();
         var next = Instant.Earlier(protocol.NextDeadline, conflicts.NextDeadline)!.Value;
-        Wake(new((long)Math.Ceiling(next.Nanoseconds / clockRate)));
+        Schedule(new((long)Math.Ceiling(next.Nanoseconds / clockRate)));
     }
 
     /// <summary>As the announcer does it: it answers for nothing before it has asked who has it.</summary>

@@ -35,7 +35,7 @@ internal sealed class ReadingVerb : Verb
     public Option SystemNamespace => cluster.Namespace;
 
     /// <summary>For one that changes something first: it is not to do so again and again.</summary>
-    public void TakeNoWatch() => Options.Remove(watch);
+    public void RemoveWatchOption() => Options.Remove(watch);
 
     /// <summary>Asks within a session that has begun already, with the verb's defaults.</summary>
     public Task<Answer> AskAsync(ClusterSession session, CancellationToken cancellationToken) =>

@@ -8,8 +8,8 @@ namespace Clarion.Inspection;
 /// <summary>
 /// Answers lists from informers, each started when its list is first asked for. Safe to use from any thread.
 /// </summary>
-/// <param name="wake">Called when a list has changed; must not block.</param>
-internal sealed class WatchCache(KubernetesClient client, TimeProvider time, Action wake) : IAsyncDisposable
+/// <param name="notify">Called when a list has changed; must not block.</param>
+internal sealed class WatchCache(KubernetesClient client, TimeProvider time, Action notify) : IAsyncDisposable
 {
     /// <summary>An informer tells of its first view, and must be asked whether it was refused.</summary>
     private static readonly TimeSpan FirstViewPoll = TimeSpan.FromMilliseconds(20);
@@ -17,7 +17,7 @@ internal sealed class WatchCache(KubernetesClient client, TimeProvider time, Act
     private readonly Lock gate = new();
     private readonly Dictionary<(string Resource, InformerScope Scope), IInformer> informers = [];
     private readonly List<Task> running = [];
-    private readonly AnyChange changes = new(wake);
+    private readonly AnyChange changes = new(notify);
     private readonly CancellationTokenSource end = new();
 
     /// <summary>What the API server would list. While the watch is broken that is its error, not old objects.</summary>

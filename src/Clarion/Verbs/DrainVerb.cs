@@ -45,7 +45,7 @@ internal static class DrainVerb
             ],
         };
         verb.Add(node);
-        verb.TakeNoWatch();
+        verb.RemoveWatchOption();
         return verb;
     }
 

@@ -1,6 +1,6 @@
 namespace Clarion.Primitives;
 
-/// <summary>Chance for core machines: the same seed gives the same numbers (SplitMix64).</summary>
+/// <summary>Random numbers for core machines: the same seed gives the same numbers (SplitMix64).</summary>
 /// <param name="seed">Drawn at random where the outcome must differ.</param>
 public sealed class Prng(ulong seed)
 {

@@ -40,7 +40,7 @@ internal static class JsonText
     public static JsonObject Metadata(this JsonObject content) => content.Make("metadata");
 
     /// <summary>Makes a field be as it is in another object: a copy of it, or absent.</summary>
-    public static void TakeFrom(this JsonObject fields, JsonObject from, string name)
+    public static void CopyFrom(this JsonObject fields, JsonObject from, string name)
     {
         if (from[name] is { } value)
             fields[name] = value.DeepClone();

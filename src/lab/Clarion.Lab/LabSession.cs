@@ -25,7 +25,7 @@ public sealed class LabSession(LabOptions options, LabConsole console, TimeProvi
     {
         try
         {
-            if (await TakeFolderAsync(cancellationToken) is { } folder)
+            if (await AcquireFolderAsync(cancellationToken) is { } folder)
                 return await RunAsync(folder, cancellationToken);
             screen.Complain($"a lab named '{options.Name}' is already running. Use another --name, or stop that one: "
                 + $"{options.CommandFor("down")}");
@@ -43,7 +43,7 @@ public sealed class LabSession(LabOptions options, LabConsole console, TimeProvi
     }
 
     /// <returns>Null: a lab of the name runs.</returns>
-    private async Task<LabFolder?> TakeFolderAsync(CancellationToken cancellationToken)
+    private async Task<LabFolder?> AcquireFolderAsync(CancellationToken cancellationToken)
     {
         var limit = Instant.Now(time) + GoneLimit;
         while (true)

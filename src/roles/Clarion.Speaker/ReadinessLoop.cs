@@ -15,7 +15,7 @@ internal sealed class ReadinessLoop(string name, TimeProvider time)
     public Instant? LastIteration =>
         Volatile.Read(ref lastIterationNanoseconds) is var last and not 0 ? new Instant(last) : null;
 
-    public void Wake() => Volatile.Read(ref wait)?.Wake();
+    public void Signal() => Volatile.Read(ref wait)?.Signal();
 
     /// <returns>The time now.</returns>
     public Instant BeginIteration()
@@ -35,7 +35,7 @@ internal sealed class ReadinessLoop(string name, TimeProvider time)
             throw new IOException(failure.ToString());
         using var own = opened!;
         Volatile.Write(ref wait, own);
-        using var registration = cancellationToken.Register(own.Wake);
+        using var registration = cancellationToken.Register(own.Signal);
         try
         {
             run(own, cancellationToken);

@@ -39,11 +39,11 @@ public sealed class AllocatorPropertyTests
     [Fact]
     public void A_restart_in_any_order_of_events_gives_the_same_outcomes()
     {
-        var chance = new Random(1);
+        var random = new Random(1);
         ForAll((cluster, world) =>
         {
             var before = cluster.Outcomes.Values.OrderBy(outcome => outcome.Service).ToList<AllocationOutcome>();
-            cluster.Restart(chance);
+            cluster.Restart(random);
             world.ForgetGrace();
 
             Assert.Equal(

@@ -93,7 +93,7 @@ internal sealed class Cluster
     }
 
     /// <summary>Another process takes over, and hears of everything in some order.</summary>
-    public void Restart(Random chance)
+    public void Restart(Random random)
     {
         Allocator = new(Grace);
         outcomes.Clear();
@@ -104,7 +104,7 @@ internal sealed class Cluster
             .. Others.Select(pair => new OtherServiceChanged(new("other", pair.Key), pair.Value)),
             new ConfigurationChanged(Configuration),
         ];
-        chance.Shuffle(events);
+        random.Shuffle(events);
         foreach (var input in events)
             Send(input);
         Send(new Synced());

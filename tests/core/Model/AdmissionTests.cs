@@ -67,7 +67,7 @@ public sealed class AdmissionTests
     public void Of_a_thousand_mistakes_a_hundred_are_named()
     {
         var wrong = Objects.Pool("wrong", 3, 1, [.. Enumerable.Range(0, 1000).Select(number => $"range{number}")]);
-        Assert.Equal(100, Judge(null, wrong).Refusals.Length);
+        Assert.Equal(100, Validate(null, wrong).Refusals.Length);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class AdmissionTests
         Serve("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5");
         Assert.Equal(
             "takes the address of shop/web (10.0.0.1), shop/web (10.0.0.2), shop/web (10.0.0.3) and 2 more",
-            Assert.Single(Judge(Lan, null).Warnings).Detail);
+            Assert.Single(Validate(Lan, null).Warnings).Detail);
     }
 
     [Fact]
@@ -160,15 +160,15 @@ public sealed class AdmissionTests
     {
         static IEnumerable<string> Lines(string how, IEnumerable<Refusal> all) =>
             all.Select(each => $"{how}: {each.Source.Name} {each.Reason}");
-        var verdict = Judge(before, after);
+        var verdict = Validate(before, after);
         return string.Join("; ", Lines("refused", verdict.Refusals).Concat(Lines("warned", verdict.Warnings)));
     }
 
-    private AdmissionVerdict Judge(ApiObject? before, ApiObject? after)
+    private AdmissionVerdict Validate(ApiObject? before, ApiObject? after)
     {
         var kind = (after ?? before)!.GetType().Name
             .Replace("Bgp", "BGP", StringComparison.Ordinal).Replace("Bfd", "BFD", StringComparison.Ordinal);
-        return AdmissionCheck.Judge(new(kind, before, after), "metallb-system", new()
+        return AdmissionCheck.Validate(new(kind, before, after), "metallb-system", new()
         {
             Pools = [.. stored.OfType<IPAddressPool>()],
             BgpAdvertisements = [.. stored.OfType<BgpAdvertisement>()],

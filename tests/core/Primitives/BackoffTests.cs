@@ -21,8 +21,8 @@ public sealed class BackoffTests
     [InlineData(1, 0.5, 150)]
     [InlineData(0, 1, 50)]
     [InlineData(1000, 1, 2500)]
-    public void Chance_takes_up_to_half_away(int failures, double chance, int milliseconds) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Backoff.Delay(failures, chance));
+    public void Jitter_takes_up_to_half_away(int failures, double jitter, int milliseconds) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Backoff.Delay(failures, jitter));
 
     [Fact]
     public void A_first_wait_that_is_the_longest_stays() => Assert.Equal(

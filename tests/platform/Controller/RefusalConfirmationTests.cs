@@ -75,7 +75,7 @@ public sealed class RefusalConfirmationTests : IAsyncDisposable
     {
         var cached = new ConfigurationInput { Pools = [Read("old")] };
         var write = new ProposedWrite(Kinds.IPAddressPool.Kind, null, Read("new"));
-        var refusals = AdmissionCheck.Judge(write, Own, cached, []).Refusals;
+        var refusals = AdmissionCheck.Validate(write, Own, cached, []).Refusals;
         return confirmation.ReadAgainAsync(cached, write, refusals, TestContext.Current.CancellationToken);
     }
 }

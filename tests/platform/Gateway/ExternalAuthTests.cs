@@ -29,7 +29,7 @@ public sealed class ExternalAuthTests : ProxyTest
     [Fact]
     public async Task Who_is_not_logged_in_gets_the_login_page_and_its_cookies()
     {
-        await using var auth = await Pod.StartAsync(Judge);
+        await using var auth = await Pod.StartAsync(AuthorizeAsync);
         await ServeAsync(auth.Endpoint, OverHttp);
         using var answer = await GetAsync("/x?y=1");
         Assert.Equal(HttpStatusCode.Found, answer.StatusCode);
@@ -43,7 +43,7 @@ public sealed class ExternalAuthTests : ProxyTest
     [InlineData("Transfer-Encoding: chunked\r\n\r\n2\r\nbo\r\n2\r\ndy\r\n0\r\n\r\n", "\nbody")]
     public async Task Who_is_logged_in_reaches_the_pod_as_the_server_says_it(string body, string expected)
     {
-        await using var auth = await Pod.StartAsync(Judge);
+        await using var auth = await Pod.StartAsync(AuthorizeAsync);
         await ServeAsync(auth.Endpoint, OverHttp);
         var answer = await SayAsync(
             $"POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nCookie: session=1\r\nX-User: forged\r\n"
@@ -75,7 +75,7 @@ public sealed class ExternalAuthTests : ProxyTest
     [InlineData("X-User: ann saw body", 302)]
     public async Task A_listener_asks_first_and_routes_go_by_what_its_server_says(string header, int status)
     {
-        await using var auth = await Pod.StartAsync(Judge);
+        await using var auth = await Pod.StartAsync(AuthorizeAsync);
         // The route's own server lets all pass, and says nothing of who they are.
         var rule = Rule() with
         {
@@ -93,7 +93,7 @@ public sealed class ExternalAuthTests : ProxyTest
     [Fact]
     public async Task A_body_that_is_longer_than_the_server_takes_is_refused()
     {
-        await using var auth = await Pod.StartAsync(Judge);
+        await using var auth = await Pod.StartAsync(AuthorizeAsync);
         await ServeAsync(auth.Endpoint, OverHttp);
         var answer = await SayAsync(
             "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 11\r\n\r\nhello world");
@@ -137,7 +137,7 @@ public sealed class ExternalAuthTests : ProxyTest
     }
 
     /// <summary>Behaves like oauth2-proxy.</summary>
-    private static async Task Judge(HttpContext context)
+    private static async Task AuthorizeAsync(HttpContext context)
     {
         using var body = new StreamReader(context.Request.Body);
         var seen = await body.ReadToEndAsync(context.RequestAborted);

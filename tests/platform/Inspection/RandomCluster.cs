@@ -39,7 +39,7 @@ internal sealed class RandomCluster
     {
         (random, this.now) = (new(seed), now);
         LoadBalancerClass = OneOf("", "", "ours");
-        Eligibility = new(Chance(4), DrainsOnCordon: seed % 4 == 0);
+        Eligibility = new(OneIn(4), DrainsOnCordon: seed % 4 == 0);
         isOutOfService = seed % 25 == 1;
         Namespaces = [new() { Metadata = Labelled("", "shop") }, new() { Metadata = Labelled("", "bank") }];
         Nodes = Some(NodeCount, Node);
@@ -47,12 +47,12 @@ internal sealed class RandomCluster
         Slices = [.. Some(ServiceCount, Slice), .. Some(1, _ => ApiServer())];
         Pods = [.. Some(NodeCount, Pod), Pod(NodeCount, "controller")];
         // The ConfigMap counts where there is neither.
-        var isConfigured = !Chance(8);
+        var isConfigured = !OneIn(8);
         Pools = isConfigured ? Some(4, Pool) : [];
         Advertisements = isConfigured ? Some(3, Advertisement) : [];
         Routes = isConfigured ? Some(2, Route) : [];
-        Peers = isConfigured && !Chance(3) ? Some(2, Peer) : [];
-        Legacy = Chance(3) ? LegacyMap() : null;
+        Peers = isConfigured && !OneIn(3) ? Some(2, Peer) : [];
+        Legacy = OneIn(3) ? LegacyMap() : null;
     }
 
     public string LoadBalancerClass { get; }
@@ -109,30 +109,30 @@ internal sealed class RandomCluster
     {
         var service = LoadBalancer(index);
         // The API server takes the addresses of what is no load balancer any more.
-        return Chance(8) ? service with { Spec = service.Spec with { Type = "NodePort" }, Status = new() } : service;
+        return OneIn(8) ? service with { Spec = service.Spec with { Type = "NodePort" }, Status = new() } : service;
     }
 
     private Service LoadBalancer(int index) => new()
     {
         Metadata = Metadata(index % 2 == 0 ? "shop" : "bank", $"s{index}", new()
         {
-            [Annotations.AddressPool.Name] = Chance(6) ? "p1" : null,
-            [Annotations.LoadBalancerIPs.Name] = Chance(5) ? OneOf([.. Addresses, "x"]) : null,
-            [Annotations.AllowSharedIp.DeprecatedName] = Chance(2) ? "together" : null,
+            [Annotations.AddressPool.Name] = OneIn(6) ? "p1" : null,
+            [Annotations.LoadBalancerIPs.Name] = OneIn(5) ? OneOf([.. Addresses, "x"]) : null,
+            [Annotations.AllowSharedIp.DeprecatedName] = OneIn(2) ? "together" : null,
             [Annotations.Weight] = index % 4 == 0 ? "3" : null,
-            [Annotations.IpAllocatedFromPool] = Chance(3) ? OneOf("p0", "p1", "p2") : null,
+            [Annotations.IpAllocatedFromPool] = OneIn(3) ? OneOf("p0", "p1", "p2") : null,
         }) with
         {
             Labels = new Dictionary<string, string> { ["key"] = OneOf("a", "b") },
-            Unreadable = Chance(12) ? "spec.ports" : null,
+            Unreadable = OneIn(12) ? "spec.ports" : null,
         },
         Spec = new()
         {
             Type = "LoadBalancer",
-            LoadBalancerClass = Chance(6) ? "others" : LoadBalancerClass is "" ? null : LoadBalancerClass,
+            LoadBalancerClass = OneIn(6) ? "others" : LoadBalancerClass is "" ? null : LoadBalancerClass,
             ClusterIPs = OneOf<string[]>(["10.96.0.1"], ["10.96.0.1"], ["fd96::1"], ["10.96.0.1", "fd96::1"], ["None"]),
             IpFamilyPolicy = OneOf("SingleStack", "PreferDualStack", "RequireDualStack"),
-            LoadBalancerIP = Chance(9) ? OneOf(Addresses) : null,
+            LoadBalancerIP = OneIn(9) ? OneOf(Addresses) : null,
             ExternalTrafficPolicy = OneOf("Cluster", "Local"),
             Ports = [new() { Port = random.Next(80, 84), Protocol = OneOf("TCP", "UDP") }],
             Selector = new Dictionary<string, string> { ["app"] = OneOf("a", "b") },
@@ -141,7 +141,7 @@ internal sealed class RandomCluster
         {
             LoadBalancer = new()
             {
-                Ingress = Some(Chance(3) ? 2 : 1, _ => new LoadBalancerIngress { Ip = OneOf(Addresses) }),
+                Ingress = Some(OneIn(3) ? 2 : 1, _ => new LoadBalancerIngress { Ip = OneOf(Addresses) }),
             },
         },
     };
@@ -151,16 +151,16 @@ internal sealed class RandomCluster
         Metadata = Metadata(index % 2 == 0 ? "shop" : "bank", $"slice{index}", []) with
         {
             // Now and then it is another Service's.
-            Labels = Chance(9) ? null : new Dictionary<string, string>
+            Labels = OneIn(9) ? null : new Dictionary<string, string>
             {
-                [EndpointSlice.ServiceNameLabel] = $"s{(Chance(5) ? index + 2 : index)}",
+                [EndpointSlice.ServiceNameLabel] = $"s{(OneIn(5) ? index + 2 : index)}",
             },
         },
         Endpoints = Some(3, _ => new Endpoint
         {
-            NodeName = Chance(6) ? null : $"n{random.Next(NodeCount)}",
+            NodeName = OneIn(6) ? null : $"n{random.Next(NodeCount)}",
             Addresses = ["10.244.0.1"],
-            Conditions = new() { Ready = OneOf<bool?>(true, true, false, null), Serving = Chance(4) },
+            Conditions = new() { Ready = OneOf<bool?>(true, true, false, null), Serving = OneIn(4) },
         }),
     };
 
@@ -184,11 +184,11 @@ internal sealed class RandomCluster
             Conditions =
             [
                 new() { Type = ConditionTypes.Ready, Status = OneOf("True", "True", "True", "Unknown") },
-                new() { Type = ConditionTypes.NetworkUnavailable, Status = Chance(8) ? "True" : "False" },
+                new() { Type = ConditionTypes.NetworkUnavailable, Status = OneIn(8) ? "True" : "False" },
             ],
             Addresses =
             [
-                new() { Type = NodeAddress.InternalIP, Address = Chance(8) ? OneOf(Addresses) : "172.16.0.1" },
+                new() { Type = NodeAddress.InternalIP, Address = OneIn(8) ? OneOf(Addresses) : "172.16.0.1" },
             ],
         },
     };
@@ -203,7 +203,7 @@ internal sealed class RandomCluster
         },
         Spec = new()
         {
-            NodeName = Chance(9) ? null : $"n{index}",
+            NodeName = OneIn(9) ? null : $"n{index}",
             Containers = [new() { Name = role, Args = [role, .. Options()] }],
         },
         Status = new()
@@ -237,13 +237,13 @@ internal sealed class RandomCluster
         {
             Addresses = OneOf(Ranges),
             AutoAssign = OneOf<bool?>(null, null, false),
-            AvoidBuggyIPs = Chance(3),
-            ServiceAllocation = Chance(2) ? null : new()
+            AvoidBuggyIPs = OneIn(3),
+            ServiceAllocation = OneIn(2) ? null : new()
             {
                 Priority = random.Next(3),
-                Namespaces = Chance(2) ? ["shop"] : null,
-                NamespaceSelectors = Chance(3) ? [OneOf(Selectors)] : null,
-                ServiceSelectors = Chance(3) ? [OneOf(Selectors)] : null,
+                Namespaces = OneIn(2) ? ["shop"] : null,
+                NamespaceSelectors = OneIn(3) ? [OneOf(Selectors)] : null,
+                ServiceSelectors = OneIn(3) ? [OneOf(Selectors)] : null,
             },
         },
     };
@@ -253,14 +253,14 @@ internal sealed class RandomCluster
         Metadata = Labelled(OwnNamespace, $"l{index}"),
         Spec = new()
         {
-            IpAddressPools = Chance(3) ? ["p0", "p1"] : null,
-            IpAddressPoolSelectors = Chance(4) ? [OneOf(Selectors)] : null,
-            NodeSelectors = Chance(3) ? [OneOf(Selectors)] : null,
-            Interfaces = Chance(3) ? [OneOf("eth0", "eth1")] : null,
-            ServiceSelectors = Chance(5) ? [OneOf(Selectors)] : null,
+            IpAddressPools = OneIn(3) ? ["p0", "p1"] : null,
+            IpAddressPoolSelectors = OneIn(4) ? [OneOf(Selectors)] : null,
+            NodeSelectors = OneIn(3) ? [OneOf(Selectors)] : null,
+            Interfaces = OneIn(3) ? [OneOf("eth0", "eth1")] : null,
+            ServiceSelectors = OneIn(5) ? [OneOf(Selectors)] : null,
             // A weight of 0 is refused.
             PreferredNodeSelectors =
-                Chance(3) ? [new() { Weight = Chance(6) ? 0 : 5, Preference = OneOf(Selectors) }] : null,
+                OneIn(3) ? [new() { Weight = OneIn(6) ? 0 : 5, Preference = OneOf(Selectors) }] : null,
         },
     };
 
@@ -269,9 +269,9 @@ internal sealed class RandomCluster
         Metadata = Labelled(OwnNamespace, $"b{index}"),
         Spec = new()
         {
-            IpAddressPools = Chance(3) ? ["p0", "p1"] : null,
-            NodeSelectors = Chance(3) ? [OneOf(Selectors)] : null,
-            Peers = Chance(3) ? ["r0"] : null,
+            IpAddressPools = OneIn(3) ? ["p0", "p1"] : null,
+            NodeSelectors = OneIn(3) ? [OneOf(Selectors)] : null,
+            Peers = OneIn(3) ? ["r0"] : null,
         },
     };
 
@@ -283,7 +283,7 @@ internal sealed class RandomCluster
             MyAsn = 64500,
             PeerAsn = 64501,
             PeerAddress = "192.0.2.1",
-            NodeSelectors = Chance(2) ? [OneOf(Selectors)] : null,
+            NodeSelectors = OneIn(2) ? [OneOf(Selectors)] : null,
         },
     };
 
@@ -302,7 +302,7 @@ internal sealed class RandomCluster
         Labels = new Dictionary<string, string>
         {
             ["key"] = OneOf("a", "b"),
-            [Chance(8) ? Labels.ExcludeFromLoadBalancers : "other"] = "",
+            [OneIn(8) ? Labels.ExcludeFromLoadBalancers : "other"] = "",
         },
     };
 
@@ -318,10 +318,10 @@ internal sealed class RandomCluster
     };
 
     /// <summary>Once in so many times.</summary>
-    private bool Chance(int times) => random.Next(times) == 0;
+    private bool OneIn(int times) => random.Next(times) == 0;
 
     private T OneOf<T>(params T[] values) => values[random.Next(values.Length)];
 
     private List<T> Some<T>(int count, Func<int, T> make) =>
-        [.. Enumerable.Range(0, count).Where(_ => !Chance(4)).Select(make)];
+        [.. Enumerable.Range(0, count).Where(_ => !OneIn(4)).Select(make)];
 }

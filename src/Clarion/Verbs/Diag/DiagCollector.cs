@@ -60,7 +60,7 @@ internal sealed class DiagCollector(ClusterSession session, Bundle bundle)
             var space = kind.IsEverywhere ? null : session.Namespace;
             var result = await session.Client.Whole.ListAsync(
                 kind.Group, kind.Version, kind.Plural, space, kind.FieldSelector, cancellationToken);
-            if (Take(kind.File, result) is not { } items)
+            if (ItemsOf(kind.File, result) is not { } items)
                 continue;
             if (kind.IsOursAlone)
                 items.RemoveAll(item => item?["metadata"]?["labels"]?["app"]?.ToString() != "metallb");
@@ -86,7 +86,7 @@ internal sealed class DiagCollector(ClusterSession session, Bundle bundle)
         {
             var result = await session.Client.Whole.ListAsync(
                 "", "v1", "configmaps", session.Namespace, $"metadata.name={name}", cancellationToken);
-            if (Take("configmaps", result) is not { } items)
+            if (ItemsOf("configmaps", result) is not { } items)
                 return;
             foreach (var (key, value) in items.Objects().SelectMany(map => map.Object("data") ?? []))
                 bundle.Add($"configmaps/{name}/{key}", redaction.CleanYaml(value?.ToString() ?? ""));
@@ -94,7 +94,7 @@ internal sealed class DiagCollector(ClusterSession session, Bundle bundle)
     }
 
     /// <summary>The items of a list, without secrets.</summary>
-    private JsonArray? Take(string what, ApiResult<JsonNode> result)
+    private JsonArray? ItemsOf(string what, ApiResult<JsonNode> result)
     {
         if (!result.TryGet(out var node, out var error))
         {

@@ -45,7 +45,7 @@ internal static class ApplyPlan
             ],
         };
         verb.Add(files);
-        verb.TakeNoWatch();
+        verb.RemoveWatchOption();
         return verb;
     }
 

@@ -17,7 +17,7 @@ internal static class ManifestReader
         {
             if (root is JsonObject json)
             {
-                Take(new(file, lines, "", json), objects, findings);
+                Collect(new(file, lines, "", json), objects, findings);
             }
             else if (root is not null)
             {
@@ -35,7 +35,7 @@ internal static class ManifestReader
     public static bool IsBareLegacy(JsonObject root) =>
         root["kind"] is null && LegacyDocument.IsLegacy(root);
 
-    private static void Take(SourceObject target, List<SourceObject> objects, List<Finding> findings)
+    private static void Collect(SourceObject target, List<SourceObject> objects, List<Finding> findings)
     {
         var missing = target.Kind.Length == 0 ? "kind" : target.ApiVersion.Length == 0 ? "apiVersion" : null;
         if (target.Kind.EndsWith("List", StringComparison.Ordinal) && target.Json["items"] is JsonArray items)
@@ -43,7 +43,7 @@ internal static class ManifestReader
             foreach (var (i, item) in items.Index())
             {
                 if (item is JsonObject json)
-                    Take(target with { Path = target.PathOf($"items[{i}]"), Json = json }, objects, findings);
+                    Collect(target with { Path = target.PathOf($"items[{i}]"), Json = json }, objects, findings);
             }
         }
         else if (missing is null || IsBareLegacy(target.Json))

@@ -21,7 +21,7 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
     private readonly List<Publication> open = [];
     private GossipMessage.Digest digest = new(self, 0);
     private Instant nextDigestPull = new(long.MinValue);
-    private Instant nextAnswerToStrangers = new(long.MinValue);
+    private Instant nextAnswerToUnknown = new(long.MinValue);
 
     /// <summary>Who owns which address; another object whenever that changes.</summary>
     public ImmutableDictionary<IpAddress, NodeName> Owners => table.Owners;
@@ -129,13 +129,13 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
     /// <param name="outbox">Receives the answer.</param>
     public void Answer(Peer? sender, ulong nonce, GossipEndpoint to, Instant now, Outbox<Transmission> outbox)
     {
-        if (now < (sender?.NextAnswer ?? nextAnswerToStrangers))
+        if (now < (sender?.NextAnswer ?? nextAnswerToUnknown))
             return;
         var next = now + timing.AloneInterval;
         if (sender is not null)
             sender.NextAnswer = next;
         else
-            nextAnswerToStrangers = next;
+            nextAnswerToUnknown = next;
         foreach (var message in Messages(nonce, table.All))
             outbox.Add(new(to, 0, message));
     }

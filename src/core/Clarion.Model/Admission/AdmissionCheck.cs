@@ -8,8 +8,8 @@ using Clarion.Model.Tracking;
 namespace Clarion.Model.Admission;
 
 /// <summary>
-/// Judges a write before it is stored: reads the configuration with and without it, as the roles would, and blames it
-/// for the difference. What was wrong before stops nothing, so a broken configuration can be repaired step by step.
+/// Validates a write before it is stored: reads the configuration with and without it, as the roles would, and blames
+/// it for the difference. What was wrong before stops nothing, so a broken configuration can be repaired step by step.
 /// </summary>
 public static class AdmissionCheck
 {
@@ -18,7 +18,7 @@ public static class AdmissionCheck
 
     /// <param name="present">The objects of Clarion's namespace.</param>
     /// <param name="services">Those that Clarion handles; read only when a pool loses a range.</param>
-    public static AdmissionVerdict Judge(
+    public static AdmissionVerdict Validate(
         ProposedWrite write, string ownNamespace, ConfigurationInput present, IEnumerable<Service> services)
     {
         if (write.Metadata.Namespace != ownNamespace)

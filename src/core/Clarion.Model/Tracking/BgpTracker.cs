@@ -41,10 +41,10 @@ internal sealed class BgpTracker
     {
         var (refusals, warnings) = (new List<Refusal>(), new List<Refusal>());
         var known = profiles.ByAge.ToDictionary(
-            profile => profile.Current.Metadata.Name, profile => profile.TakeOver(refusals), StringComparer.Ordinal);
+            profile => profile.Current.Metadata.Name, profile => profile.Apply(refusals), StringComparer.Ordinal);
         ImmutableArray<Peer> sessions =
         [
-            .. peers.ByAge.Select(peer => peer.TakeOver(refusals)).OfType<Peer>()
+            .. peers.ByAge.Select(peer => peer.Apply(refusals)).OfType<Peer>()
                 .Select(peer => WithProfile(peer, known, warnings)),
         ];
         var names = ReadNames(refusals);
@@ -87,7 +87,7 @@ internal sealed class BgpTracker
         var names = new Dictionary<string, CommunitySet>(StringComparer.Ordinal);
         foreach (var tracked in communities.ByAge)
         {
-            foreach (var (name, value) in (tracked.TakeOver(refusals) ?? tracked.Parsed.Value).Values)
+            foreach (var (name, value) in (tracked.Apply(refusals) ?? tracked.Parsed.Value).Values)
             {
                 if (!names.TryAdd(name, value))
                     refusals.Add(new(new("Community", tracked.Current.Metadata.Name), "spec.communities",

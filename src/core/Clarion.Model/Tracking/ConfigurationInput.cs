@@ -39,7 +39,7 @@ internal sealed class TrackedObject<TObject, TValue>(TObject current, Parsed<TVa
 
     /// <summary>What is in force of it: the present version if it is valid, else <see cref="LastGood"/>.</summary>
     /// <param name="refusals">Gets what is wrong with the present version.</param>
-    public TValue? TakeOver(ICollection<Refusal> refusals)
+    public TValue? Apply(ICollection<Refusal> refusals)
     {
         foreach (var refusal in Parsed.Refusals)
             refusals.Add(refusal);

@@ -66,7 +66,7 @@ public sealed class ConfigurationTracker
         var refusals = selection.Refusals;
         var inForce = ImmutableArray.CreateBuilder<L2Rule>();
         foreach (var rule in rules.ByAge)
-            inForce.Add(rule.TakeOver(refusals) ?? rule.Parsed.Value with { IsFrozen = true });
+            inForce.Add(rule.Apply(refusals) ?? rule.Parsed.Value with { IsFrozen = true });
 
         inForce.Sort((left, right) => string.CompareOrdinal(left.Name, right.Name));
         return bgp.ReadInto(new()

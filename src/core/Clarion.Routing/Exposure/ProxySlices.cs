@@ -104,16 +104,16 @@ public sealed class ProxySlices(Func<string, string> sign)
         var counts = new int[present.Length + (endpoints.Count / EndpointsMax) + 1];
         var places = endpoints.Select(endpoint =>
             before.TryGetValue(endpoint.Addresses![0], out var number) && counts[number] < EndpointsMax
-                ? TakeOf(number) : -1).ToArray();
+                ? AddTo(number) : -1).ToArray();
         for (var i = 0; i < places.Length; i++)
         {
             if (places[i] < 0)
-                places[i] = TakeOf(Array.FindIndex(counts, count => count < EndpointsMax));
+                places[i] = AddTo(Array.FindIndex(counts, count => count < EndpointsMax));
         }
 
         return places;
 
-        int TakeOf(int number)
+        int AddTo(int number)
         {
             counts[number]++;
             return number;

@@ -11,7 +11,7 @@ public sealed class DividedSnapshot
     /// <summary>A part that has moved further than this is told anew.</summary>
     private const int MoveMax = 64;
 
-    private static readonly DividedSnapshot Nothing = new();
+    private static readonly DividedSnapshot Empty = new();
 
     private readonly List<SnapshotPart> parts = [];
 
@@ -25,7 +25,7 @@ public sealed class DividedSnapshot
     public DividedSnapshot(RoutingSnapshot snapshot, DividedSnapshot? before = null)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        before ??= Nothing;
+        before ??= Empty;
         // Most changes add a part or two; growing for them would copy everything.
         parts.Capacity = hashes.Capacity = known.EnsureCapacity(before.parts.Count + 16);
         foreach (var port in snapshot.Ports)

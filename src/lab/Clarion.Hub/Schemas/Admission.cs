@@ -106,18 +106,18 @@ internal sealed class Admission
         if (path == WrittenPath.Main)
         {
             if (kind.HasStatus)
-                body.TakeFrom(stored, "status");
+                body.CopyFrom(stored, "status");
             KindDefaults.Continue(kind, body, stored);
             return Finish(body, stored);
         }
 
         var next = stored.DeepClone().AsObject();
         next["apiVersion"] = kind.ApiVersion;
-        next.TakeFrom(body, path == WrittenPath.Status ? "status" : "spec");
+        next.CopyFrom(body, path == WrittenPath.Status ? "status" : "spec");
         if (kind.IsCustom)
-            next.Metadata().TakeFrom(metadata, "resourceVersion");
+            next.Metadata().CopyFrom(metadata, "resourceVersion");
         else
-            next.TakeFrom(body, "metadata");
+            next.CopyFrom(body, "metadata");
         return Finish(next, stored);
     }
 

@@ -40,7 +40,7 @@ internal static class MetadataRules
         }
 
         foreach (var name in OfTheStore)
-            metadata.TakeFrom(stored, name);
+            metadata.CopyFrom(stored, name);
         Tidy(metadata);
         CheckNewFinalizers(metadata, stored, causes);
     }

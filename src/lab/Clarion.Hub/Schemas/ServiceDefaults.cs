@@ -74,7 +74,7 @@ internal static class ServiceDefaults
         if (ServiceShape.HasHealthCheckPort(stored) && !ServiceShape.HasHealthCheckPort(service))
             DropSame(spec, old, "healthCheckNodePort");
         else if (ServiceShape.HasHealthCheckPort(stored) && spec.Number("healthCheckNodePort") is null or 0)
-            spec.TakeFrom(old, "healthCheckNodePort");
+            spec.CopyFrom(old, "healthCheckNodePort");
         if (ServiceShape.IsLoadBalancer(stored) && !ServiceShape.IsLoadBalancer(service))
         {
             DropSame(spec, old, "allocateLoadBalancerNodePorts", "loadBalancerClass");
@@ -89,11 +89,11 @@ internal static class ServiceDefaults
     {
         var sameList = JsonNode.DeepEquals(spec["clusterIPs"], old["clusterIPs"]);
         if (spec.TextOf("clusterIP") is not { } primary)
-            spec.TakeFrom(old, "clusterIP");
+            spec.CopyFrom(old, "clusterIP");
         else if (primary != old.TextOf("clusterIP") && sameList && spec.Array("clusterIPs") is { Count: > 0 } list)
             list[0] = primary;
         if (spec.Array("clusterIPs") is not { Count: > 0 } && spec.TextOf("clusterIP") == old.TextOf("clusterIP"))
-            spec.TakeFrom(old, "clusterIPs");
+            spec.CopyFrom(old, "clusterIPs");
     }
 
     private static void CarryNodePorts(JsonObject spec, JsonObject old)

@@ -50,16 +50,16 @@ internal sealed class ServiceNetwork
     private readonly Dictionary<IpFamily, NumberRange> addresses = [];
     private readonly NumberRange ports;
 
-    /// <param name="chance">Picks where to begin looking.</param>
-    public ServiceNetwork(ServiceRanges ranges, Random chance)
+    /// <param name="random">Picks where to begin looking.</param>
+    public ServiceNetwork(ServiceRanges ranges, Random random)
     {
-        ports = new(NodePortMin, NodePortMax - NodePortMin + 1, chance);
+        ports = new(NodePortMin, NodePortMax - NodePortMin + 1, random);
         foreach (var range in new[] { ranges.IPv4, ranges.IPv6 }.OfType<IPNetwork>())
         {
             // The first is the network, the last of IPv4 the broadcast: neither is given.
             var network = IpAddress.From(range.BaseAddress);
             var count = (1 << Math.Min(network.BitCount - range.PrefixLength, AddressBitsMax)) - 2;
-            addresses.Add(network.Family, new(network.Value + 1, count, chance));
+            addresses.Add(network.Family, new(network.Value + 1, count, random));
         }
     }
 
@@ -100,15 +100,15 @@ internal sealed class ServiceNetwork
 
     private static bool TryTake(NumberRange range, UInt128 number, ServiceAssignment assignment)
     {
-        if (!range.TryTake(number))
+        if (!range.TryAllocate(number))
             return false;
         assignment.Taken.Add((range, number));
         return true;
     }
 
-    private static UInt128? TakeAny(NumberRange range, ServiceAssignment assignment)
+    private static UInt128? AllocateAny(NumberRange range, ServiceAssignment assignment)
     {
-        var number = range.TakeAny();
+        var number = range.AllocateAny();
         if (number is { } taken)
             assignment.Taken.Add((range, taken));
         return number;
@@ -138,7 +138,7 @@ internal sealed class ServiceNetwork
         {
             if (addresses.GetValueOrDefault(family) is not { } range)
                 assignment.Causes.Invalid("spec.ipFamilies[0]", family.ToString(), "not configured on this cluster");
-            else if (TakeAny(range, assignment) is { } number)
+            else if (AllocateAny(range, assignment) is { } number)
                 given.Add(new(family, number));
             else
                 assignment.Causes.Invalid("spec.clusterIPs", null, "failed to allocate a serviceIP: range is full");
@@ -164,14 +164,14 @@ internal sealed class ServiceNetwork
                 if (!used.Add((asked, port.TextOf("protocol") ?? "TCP")))
                     assignment.Causes.Invalid(path, asked, "provided port is already allocated");
                 else if (!isOwn)
-                    TakePort((int)asked, path, stored, assignment);
+                    AllocatePort((int)asked, path, stored, assignment);
             }
             else if (ServiceShape.WantsNodePorts(service))
             {
                 var twin = all.Find(other => other != port && other.Number("port") == port.Number("port")
                     && other.TextOf("protocol") != port.TextOf("protocol") && other.Number("nodePort") is > 0);
                 if (twin is not null)
-                    port.TakeFrom(twin, "nodePort");
+                    port.CopyFrom(twin, "nodePort");
                 else
                     GiveAnyPort(port, "nodePort", path, assignment);
             }
@@ -182,12 +182,12 @@ internal sealed class ServiceNetwork
     {
         const string Field = "healthCheckNodePort";
         if (spec.Number(Field) is { } asked and not 0)
-            TakePort((int)asked, $"spec.{Field}", stored, assignment);
+            AllocatePort((int)asked, $"spec.{Field}", stored, assignment);
         else
             GiveAnyPort(spec, Field, $"spec.{Field}", assignment);
     }
 
-    private void TakePort(int number, string path, JsonObject? stored, ServiceAssignment assignment)
+    private void AllocatePort(int number, string path, JsonObject? stored, ServiceAssignment assignment)
     {
         if (ServiceShape.Ports(stored).Contains(number))
             return;
@@ -200,7 +200,7 @@ internal sealed class ServiceNetwork
 
     private void GiveAnyPort(JsonObject fields, string name, string path, ServiceAssignment assignment)
     {
-        if (TakeAny(ports, assignment) is { } number)
+        if (AllocateAny(ports, assignment) is { } number)
             fields[name] = (int)number;
         else
             assignment.Causes.Invalid(path, 0, $"failed to allocate a {name}: range is full");

@@ -9,7 +9,7 @@ namespace Clarion.Hub.Tables;
 /// <summary>The columns of Kubernetes' own kinds, as kube-apiserver prints them.</summary>
 internal static class CoreColumns
 {
-    private const string Nothing = "<none>";
+    private const string None = "<none>";
 
     /// <summary>How many of its endpoints or ports a slice shows.</summary>
     private const int ShownMax = 3;
@@ -67,7 +67,7 @@ internal static class CoreColumns
     public static IReadOnlyList<TableColumn> Of(HubKind kind) => ByStorage.GetValueOrDefault(kind.StoredAs, NameAndAge);
 
     /// <summary>A text, or a word for its absence.</summary>
-    internal static string OrNone(string? text) => text is { Length: > 0 } ? text : Nothing;
+    internal static string OrNone(string? text) => text is { Length: > 0 } ? text : None;
 
     private static TableColumn Count(string name, Func<JsonObject, int> count) =>
         new(name, "string", (value, _) => count(value)) { Description = "How many keys it has." };

@@ -33,7 +33,7 @@ internal static class MetadataKeeper
     /// <summary>Takes the version from the stored object and counts the generation.</summary>
     public static void Continue(HubKind kind, JsonObject stored, JsonObject next)
     {
-        next.Metadata().TakeFrom(stored.Metadata(), "resourceVersion");
+        next.Metadata().CopyFrom(stored.Metadata(), "resourceVersion");
         if (kind.HasGeneration)
             next.Metadata()["generation"] =
                 GenerationOf(stored) + (Admission.ChangesGeneration(kind, stored, next) ? 1 : 0);

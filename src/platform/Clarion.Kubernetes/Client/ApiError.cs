@@ -23,12 +23,12 @@ public sealed record ApiError(ApiErrorReason Reason, int Code, string Message)
     /// asked do not come together.
     /// </summary>
     /// <param name="failures">Failures in a row before this one, from 0.</param>
-    /// <param name="chance">From 0 up to 1.</param>
-    internal TimeSpan RetryDelay(int failures, double chance)
+    /// <param name="jitter">From 0 up to 1.</param>
+    internal TimeSpan RetryDelay(int failures, double jitter)
     {
         var asked = RetryAfter ?? TimeSpan.Zero;
         return (asked < ClientLimits.AskedWaitMax ? asked : ClientLimits.AskedWaitMax)
-            + ClientLimits.Retries.Delay(failures, chance);
+            + ClientLimits.Retries.Delay(failures, jitter);
     }
 
     public override string ToString() => Message;

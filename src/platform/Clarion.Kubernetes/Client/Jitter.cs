@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Clarion.Kubernetes.Client;
 
-/// <summary>A source of chance for jitter, safe to share between threads.</summary>
+/// <summary>Random numbers for jitter, safe to share between threads.</summary>
 internal sealed class Jitter(int seed)
 {
     private readonly Lock gate = new();

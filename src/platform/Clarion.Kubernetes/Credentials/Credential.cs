@@ -41,7 +41,7 @@ internal sealed record Credential(string? Token, X509Certificate2? Certificate, 
 
     /// <summary>
     /// Whether a header can carry a text. One with anything else in it is not sent at all, and a request without its
-    /// Impersonate-User would be made with all the rights of whoever impersonates.
+    /// Impersonate-User would be made with all the permissions of whoever impersonates.
     /// </summary>
     public static bool FitsHeader(string text) => !text.Any(char.IsControl);
 

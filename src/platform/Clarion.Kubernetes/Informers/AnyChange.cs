@@ -5,8 +5,8 @@ namespace Clarion.Kubernetes.Informers;
 /// <summary>
 /// Tells that any of several informers knows something new; what, their stores say. One loop owns it.
 /// </summary>
-/// <param name="wake">Called when there is something; must not block.</param>
-public sealed class AnyChange(Action wake) : IDisposable
+/// <param name="notify">Called when there is something; must not block.</param>
+public sealed class AnyChange(Action notify) : IDisposable
 {
     private readonly List<IDisposable> subscriptions = [];
     private readonly List<Func<bool>> takers = [];
@@ -16,7 +16,7 @@ public sealed class AnyChange(Action wake) : IDisposable
         where T : class, IObject
     {
         ArgumentNullException.ThrowIfNull(informer);
-        var subscription = informer.Subscribe(wake);
+        var subscription = informer.Subscribe(notify);
         subscriptions.Add(subscription);
         takers.Add(() =>
         {

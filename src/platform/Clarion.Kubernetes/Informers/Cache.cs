@@ -42,9 +42,9 @@ internal sealed class Cache<T>(ObjectKind<T> kind)
 
     public void SetTransform(Func<T, T> reduce) => transform = reduce;
 
-    public Subscription<T> Subscribe(Action wake)
+    public Subscription<T> Subscribe(Action notify)
     {
-        var subscription = new Subscription<T>(wake, Unsubscribe);
+        var subscription = new Subscription<T>(notify, Unsubscribe);
         lock (gate)
         {
             foreach (var present in store.Objects.OrderBy(KeyOf))
@@ -54,7 +54,7 @@ internal sealed class Cache<T>(ObjectKind<T> kind)
             subscriptions = subscriptions.Add(subscription);
         }
 
-        subscription.WakeIfDue();
+        subscription.SignalIfDue();
         return subscription;
     }
 
@@ -104,7 +104,7 @@ internal sealed class Cache<T>(ObjectKind<T> kind)
             MarkSynced();
         }
 
-        WakeSubscribers();
+        SignalSubscribers();
     }
 
     public void Put(T read)
@@ -123,10 +123,10 @@ internal sealed class Cache<T>(ObjectKind<T> kind)
     }
 
     /// <summary>Wakes those who have something to take; call it after each batch.</summary>
-    public void WakeSubscribers()
+    public void SignalSubscribers()
     {
         foreach (var subscription in subscriptions)
-            subscription.WakeIfDue();
+            subscription.SignalIfDue();
     }
 
     private static ObjectKey KeyOf(T target) => target.Metadata.Key;

@@ -65,11 +65,11 @@ public sealed class Informer<T>(
     /// Subscribes to changes. All objects present come first, in the order of their keys, with no
     /// <see cref="ObjectChange{T}.Before"/>.
     /// </summary>
-    /// <param name="wake">
+    /// <param name="notify">
     /// Called when the subscription becomes non-empty and when it reaches the first complete view, mostly from the
     /// informer's loop (the first time perhaps from within this call). It must not block.
     /// </param>
-    public Subscription<T> Subscribe(Action wake) => Cache.Subscribe(wake);
+    public Subscription<T> Subscribe(Action notify) => Cache.Subscribe(notify);
 
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => Cache.Synced.WaitAsync(cancellationToken);
 
@@ -167,11 +167,11 @@ public sealed class Informer<T>(
                 health.Look(item.Metadata);
             }
 
-            Cache.WakeSubscribers();
+            Cache.SignalSubscribers();
         }
         while (page.Continue is not null);
         Cache.EndView();
-        Cache.WakeSubscribers();
+        Cache.SignalSubscribers();
         health.Works(Cache.Store.Count);
         position = page.ResourceVersion;
         return null;
@@ -206,8 +206,8 @@ public sealed class Informer<T>(
         if (reader.Error is { Reason: not ApiErrorReason.Expired } error)
             return Failed(error);
         failures = Instant.Now(time) - begin < ClientLimits.WatchShortLife ? failures + 1 : 0;
-        var chance = client.Jitter.Next();
-        return failures == 0 ? ClientLimits.Retries.First * chance : ClientLimits.Retries.Delay(failures - 1, chance);
+        var jitter = client.Jitter.Next();
+        return failures == 0 ? ClientLimits.Retries.First * jitter : ClientLimits.Retries.Delay(failures - 1, jitter);
     }
 
     /// <summary>Notes a failure. Only one that shows the API server to be the same lets the position stand.</summary>
@@ -224,8 +224,8 @@ public sealed class Informer<T>(
         health.Fails(error, isExpected: IsOptional && error.Reason == ApiErrorReason.KindNotServed);
         if (error.Reason != ApiErrorReason.TooManyRequests)
             position = null;
-        var chance = client.Jitter.Next();
+        var jitter = client.Jitter.Next();
         return error.Reason == ApiErrorReason.KindNotServed
-            ? ClientLimits.AbsentKind.Delay(absences++, chance) : error.RetryDelay(failures++, chance);
+            ? ClientLimits.AbsentKind.Delay(absences++, jitter) : error.RetryDelay(failures++, jitter);
     }
 }

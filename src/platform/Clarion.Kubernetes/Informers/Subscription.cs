@@ -4,7 +4,7 @@ namespace Clarion.Kubernetes.Informers;
 
 /// <summary>
 /// The changes that one subscriber has not taken yet: at most one per key, with the newest state, so a slow subscriber
-/// costs at most one entry per object. Take until there is nothing; <c>wake</c> tells when there is something again.
+/// costs at most one entry per object. Take until there is nothing; <c>notify</c> tells when there is something again.
 /// </summary>
 public sealed class Subscription<T> : IDisposable
     where T : class, IObject
@@ -12,13 +12,13 @@ public sealed class Subscription<T> : IDisposable
     private readonly Lock gate = new();
     private readonly Dictionary<ObjectKey, LinkedListNode<Pending>> byKey = [];
     private readonly LinkedList<Pending> inOrder = new();
-    private readonly Action wake;
+    private readonly Action notify;
     private readonly Action<Subscription<T>> end;
     private long lastNumber;
     private long? syncedAfter;
     private bool wakeIsDue;
 
-    internal Subscription(Action wake, Action<Subscription<T>> end) => (this.wake, this.end) = (wake, end);
+    internal Subscription(Action notify, Action<Subscription<T>> end) => (this.notify, this.end) = (notify, end);
 
     /// <summary>
     /// Whether everything of the informer's first complete view was taken: from now on the subscriber knows all
@@ -99,13 +99,13 @@ public sealed class Subscription<T> : IDisposable
     }
 
     /// <summary>Wakes the subscriber if there is a reason; outside any lock.</summary>
-    internal void WakeIfDue()
+    internal void SignalIfDue()
     {
         bool isDue;
         lock (gate)
             (isDue, wakeIsDue) = (wakeIsDue, false);
         if (isDue)
-            wake();
+            notify();
     }
 
     private readonly record struct Pending(long Number, ObjectChange<T> Change);

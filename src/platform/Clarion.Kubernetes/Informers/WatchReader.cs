@@ -63,7 +63,7 @@ internal sealed class WatchReader<T>(ObjectKind<T> kind, Cache<T> cache, Informe
         }
         finally
         {
-            cache.WakeSubscribers();
+            cache.SignalSubscribers();
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class WatchReader<T>(ObjectKind<T> kind, Cache<T> cache, Informe
             rest = rest.Slice(rest.GetPosition(1, end));
         }
 
-        cache.WakeSubscribers();
+        cache.SignalSubscribers();
         return rest.Length <= ClientLimits.WatchLineBytesMax;
     }
 

@@ -50,7 +50,7 @@ public abstract unsafe class KernelSocket : IDisposable
     }
 
     /// <summary>Keeps all ICMPv6 messages but those of one type from it.</summary>
-    private protected static void TakeOnly(SafeFileHandle handle, byte type)
+    private protected static void FilterByType(SafeFileHandle handle, byte type)
     {
         var filter = stackalloc uint[8];
         new Span<uint>(filter, 8).Fill(uint.MaxValue);

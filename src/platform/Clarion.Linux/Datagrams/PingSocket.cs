@@ -43,10 +43,10 @@ public sealed unsafe class PingSocket : KernelSocket
         else if (isV4)
             Set(handle, LibC.SOL_RAW, LibC.ICMP_FILTER, ~(1 << EchoReplyV4));
         else
-            TakeOnly(handle, EchoReplyV6);
+            FilterByType(handle, EchoReplyV6);
         if (socket is null)
             return false;
-        TakeOwn(handle, isV4 ? HeaderLengthV4 : HeaderLengthV6, identifier);
+        FilterByIdentifier(handle, isV4 ? HeaderLengthV4 : HeaderLengthV6, identifier);
         Set(handle, LibC.SOL_SOCKET, LibC.SO_RCVBUF, DatagramBufferBytes);
         return true;
     }
@@ -94,7 +94,7 @@ public sealed unsafe class PingSocket : KernelSocket
     }
 
     /// <summary>Keeps the answers to other programs of the node from the socket.</summary>
-    private static void TakeOwn(SafeFileHandle handle, uint headerLength, ushort identifier)
+    private static void FilterByIdentifier(SafeFileHandle handle, uint headerLength, ushort identifier)
     {
         // The identifier, and behind it the sequence number.
         var first = (uint)identifier << 16;

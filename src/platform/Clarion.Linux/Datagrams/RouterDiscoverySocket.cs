@@ -31,7 +31,7 @@ public sealed unsafe class RouterDiscoverySocket : KernelSocket
         failure = new(LinuxOperation.OpenRouterDiscoverySocket, handle.IsInvalid ? LibC.LastErrno : Errno.None);
         if (!handle.IsInvalid)
         {
-            TakeOnly(handle, RouterAdvertisement);
+            FilterByType(handle, RouterAdvertisement);
             KeepNear(handle, IpFamily.IPv6, 0);
             Set(handle, LibC.IPPROTO_IPV6, LibC.IPV6_MULTICAST_HOPS, byte.MaxValue);
             Set(handle, LibC.IPPROTO_IPV6, LibC.IPV6_MULTICAST_LOOP, 0);

@@ -62,9 +62,9 @@ public sealed class PacketFilter
             SkipIfEqual(ThisHost, 0, 1),
             Take,
             LoadWordAt(ArpSenderOffset),
-            .. TakeWithin(ranges),
+            .. AcceptWithin(ranges),
             LoadWordAt(ArpTargetOffset),
-            .. TakeWithin(ranges),
+            .. AcceptWithin(ranges),
             Drop,
         ]);
     }
@@ -93,9 +93,9 @@ public sealed class PacketFilter
             SkipIfEqual(ThisHost, 0, 1),
             Take,
             LoadWordAt(NdpSourceEndOffset),
-            .. TakeWithin(ranges),
+            .. AcceptWithin(ranges),
             LoadWordAt(NdpTargetEndOffset),
-            .. TakeWithin(ranges),
+            .. AcceptWithin(ranges),
             Drop,
         ]);
     }
@@ -105,8 +105,8 @@ public sealed class PacketFilter
         CoveringRanges.Of(
             addresses.Where(address => address.Family == family).Select(address => (uint)address.Value), RangesMax);
 
-    /// <summary>Takes the frame if A is in any of the ranges, else goes on behind.</summary>
-    private static IEnumerable<BpfInstruction> TakeWithin(ImmutableArray<(uint First, uint Last)> ranges)
+    /// <summary>Accepts the frame if A is in any of the ranges, else goes on behind.</summary>
+    private static IEnumerable<BpfInstruction> AcceptWithin(ImmutableArray<(uint First, uint Last)> ranges)
     {
         // Behind the comparisons: a jump over, and what takes the frame.
         var take = (2 * ranges.Length) + 1;

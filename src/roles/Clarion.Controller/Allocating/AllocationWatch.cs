@@ -15,21 +15,21 @@ internal sealed class AllocationWatch : IDisposable
 {
     private readonly ConfigurationWatch configurations;
     private readonly string loadBalancerClass;
-    private readonly Action wake;
+    private readonly Action notify;
     private readonly Subscription<Service> services;
     private readonly Subscription<Namespace> namespaces;
     private Configuration? configuration;
     private bool isSynced;
 
     /// <param name="loadBalancerClass">Only Services of this class are ours; empty: those without one.</param>
-    /// <param name="wake">Called when there may be something to take; must not block.</param>
+    /// <param name="notify">Called when there may be something to take; must not block.</param>
     public AllocationWatch(
-        ControllerInformers informers, ConfigurationWatch configurations, string loadBalancerClass, Action wake)
+        ControllerInformers informers, ConfigurationWatch configurations, string loadBalancerClass, Action notify)
     {
-        (this.configurations, this.loadBalancerClass, this.wake) = (configurations, loadBalancerClass, wake);
-        configurations.Changed += wake;
-        services = informers.Services.Subscribe(wake);
-        namespaces = informers.Namespaces.Subscribe(wake);
+        (this.configurations, this.loadBalancerClass, this.notify) = (configurations, loadBalancerClass, notify);
+        configurations.Changed += notify;
+        services = informers.Services.Subscribe(notify);
+        namespaces = informers.Namespaces.Subscribe(notify);
     }
 
     /// <summary>Takes the next event; a <see cref="ServiceChanged"/> with the object that it was read from.</summary>
@@ -59,7 +59,7 @@ internal sealed class AllocationWatch : IDisposable
 
     public void Dispose()
     {
-        configurations.Changed -= wake;
+        configurations.Changed -= notify;
         services.Dispose();
         namespaces.Dispose();
     }

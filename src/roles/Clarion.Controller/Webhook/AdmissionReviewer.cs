@@ -25,7 +25,7 @@ internal sealed class AdmissionReviewer(
     public async Task<AdmissionResponse> ReviewAsync(AdmissionRequest request, CancellationToken cancellationToken)
     {
         var verdict = informers.Needed.All(informer => informer.IsSynced) && WriteOf(request) is { } write
-            ? await JudgeAsync(write, cancellationToken)
+            ? await ValidateAsync(write, cancellationToken)
             : AdmissionVerdict.Fine;
         var status = verdict.Refusals.IsEmpty ? null
             : new Status(Explain(verdict.Refusals), "Forbidden", StatusCodes.Status403Forbidden);
@@ -48,15 +48,15 @@ internal sealed class AdmissionReviewer(
             ?? As(Kinds.BgpPeer) ?? As(Kinds.Community) ?? As(Kinds.BfdProfile);
     }
 
-    private async Task<AdmissionVerdict> JudgeAsync(ProposedWrite write, CancellationToken cancellationToken)
+    private async Task<AdmissionVerdict> ValidateAsync(ProposedWrite write, CancellationToken cancellationToken)
     {
         var cached = informers.Configuration.ReadInput();
-        var verdict = Judge(write, cached);
+        var verdict = Validate(write, cached);
         return await confirmation.ReadAgainAsync(cached, write, verdict.Refusals, cancellationToken) is { } fresh
-            ? Judge(write, fresh) : verdict;
+            ? Validate(write, fresh) : verdict;
     }
 
-    private AdmissionVerdict Judge(ProposedWrite write, ConfigurationInput present) => AdmissionCheck.Judge(
+    private AdmissionVerdict Validate(ProposedWrite write, ConfigurationInput present) => AdmissionCheck.Validate(
         write, options.Namespace, present,
         informers.Services.Store.Objects.Where(service => ServiceParser.IsOurs(service, options.LoadBalancerClass)));
 }

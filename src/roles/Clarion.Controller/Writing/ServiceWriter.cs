@@ -19,9 +19,9 @@ namespace Clarion.Controller.Writing;
 /// says so already. The allocation loop owns it; only the sending is done by <see cref="RunAsync"/>.
 /// </summary>
 /// <param name="time">The time that conditions show.</param>
-/// <param name="wake">Called when <see cref="Pump"/> has a result to take.</param>
+/// <param name="notify">Called when <see cref="Pump"/> has a result to take.</param>
 internal sealed class ServiceWriter(
-    LeaderClient client, ServiceReporter reporter, TimeProvider time, Action wake, ILogger logger)
+    LeaderClient client, ServiceReporter reporter, TimeProvider time, Action notify, ILogger logger)
 {
     /// <summary>
     /// Beyond this an API server on two cores answers each write later and all of them no sooner
@@ -146,7 +146,7 @@ internal sealed class ServiceWriter(
         var patch = StatusPatch.Of(order.Service, order.Wanted, time.GetUtcNow());
         var answer = await client.PatchAsync(Kinds.Service, order.Service.Metadata.Key, patch, cancellationToken);
         results.Enqueue((order, answer));
-        wake();
+        notify();
     }
 
     private void Finish(WriteOrder order, ApiResult<Service>? result, Instant now)

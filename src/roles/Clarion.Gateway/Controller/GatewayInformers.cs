@@ -18,7 +18,7 @@ internal sealed class GatewayInformers
     /// <summary>Index of <see cref="EndpointSlices"/>: the Service, as NAMESPACE/NAME.</summary>
     public const string ByService = "service";
 
-    private static readonly IReadOnlyDictionary<string, string> Nothing = ImmutableDictionary<string, string>.Empty;
+    private static readonly IReadOnlyDictionary<string, string> None = ImmutableDictionary<string, string>.Empty;
 
     public GatewayInformers(KubernetesClient client, string ownNamespace, TimeProvider time, ILogger logger)
     {
@@ -96,9 +96,9 @@ internal sealed class GatewayInformers
         !informer.IsSynced && !(informer.IsAbsent && informer != Classes && informer != Gateways));
 
     /// <summary>What tells of every change that may mean something.</summary>
-    public AnyChange WatchMeaning(Action wake)
+    public AnyChange WatchMeaning(Action notify)
     {
-        var changes = WatchSubjects(wake, isOfStatus: false);
+        var changes = WatchSubjects(notify, isOfStatus: false);
         changes.Watch(Grants);
         changes.Watch(Namespaces);
         changes.Watch(Services);
@@ -111,11 +111,11 @@ internal sealed class GatewayInformers
     }
 
     /// <summary>What tells when somebody, mostly this controller, has written what objects say of themselves.</summary>
-    public AnyChange WatchStatuses(Action wake) => WatchSubjects(wake, isOfStatus: true);
+    public AnyChange WatchStatuses(Action notify) => WatchSubjects(notify, isOfStatus: true);
 
-    private AnyChange WatchSubjects(Action wake, bool isOfStatus)
+    private AnyChange WatchSubjects(Action notify, bool isOfStatus)
     {
-        var changes = new AnyChange(wake);
+        var changes = new AnyChange(notify);
         Watch(Classes);
         Watch(Gateways);
         Watch(ListenerSets);
@@ -135,5 +135,5 @@ internal sealed class GatewayInformers
     private static bool IsOfStatus<T>(ObjectChange<T> change)
         where T : class, IObject => change is { Before.Metadata: var before, After.Metadata: var after }
         && before.Generation is not null && before.Generation == after.Generation && before.Uid == after.Uid
-        && (before.Annotations ?? Nothing).SequenceEqual(after.Annotations ?? Nothing);
+        && (before.Annotations ?? None).SequenceEqual(after.Annotations ?? None);
 }

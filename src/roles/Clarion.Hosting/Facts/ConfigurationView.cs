@@ -16,11 +16,11 @@ public sealed class ConfigurationView : IDisposable
     private readonly AnyChange changes;
     private bool isStale = true;
 
-    /// <param name="wake">Called when something changed; must not block.</param>
-    public ConfigurationView(ConfigurationInformers informers, Action wake)
+    /// <param name="notify">Called when something changed; must not block.</param>
+    public ConfigurationView(ConfigurationInformers informers, Action notify)
     {
         this.informers = informers;
-        changes = new(wake);
+        changes = new(notify);
         changes.Watch(informers.Pools);
         changes.Watch(informers.L2Advertisements);
         changes.Watch(informers.BgpAdvertisements);

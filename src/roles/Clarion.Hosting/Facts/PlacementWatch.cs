@@ -8,14 +8,14 @@ namespace Clarion.Hosting.Facts;
 /// <summary>The informers' changes as inputs of placement. One loop owns it.</summary>
 /// <param name="read">Which Services and nodes count.</param>
 /// <param name="time">Tells how old a pod's condition is.</param>
-/// <param name="wake">Called when there may be something to take; must not block.</param>
+/// <param name="notify">Called when there may be something to take; must not block.</param>
 public sealed class PlacementWatch(
-    PlacementInformers informers, PlacementInputs read, TimeProvider time, Action wake) : IDisposable
+    PlacementInformers informers, PlacementInputs read, TimeProvider time, Action notify) : IDisposable
 {
-    private readonly Subscription<Service> services = informers.Services.Subscribe(wake);
-    private readonly Subscription<EndpointSlice> slices = informers.EndpointSlices.Subscribe(wake);
-    private readonly Subscription<Node> nodes = informers.Nodes.Subscribe(wake);
-    private readonly Subscription<Pod> pods = informers.SpeakerPods.Subscribe(wake);
+    private readonly Subscription<Service> services = informers.Services.Subscribe(notify);
+    private readonly Subscription<EndpointSlice> slices = informers.EndpointSlices.Subscribe(notify);
+    private readonly Subscription<Node> nodes = informers.Nodes.Subscribe(notify);
+    private readonly Subscription<Pod> pods = informers.SpeakerPods.Subscribe(notify);
 
     /// <summary>Whether all informers had their first complete view, and it was taken.</summary>
     public bool IsSynced => services.IsSynced && slices.IsSynced && nodes.IsSynced && pods.IsSynced;

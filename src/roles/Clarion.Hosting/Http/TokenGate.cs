@@ -54,7 +54,7 @@ public abstract class TokenGate(TimeProvider time)
         {
             if (remembered.TryGetValue(key, out var known) && now < known.Until)
                 return known.Verdict;
-            if (!TakeReview(source, now))
+            if (!TryCountReview(source, now))
                 return Admission.Busy;
         }
 
@@ -69,7 +69,7 @@ public abstract class TokenGate(TimeProvider time)
     /// <summary>Asks the API server; <see cref="Admission.Unknown"/> where it does not say.</summary>
     protected abstract Task<Admission> ReviewAsync(string token, CancellationToken cancellationToken);
 
-    private bool TakeReview(IPAddress source, Instant now)
+    private bool TryCountReview(IPAddress source, Instant now)
     {
         if (now >= windowEnd)
         {

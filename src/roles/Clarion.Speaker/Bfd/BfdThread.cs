@@ -42,14 +42,14 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     {
         var link = new BfdLink(this, target, Interlocked.Increment(ref lastDiscriminator), counts, changed);
         begun.Enqueue(link);
-        loop.Wake();
+        loop.Signal();
         return link;
     }
 
     public void End(BfdLink link)
     {
         ended.Enqueue(link);
-        loop.Wake();
+        loop.Signal();
     }
 
     public Task RunAsync(CancellationToken cancellationToken) => loop.RunAsync(Run, cancellationToken);

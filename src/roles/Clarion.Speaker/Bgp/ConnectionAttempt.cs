@@ -9,12 +9,12 @@ internal sealed class ConnectionAttempt : IDisposable
     private readonly CancellationTokenSource end = new();
     private readonly Task<Socket> connecting;
 
-    /// <param name="wake">Called from any thread; must not block.</param>
-    public ConnectionAttempt(TcpTarget target, Action wake)
+    /// <param name="notify">Called from any thread; must not block.</param>
+    public ConnectionAttempt(TcpTarget target, Action notify)
     {
         Target = target;
         connecting = TcpConnector.ConnectAsync(target, end.Token);
-        connecting.GetAwaiter().UnsafeOnCompleted(wake);
+        connecting.GetAwaiter().UnsafeOnCompleted(notify);
     }
 
     public TcpTarget Target { get; }

@@ -12,8 +12,8 @@ namespace Clarion.Speaker.Bgp;
 /// </summary>
 /// <param name="id">What <see cref="PeerMachine"/> knows it by.</param>
 /// <param name="target">The peer; the socket does not know it any more once the peer has reset it.</param>
-/// <param name="wake">Called from any thread; must not block.</param>
-internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Action wake) : IDisposable
+/// <param name="notify">Called from any thread; must not block.</param>
+internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Action notify) : IDisposable
 {
     public const string ClosedByPeer = "the peer closed the connection";
 
@@ -72,7 +72,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     public void Close(Instant now)
     {
         closeUntil ??= now + ClosePatience;
-        wake();
+        notify();
     }
 
     /// <summary>Goes on with what was under way.</summary>
@@ -94,7 +94,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
                 receivedLength -= done;
                 if (count < ReceivesMax)
                     continue;
-                wake();
+                notify();
                 break;
             }
 
@@ -119,7 +119,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
         pending.ResetWrittenCount();
         sending = SendAllAsync(sent.WrittenMemory);
         if (!sending.IsCompletedSuccessfully)
-            sending.GetAwaiter().UnsafeOnCompleted(wake);
+            sending.GetAwaiter().UnsafeOnCompleted(notify);
     }
 
     public void Dispose()
@@ -135,7 +135,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
         {
             receiving = socket.ReceiveAsync(received.AsMemory(receivedLength)).AsTask();
             if (!receiving.IsCompleted)
-                receiving.GetAwaiter().UnsafeOnCompleted(wake);
+                receiving.GetAwaiter().UnsafeOnCompleted(notify);
         }
 
         if (!receiving.IsCompleted)

@@ -10,8 +10,8 @@ namespace Clarion.Speaker.Bgp;
 /// Connects to a peer wherever it is found, and takes the connections that the peer makes. The session's loop owns it.
 /// </summary>
 /// <param name="listener">Null: routers do not connect to this node.</param>
-/// <param name="wake">Called from any thread; must not block.</param>
-internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action wake) : IDisposable
+/// <param name="notify">Called from any thread; must not block.</param>
+internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action notify) : IDisposable
 {
     /// <summary>Connections of the peer that nobody has looked at yet.</summary>
     private const int IncomingMax = 4;
@@ -56,11 +56,11 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action wa
     }
 
     /// <summary>Adds the connections that there are since the last time, and tells the machine of them.</summary>
-    public void Take(List<PeerConnection> connections, PeerMachine machine, Instant now, Outbox<PeerOutput> outbox)
+    public void Drain(List<PeerConnection> connections, PeerMachine machine, Instant now, Outbox<PeerOutput> outbox)
     {
         void Add(Socket socket, TcpTarget end, bool isIncoming)
         {
-            connections.Add(new(++lastConnection, socket, end, wake));
+            connections.Add(new(++lastConnection, socket, end, notify));
             machine.Handle(new PeerInput.Connected(lastConnection, isIncoming), now, outbox);
         }
 
@@ -93,7 +93,7 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action wa
     private void Begin()
     {
         if (needsAttempt && target is not null)
-            (attempt, needsAttempt) = (new(target, wake), false);
+            (attempt, needsAttempt) = (new(target, notify), false);
     }
 
     /// <summary>Takes a connection that the peer has made; from any thread.</summary>
@@ -103,6 +103,6 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action wa
             socket.Dispose();
         else
             incoming.Enqueue(socket);
-        wake();
+        notify();
     }
 }

@@ -15,8 +15,8 @@ internal sealed class PeerListener : IAsyncDisposable
     /// <summary>Another program may end and leave the port.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Strangers that the log names; whoever scans the network must not fill it.</summary>
-    private const int StrangersMax = 20;
+    /// <summary>Unknown routers that the log names; whoever scans the network must not fill it.</summary>
+    private const int UnknownRoutersMax = 20;
 
     /// <summary>A router may know of a session earlier than the session itself.</summary>
     private const int AttemptsMax = 3;
@@ -24,7 +24,7 @@ internal sealed class PeerListener : IAsyncDisposable
     private readonly Lock gate = new();
     private readonly Dictionary<Action<Socket>, TcpTarget> expected = [];
     private readonly Dictionary<IpFamily, ListeningSocket> sockets = [];
-    private readonly Dictionary<IpAddress, int> strangers = [];
+    private readonly Dictionary<IpAddress, int> unknownRouters = [];
     private readonly CancellationTokenSource end = new();
     private readonly int port;
     private readonly string? vrf;
@@ -119,7 +119,7 @@ internal sealed class PeerListener : IAsyncDisposable
             }
 
             while (true)
-                Take(await socket.AcceptAsync(end.Token));
+                Dispatch(await socket.AcceptAsync(end.Token));
         }
         finally
         {
@@ -136,7 +136,7 @@ internal sealed class PeerListener : IAsyncDisposable
                 target => target.Address == address && target.Md5Key is not null)?.Md5Key);
     }
 
-    private void Take(Socket socket)
+    private void Dispatch(Socket socket)
     {
         if (socket is not { RemoteEndPoint: IPEndPoint peer, LocalEndPoint: IPEndPoint local })
         {
@@ -156,9 +156,9 @@ internal sealed class PeerListener : IAsyncDisposable
                 return;
             }
 
-            var attempts = strangers.GetValueOrDefault(address) + 1;
-            if (strangers.Count < StrangersMax || attempts > 1)
-                strangers[address] = attempts;
+            var attempts = unknownRouters.GetValueOrDefault(address) + 1;
+            if (unknownRouters.Count < UnknownRoutersMax || attempts > 1)
+                unknownRouters[address] = attempts;
             if (attempts == AttemptsMax && take is null)
                 Log.UnknownRouter(logger, address);
         }

@@ -96,7 +96,7 @@ internal sealed class PeerLoop(DesiredSession first, BfdThread bfd, TimeProvider
         var now = Instant.Now(time);
         machine.Settings = Desired.Settings;
         connector!.Look(Desired, now);
-        connector.Take(connections, machine, now, outbox);
+        connector.Drain(connections, machine, now, outbox);
         if (watch.HasFallen)
         {
             machine.Handle(new PeerInput.Reset(new(NotificationCode.BfdDown)), now, outbox);

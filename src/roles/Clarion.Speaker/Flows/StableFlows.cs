@@ -106,8 +106,8 @@ internal sealed class StableFlows(
     }
 
     /// <summary>
-    /// A pod ends the same way in a restart, but then its account and its rights stay. One that is deleted by force
-    /// loses them too, since its token names it; it is gone before it has ended.
+    /// A pod ends the same way in a restart, but then its account and its permissions stay. One that is deleted by
+    /// force loses them too, since its token names it; it is gone before it has ended.
     /// </summary>
     private async Task<bool> IsUninstalledAsync()
     {

@@ -26,7 +26,7 @@ internal static class GossipMetrics
         meter.CreateObservableCounter(
             "clarion_gossip_dropped_datagrams_total", () => Enum.GetValues<DatagramDropReason>().Select(
                 reason => new Measurement<long>(statistics.Dropped[reason], Label("reason", reason))), null,
-            "Datagrams of other speakers, or of strangers, that were ignored.");
+            "Datagrams of other speakers, or of unknown senders, that were ignored.");
         meter.CreateObservableCounter(
             "clarion_takeovers_total", () => Enum.GetValues<TakeoverCause>().Select(
                 cause => new Measurement<long>(statistics.Takeovers[cause], Label("cause", cause))), null,

@@ -45,7 +45,7 @@ internal sealed class GossipThread(
         if (input is MembershipInput.MembersSeen)
             Volatile.Write(ref members, input);
         told.Enqueue(input);
-        loop.Wake();
+        loop.Signal();
     }
 
     public Task RunAsync(CancellationToken cancellationToken) => loop.RunAsync(Run, cancellationToken);

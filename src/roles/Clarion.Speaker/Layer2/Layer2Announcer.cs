@@ -92,7 +92,7 @@ public sealed class Layer2Announcer(
     public void Announce(ImmutableArray<AnnouncedAddress> addresses)
     {
         Volatile.Write(ref desired, new(addresses));
-        Wake();
+        Signal();
     }
 
     /// <summary>
@@ -101,7 +101,7 @@ public sealed class Layer2Announcer(
     public void Repeat(ImmutableArray<IpAddress> disputed)
     {
         disputes.Enqueue(disputed);
-        Wake();
+        Signal();
     }
 
     /// <summary>Runs until cancelled, or until a bug or a lack of descriptors ends it; may be run again then.</summary>
@@ -144,7 +144,7 @@ public sealed class Layer2Announcer(
         }
     }
 
-    private void Wake() => Volatile.Read(ref signal)?.Set();
+    private void Signal() => Volatile.Read(ref signal)?.Set();
 
     private async Task FollowLinksAsync(CancellationToken cancellationToken)
     {
@@ -154,7 +154,7 @@ public sealed class Layer2Announcer(
             try
             {
                 seen = await monitor.NextAsync(seen, cancellationToken);
-                Wake();
+                Signal();
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {

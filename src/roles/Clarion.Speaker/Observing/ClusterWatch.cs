@@ -20,18 +20,18 @@ internal sealed class ClusterWatch : IDisposable
     /// <param name="configuration">Pools and advertisements.</param>
     /// <param name="options">Which Services and nodes count.</param>
     /// <param name="time">Tells how old a pod's condition is.</param>
-    /// <param name="wake">Called when there may be something to take; must not block.</param>
+    /// <param name="notify">Called when there may be something to take; must not block.</param>
     public ClusterWatch(
         ClusterInformers informers,
         ConfigurationView configuration,
         SpeakerOptions options,
         TimeProvider time,
-        Action wake)
+        Action notify)
     {
         this.configuration = configuration;
         placement = new(
             new(informers.Services, informers.EndpointSlices, informers.Nodes, informers.SpeakerPods),
-            new(options.LoadBalancerClass, options.Eligibility), time, wake);
+            new(options.LoadBalancerClass, options.Eligibility), time, notify);
     }
 
     /// <summary>Whether the first complete view was given.</summary>

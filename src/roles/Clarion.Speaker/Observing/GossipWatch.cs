@@ -42,13 +42,13 @@ internal sealed class GossipWatch : IDisposable
         SpeakerOptions options,
         TimeProvider time,
         ILogger logger,
-        Action wake)
+        Action notify)
     {
         (this.gossip, this.options, this.time, this.logger) = (gossip, options, time, logger);
         (pods, begin) = (informers.SpeakerPods, Instant.Now(time));
-        changes = pods.Subscribe(wake);
-        keys = [informers.UsersGossipSecret.Subscribe(wake), informers.OwnGossipSecret.Subscribe(wake)];
-        gossip.OnChange = wake;
+        changes = pods.Subscribe(notify);
+        keys = [informers.UsersGossipSecret.Subscribe(notify), informers.OwnGossipSecret.Subscribe(notify)];
+        gossip.OnChange = notify;
     }
 
     /// <summary>Whether this node must answer for nothing.</summary>

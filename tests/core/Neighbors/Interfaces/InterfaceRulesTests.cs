@@ -17,7 +17,7 @@ public sealed class InterfaceRulesTests
     };
 
     [Fact]
-    public void An_ordinary_interface_is_usable() => Assert.Equal(InterfaceVerdict.Usable, Judge(Eth0));
+    public void An_ordinary_interface_is_usable() => Assert.Equal(InterfaceVerdict.Usable, Validate(Eth0));
 
     [Fact]
     public void Each_obstacle_has_its_name() => Assert.Equal(
@@ -35,7 +35,7 @@ public sealed class InterfaceRulesTests
             Eth0 with { Mac = default(Clarion.Primitives.MacAddress) },
             Eth0 with { IsUp = false, IsRunning = false },
             Eth0 with { IsRunning = false },
-        }.Select(Judge));
+        }.Select(Validate));
 
     [Theory]
     [InlineData("docker0")]
@@ -140,6 +140,6 @@ public sealed class InterfaceRulesTests
         expected,
         InterfaceRules.IsAdvertisedOn("eth0", [.. advertised.Split(',', StringSplitOptions.RemoveEmptyEntries)]));
 
-    private static InterfaceVerdict Judge(InterfaceFacts facts) =>
+    private static InterfaceVerdict Validate(InterfaceFacts facts) =>
         InterfaceRules.Check(facts, InterfaceExclusion.Default);
 }

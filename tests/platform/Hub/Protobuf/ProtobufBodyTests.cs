@@ -77,16 +77,16 @@ public sealed class ProtobufBodyTests
     [Fact]
     public void Bytes_of_any_kind_are_a_problem_and_no_exception()
     {
-        var chance = new Random(20261121);
+        var random = new Random(20261121);
         var whole = WireWriter.Envelope("v1", "Service", new WireWriter()
             .Message(1, Metadata("s").Entry(12, "a", "b")).Message(2, new WireWriter().Message(1, new WireWriter()
                 .Number(3, 80).Message(4, new WireWriter().Number(2, 80)))));
         Assert.True(ProtobufBody.TryDecode(whole, out _, out _));
         for (var i = 0; i < 20_000; i++)
         {
-            var broken = whole[..chance.Next(whole.Length + 1)];
-            for (var changes = chance.Next(4); changes > 0 && broken.Length > 0; changes--)
-                broken[chance.Next(broken.Length)] = (byte)chance.Next(256);
+            var broken = whole[..random.Next(whole.Length + 1)];
+            for (var changes = random.Next(4); changes > 0 && broken.Length > 0; changes--)
+                broken[random.Next(broken.Length)] = (byte)random.Next(256);
             Assert.Equal(
                 ProtobufBody.TryDecode(broken, out var value, out var problem), value is not null && problem is null);
         }

@@ -21,7 +21,7 @@ public sealed class SubscriptionTests
 
         Assert.Equal(("a", null, "1"), Taken(subscription));
         cache.EndView();
-        cache.WakeSubscribers();
+        cache.SignalSubscribers();
         cache.Put(Map("c", 3));
         Assert.False(subscription.IsSynced);
         Assert.Equal(("b", null, "2"), Taken(subscription));
@@ -37,7 +37,7 @@ public sealed class SubscriptionTests
         Assert.Equal(0, wakes);
         cache.BeginView();
         cache.EndView();
-        cache.WakeSubscribers();
+        cache.SignalSubscribers();
         Assert.Equal(1, wakes);
         Assert.True(subscription.IsSynced);
     }
@@ -99,14 +99,14 @@ public sealed class SubscriptionTests
     {
         using var subscription = cache.Subscribe(() => wakes++);
         cache.Put(Map("a", 1));
-        cache.WakeSubscribers();
+        cache.SignalSubscribers();
         cache.Put(Map("b", 2));
-        cache.WakeSubscribers();
+        cache.SignalSubscribers();
         Assert.Equal(1, wakes);
         Taken(subscription);
         Taken(subscription);
         cache.Put(Map("c", 3));
-        cache.WakeSubscribers();
+        cache.SignalSubscribers();
         Assert.Equal(2, wakes);
     }
 

@@ -21,7 +21,7 @@ internal static class HeaderRules
         "Transfer-Encoding", "Upgrade");
 
     /// <summary>Of a message without a <c>Connection</c> header.</summary>
-    public static readonly IReadOnlySet<string> NothingNamed = ImmutableHashSet<string>.Empty;
+    public static readonly IReadOnlySet<string> NoneNamed = ImmutableHashSet<string>.Empty;
 
     [ThreadStatic]
     private static KeyValuePair<string, StringValues>[]? listed;
@@ -29,7 +29,7 @@ internal static class HeaderRules
     /// <summary>Headers of a message that are passed on.</summary>
     /// <param name="connection">What its <c>Connection</c> header names.</param>
     public static bool IsPassedOn(string name, IReadOnlySet<string> connection) =>
-        !HopByHop.Contains(name) && (connection == NothingNamed || !connection.Contains(name));
+        !HopByHop.Contains(name) && (connection == NoneNamed || !connection.Contains(name));
 
     /// <summary>
     /// Whether an authorization server may see and change it: it says neither where a message goes nor where it ends.
@@ -70,7 +70,7 @@ internal static class HeaderRules
         var headers = exchange.Context.Request.Headers;
         exchange.IsWebSocket = WebSocketRelay.IsWanted(exchange.Context);
         var isTrusted = exchange.Port.TrustedProxies is { } all && SourceRanges.Admit(all, exchange.Arrival.Peer.Value);
-        var connection = headers.Connection is [] or ["keep-alive"] ? NothingNamed : NamedIn(headers.Connection);
+        var connection = headers.Connection is [] or ["keep-alive"] ? NoneNamed : NamedIn(headers.Connection);
         foreach (var (name, _) in ListOf(headers))
         {
             var plain = Plain(name);

@@ -85,7 +85,7 @@ internal static class ResponseBody
                 throw new IOException("a pod's answer has no end");
             var colon = trailer.IndexOf(':', StringComparison.Ordinal);
             if (colon > 0 && context.Response.SupportsTrailers()
-                && HeaderRules.IsPassedOn(trailer[..colon], HeaderRules.NothingNamed))
+                && HeaderRules.IsPassedOn(trailer[..colon], HeaderRules.NoneNamed))
                 context.Response.AppendTrailer(trailer[..colon], trailer[(colon + 1)..].Trim());
         }
     }

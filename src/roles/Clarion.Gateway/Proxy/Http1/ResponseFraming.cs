@@ -17,7 +17,7 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
     public static ResponseFraming Answer(HttpContext context, Http1Connection connection, ResponseHead head)
     {
         var (length, isChunked, isReusable) = ((long?)null, false, !head.IsOld);
-        var named = HeaderRules.NothingNamed;
+        var named = HeaderRules.NoneNamed;
         connection.IdleUntil = After(IdleSeconds);
         foreach (var (name, value) in connection.LastHeaders)
         {

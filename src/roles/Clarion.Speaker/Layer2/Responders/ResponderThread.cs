@@ -68,14 +68,14 @@ internal sealed class ResponderThread : IDisposable
     public void Serve(ResponderSocket[] ports)
     {
         Volatile.Write(ref wanted, ports);
-        wait.Wake();
+        wait.Signal();
     }
 
     /// <summary>Ends the thread and closes all ports.</summary>
     public void Dispose()
     {
         Volatile.Write(ref isStopping, true);
-        wait.Wake();
+        wait.Signal();
         thread.Join();
         wait.Dispose();
     }
