@@ -56,7 +56,7 @@ internal sealed class ClusterSettings
             Exec = invocation.Terminal.CanAsk ? found.Exec?.AtTerminal() : found.Exec,
         };
         if (invocation.IsWholeProcess && TrustsNoMachineAuthority(configuration))
-            MachineAuthorities.Forgo();
+            SystemTrustStore.Forgo();
         await using var session = new ClusterSession(
             KubernetesClient.Connect(configuration, invocation.Time, NullLoggerFactory.Instance),
             Namespace.IsSetIn(parsed.CommandResult) ? parsed.GetRequiredValue(Namespace) : null,

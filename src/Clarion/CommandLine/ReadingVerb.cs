@@ -44,7 +44,7 @@ internal sealed class ReadingVerb : Verb
     private Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         if (invocation.IsWholeProcess && !parsed.GetValue(watch))
-            ShortLife.Begin(); // a watch lives on, and so does a process that runs more than this
+            OneShotTuning.Begin(); // a watch lives on, and so does a process that runs more than this
         return cluster.UseAsync(parsed, invocation, async session => parsed.GetValue(watch)
             ? await WatchAsync(session, parsed, cancellationToken)
             : invocation.Print(await AskAsync(session, parsed, cancellationToken), parsed.GetValue(output)));

@@ -4,40 +4,40 @@ namespace Clarion.Schemas;
 
 /// <summary>
 /// Checks an object against its schema in the API server's order: types and bounds, then lists that are sets or maps,
-/// then rules; a breach of a kind that could mislead the rules keeps them from being asked.
+/// then rules; a violation of a kind that could mislead the rules keeps them from being asked.
 /// </summary>
 public sealed class SchemaChecker
 {
-    private static readonly BreachKind[] Blocking =
+    private static readonly ViolationKind[] Blocking =
     [
-        BreachKind.Type, BreachKind.Format, BreachKind.Required, BreachKind.Values, BreachKind.LengthMax,
-        BreachKind.ItemsMax,
+        ViolationKind.Type, ViolationKind.Format, ViolationKind.Required, ViolationKind.Values, ViolationKind.LengthMax,
+        ViolationKind.ItemsMax,
     ];
 
-    private readonly List<Breach> breaches = [];
+    private readonly List<SchemaViolation> violations = [];
 
     /// <summary>What is wrong with an object; metadata at its root is not looked at.</summary>
     /// <param name="value">The object, with its defaults.</param>
     /// <param name="stored">The stored object, or null.</param>
     /// <param name="path">Where the object is, when it is part of another one.</param>
-    public static IReadOnlyList<Breach> Check(
+    public static IReadOnlyList<SchemaViolation> Check(
         JsonNode value, JsonNode? stored, SchemaNode schema, string path = "")
     {
         var checker = new SchemaChecker();
         checker.Values(value, schema, path);
         checker.Lists(value, schema, path);
-        if (!checker.breaches.Any(breach => Blocking.Contains(breach.Kind)))
+        if (!checker.violations.Any(violation => Blocking.Contains(violation.Kind)))
             checker.Rules(value, stored, schema, path);
         else if (HasRules(schema))
-            checker.Add(BreachKind.Unchecked, path, null, schema);
-        return checker.breaches;
+            checker.Add(ViolationKind.Unchecked, path, null, schema);
+        return checker.violations;
     }
 
     private void Values(JsonNode value, SchemaNode schema, string path)
     {
         if (!TypeCheck.Fits(value, schema.Type))
         {
-            Add(BreachKind.Type, path, value, schema);
+            Add(ViolationKind.Type, path, value, schema);
             return;
         }
 
@@ -69,7 +69,7 @@ public sealed class SchemaChecker
         }
 
         foreach (var name in schema.Required.Where(name => IsAbsent(fields[name], schema)))
-            Add(BreachKind.Required, FieldPath.Field(path, name), null, schema.FieldOf(name) ?? schema);
+            Add(ViolationKind.Required, FieldPath.Field(path, name), null, schema.FieldOf(name) ?? schema);
     }
 
     private static bool IsAbsent(JsonNode? value, SchemaNode schema) =>
@@ -83,16 +83,16 @@ public sealed class SchemaChecker
             if (list[i] is { } item)
                 Values(item, items, FieldPath.Item(path, i));
             else
-                Add(BreachKind.Type, FieldPath.Item(path, i), null, items);
+                Add(ViolationKind.Type, FieldPath.Item(path, i), null, items);
         }
     }
 
     private void Count(JsonNode value, int count, SchemaNode schema, string path)
     {
         if (count < schema.ItemsMin)
-            Add(BreachKind.ItemsMin, path, value, schema);
+            Add(ViolationKind.ItemsMin, path, value, schema);
         if (count > schema.ItemsMax)
-            Add(BreachKind.ItemsMax, path, value, schema);
+            Add(ViolationKind.ItemsMax, path, value, schema);
     }
 
     private void Scalar(JsonValue value, SchemaNode schema, string path)
@@ -104,11 +104,11 @@ public sealed class SchemaChecker
         else if (Numbers.TryRead(value, out var number))
         {
             if (schema.Values.Count > 0 && !schema.Values.Contains(value.ToJsonString()))
-                Add(BreachKind.Values, path, value, schema);
+                Add(ViolationKind.Values, path, value, schema);
             if (number < schema.Minimum)
-                Add(BreachKind.Minimum, path, value, schema);
+                Add(ViolationKind.Minimum, path, value, schema);
             if (number > schema.Maximum)
-                Add(BreachKind.Maximum, path, value, schema);
+                Add(ViolationKind.Maximum, path, value, schema);
         }
     }
 
@@ -116,19 +116,19 @@ public sealed class SchemaChecker
     {
         var length = schema.LengthMin is null && schema.LengthMax is null ? 0 : text.EnumerateRunes().Count();
         if (length > schema.LengthMax)
-            Add(BreachKind.LengthMax, path, value, schema);
+            Add(ViolationKind.LengthMax, path, value, schema);
         else if (length < schema.LengthMin)
-            Add(BreachKind.LengthMin, path, value, schema);
+            Add(ViolationKind.LengthMin, path, value, schema);
         else if (schema.Pattern?.IsMatch(text) == false)
-            Add(BreachKind.Pattern, path, value, schema);
+            Add(ViolationKind.Pattern, path, value, schema);
         if (schema.Values.Count > 0 && !schema.Values.Contains(text))
-            Add(BreachKind.Values, path, value, schema);
+            Add(ViolationKind.Values, path, value, schema);
         if (!TypeCheck.HasFormat(text, schema.Format))
-            Add(BreachKind.Format, path, value, schema);
+            Add(ViolationKind.Format, path, value, schema);
         if (!schema.IsBuiltIn || schema.Format is null || !TextFormats.Names.Contains(schema.Format))
             return;
         foreach (var problem in TextFormats.Problems(schema.Format, text))
-            breaches.Add(new(BreachKind.Rule, path, value, schema) { Detail = problem });
+            violations.Add(new(ViolationKind.Rule, path, value, schema) { Detail = problem });
     }
 
     private void Junction(JsonNode value, SchemaNode schema, SchemaJunction junction, string path)
@@ -147,17 +147,17 @@ public sealed class SchemaChecker
         };
         if (detail is null)
             return;
-        breaches.Add(new(BreachKind.Junction, path, value, schema) { Detail = detail });
+        violations.Add(new(ViolationKind.Junction, path, value, schema) { Detail = detail });
         // Where one of several had to fit, the one that looks at most of the value says why it does not.
         if (fitting == 0 && junction.Word is "anyOf" or "oneOf")
-            breaches.AddRange(answers[junction.Parts.Index().MaxBy(part => part.Item.Fields.Count).Index]);
+            violations.AddRange(answers[junction.Parts.Index().MaxBy(part => part.Item.Fields.Count).Index]);
     }
 
-    private static List<Breach> Answer(JsonNode value, SchemaNode schema, string path)
+    private static List<SchemaViolation> Answer(JsonNode value, SchemaNode schema, string path)
     {
         var checker = new SchemaChecker();
         checker.Values(value, schema, path);
-        return checker.breaches;
+        return checker.violations;
     }
 
     private void Lists(JsonNode? value, SchemaNode schema, string path)
@@ -179,7 +179,7 @@ public sealed class SchemaChecker
                 if (schema.ItemName is { } name && list.Count > 1)
                     Name((list[i] as JsonObject)?[name], items, FieldPath.Field(FieldPath.Item(path, i), name), known);
                 else if (IdentityOf(list[i], schema) is { } identity && !known.Add(identity.ToJsonString()))
-                    Add(BreachKind.Duplicate, FieldPath.Item(path, i), identity, items);
+                    Add(ViolationKind.Duplicate, FieldPath.Item(path, i), identity, items);
             }
         }
     }
@@ -190,10 +190,10 @@ public sealed class SchemaChecker
         {
             // Said already where every item needs one, however many there are.
             if (!items.Required.Contains(path[(path.LastIndexOf('.') + 1)..]))
-                Add(BreachKind.Required, path, null, items);
+                Add(ViolationKind.Required, path, null, items);
         }
         else if (!known.Add(text))
-            Add(BreachKind.Duplicate, path, name, items);
+            Add(ViolationKind.Duplicate, path, name, items);
     }
 
     private static JsonNode? IdentityOf(JsonNode? item, SchemaNode schema)
@@ -214,7 +214,8 @@ public sealed class SchemaChecker
             var (field, found) = rule.Field.Length == 0
                 ? (path, value)
                 : (FieldPath.Field(path, rule.Field), At(value, rule.Field));
-            breaches.Add(new(BreachKind.Rule, field, found, schema) { Detail = rule.Message, Reason = rule.Reason });
+            violations.Add(new(ViolationKind.Rule, field, found, schema)
+                { Detail = rule.Message, Reason = rule.Reason });
         }
 
         if (value is JsonObject fields)
@@ -243,6 +244,6 @@ public sealed class SchemaChecker
     private static bool HasRules(SchemaNode schema) => schema.Rules.Count > 0
         || schema.Fields.Values.Any(HasRules) || (schema.Items is { } items && HasRules(items));
 
-    private void Add(BreachKind kind, string path, JsonNode? value, SchemaNode schema) =>
-        breaches.Add(new(kind, path, value, schema));
+    private void Add(ViolationKind kind, string path, JsonNode? value, SchemaNode schema) =>
+        violations.Add(new(kind, path, value, schema));
 }

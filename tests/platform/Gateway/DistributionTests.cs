@@ -29,10 +29,10 @@ public sealed class DistributionTests : IDisposable
         var port = await ListenAsync(source);
         source.Publish(Snapshot(1));
         Write(authority);
-        var (kept, heard) = (new KeptSnapshot(null, NullLogger.Instance), new List<(int, bool)>());
-        await FollowAsync(port, kept, change =>
+        var (cache, heard) = (new SnapshotCache(null, NullLogger.Instance), new List<(int, bool)>());
+        await FollowAsync(port, cache, change =>
         {
-            var told = kept.Apply(change!).Ports[0].Port;
+            var told = cache.Apply(change!).Ports[0].Port;
             heard.Add((told, change!.From is null));
             source.Publish(Snapshot(told));
             source.Publish(Snapshot(told + 1));
@@ -44,8 +44,8 @@ public sealed class DistributionTests : IDisposable
         var (same, other) = (new SnapshotSource(), new SnapshotSource());
         same.Publish(Snapshot(3));
         other.Publish(Snapshot(4));
-        await FollowAsync(await ListenAsync(same), kept, change => change is null);
-        await FollowAsync(await ListenAsync(other), kept, change => kept.Apply(change!).Ports[0].Port == 4);
+        await FollowAsync(await ListenAsync(same), cache, change => change is null);
+        await FollowAsync(await ListenAsync(other), cache, change => cache.Apply(change!).Ports[0].Port == 4);
 
         using var stranger = ProxyTrust.MakeAuthority(TimeProvider.System.GetUtcNow());
         Write(stranger);
@@ -58,7 +58,7 @@ public sealed class DistributionTests : IDisposable
     public async Task A_proxy_that_starts_again_has_what_it_was_told_last()
     {
         var file = Path.Combine(folder.FullName, "snapshot");
-        var (first, last) = (new KeptSnapshot(file, NullLogger.Instance), new DividedSnapshot(Snapshot(1)));
+        var (first, last) = (new SnapshotCache(file, NullLogger.Instance), new DividedSnapshot(Snapshot(1)));
         first.Apply(last.Whole);
         for (var port = 2; port < 20; port++)
         {
@@ -74,7 +74,7 @@ public sealed class DistributionTests : IDisposable
 
         async Task ExpectAsync(int port)
         {
-            var again = new KeptSnapshot(file, NullLogger.Instance);
+            var again = new SnapshotCache(file, NullLogger.Instance);
             Assert.Equal(port, (await again.RestoreAsync(Cancel))!.Ports[0].Port);
             Assert.Equal(last.Version, again.Version);
         }
@@ -84,11 +84,11 @@ public sealed class DistributionTests : IDisposable
         new([new("a/front", port, 20_000, [])], new Dictionary<string, IReadOnlyList<string>>());
 
     /// <param name="take">Whether that is enough.</param>
-    private async Task FollowAsync(int port, KeptSnapshot kept, Func<SnapshotChange?, bool> take)
+    private async Task FollowAsync(int port, SnapshotCache cache, Func<SnapshotChange?, bool> take)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => SnapshotClient.FollowAsync(
-            new("127.0.0.1", port), folder.FullName, kept.Version,
+            new("127.0.0.1", port), folder.FullName, cache.Version,
             change => take(change) ? end.CancelAsync() : Task.CompletedTask, end.Token));
     }
 

@@ -20,43 +20,43 @@ internal static class SchemaFindings
             target.Warned(FieldPath.Field(path, name), RefusalReason.Malformed, Unknown(name, place))));
         SchemaDefaults.Fill(value, schema);
         return findings.Concat(
-            from breach in SchemaChecker.Check(value, null, schema)
+            from violation in SchemaChecker.Check(value, null, schema)
             // A status is the roles' own, and dropped where an object is applied.
-            where breach.Kind != BreachKind.Unchecked && breach.Path.Split('.')[0] != "status"
-            select target.Refused(breach.Path, ReasonOf(breach), Words(breach)) with
+            where violation.Kind != ViolationKind.Unchecked && violation.Path.Split('.')[0] != "status"
+            select target.Refused(violation.Path, ReasonOf(violation), Words(violation)) with
             {
-                IsOfRule = breach.Kind == BreachKind.Rule,
+                IsOfRule = violation.Kind == ViolationKind.Rule,
             });
     }
 
-    private static RefusalReason ReasonOf(Breach breach) => breach.Kind switch
+    private static RefusalReason ReasonOf(SchemaViolation violation) => violation.Kind switch
     {
-        BreachKind.Type => RefusalReason.Malformed,
-        BreachKind.Required => RefusalReason.Required,
-        BreachKind.Duplicate => RefusalReason.Duplicate,
+        ViolationKind.Type => RefusalReason.Malformed,
+        ViolationKind.Required => RefusalReason.Required,
+        ViolationKind.Duplicate => RefusalReason.Duplicate,
         _ => RefusalReason.OutOfRange,
     };
 
-    private static string Words(Breach breach)
+    private static string Words(SchemaViolation violation)
     {
-        var (value, schema) = (breach.Value, breach.Schema);
+        var (value, schema) = (violation.Value, violation.Schema);
         var count = value is JsonArray list ? list.Count : (value as JsonObject)?.Count;
-        return breach.Kind switch
+        return violation.Kind switch
         {
-            BreachKind.Type when value is null => "the item is empty; add a value, or remove the dash",
-            BreachKind.Type => $"'{value}' is not a {TypeOf(schema)}",
-            BreachKind.Required => $"'{breach.Path.Split('.')[^1]}' is missing; add it",
-            BreachKind.Duplicate => $"'{value}' is listed twice; remove one",
-            BreachKind.Minimum => $"'{value}' is too small; use {schema.Minimum} or more",
-            BreachKind.Maximum => $"'{value}' is too large; use {schema.Maximum} or less",
-            BreachKind.ItemsMin => $"there are {count} items; at least {schema.ItemsMin} required",
-            BreachKind.ItemsMax => $"there are {count} items; at most {schema.ItemsMax} allowed",
-            BreachKind.LengthMin => $"'{value}' is shorter than {schema.LengthMin} characters",
-            BreachKind.LengthMax => $"the text is longer than {schema.LengthMax} characters",
-            BreachKind.Values => $"'{value}' is not one of {string.Join(", ", schema.Values)}",
-            BreachKind.Pattern => $"'{value}' does not match {schema.PatternText}",
-            BreachKind.Format => $"'{value}' does not have the format {schema.Format}",
-            _ => value is JsonValue ? $"'{value}' {breach.Detail}" : breach.Detail,
+            ViolationKind.Type when value is null => "the item is empty; add a value, or remove the dash",
+            ViolationKind.Type => $"'{value}' is not a {TypeOf(schema)}",
+            ViolationKind.Required => $"'{violation.Path.Split('.')[^1]}' is missing; add it",
+            ViolationKind.Duplicate => $"'{value}' is listed twice; remove one",
+            ViolationKind.Minimum => $"'{value}' is too small; use {schema.Minimum} or more",
+            ViolationKind.Maximum => $"'{value}' is too large; use {schema.Maximum} or less",
+            ViolationKind.ItemsMin => $"there are {count} items; at least {schema.ItemsMin} required",
+            ViolationKind.ItemsMax => $"there are {count} items; at most {schema.ItemsMax} allowed",
+            ViolationKind.LengthMin => $"'{value}' is shorter than {schema.LengthMin} characters",
+            ViolationKind.LengthMax => $"the text is longer than {schema.LengthMax} characters",
+            ViolationKind.Values => $"'{value}' is not one of {string.Join(", ", schema.Values)}",
+            ViolationKind.Pattern => $"'{value}' does not match {schema.PatternText}",
+            ViolationKind.Format => $"'{value}' does not have the format {schema.Format}",
+            _ => value is JsonValue ? $"'{value}' {violation.Detail}" : violation.Detail,
         };
     }
 

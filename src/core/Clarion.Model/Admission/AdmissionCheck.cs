@@ -58,8 +58,8 @@ public static class AdmissionCheck
     private static IEnumerable<Refusal> UsesOf(
         ProposedWrite write, Configuration before, Configuration after, IEnumerable<Service> services) => write switch
         {
-            { Before: IPAddressPool } => Uses.OfPool(write.Source, before, after, services),
-            { Before: BfdProfile, After: null } => Uses.OfProfile(write.Source, after),
+            { Before: IPAddressPool } => Dependents.OfPool(write.Source, before, after, services),
+            { Before: BfdProfile, After: null } => Dependents.OfProfile(write.Source, after),
             _ => [],
         };
 

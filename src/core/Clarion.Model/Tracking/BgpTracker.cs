@@ -58,7 +58,7 @@ internal sealed class BgpTracker
             [
                 .. read.Warnings, .. warnings, .. peers.ByAge.SelectMany(peer => peer.Parsed.Warnings),
                 .. rules.ByAge.SelectMany(rule => rule.Parsed.Warnings),
-                .. BgpCopies.Of(sessions), .. BgpCopies.Of(announced, read.Pools),
+                .. BgpDuplicates.Of(sessions), .. BgpDuplicates.Of(announced, read.Pools),
             ],
         };
     }

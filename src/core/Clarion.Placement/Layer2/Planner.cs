@@ -33,7 +33,7 @@ public sealed class Planner
     private readonly ReadyNodes readyNodes = new();
     private readonly Outbox<ReadinessChange> memberChanges = new();
     private readonly Dictionary<ServiceName, ServicePlacement> placements = [];
-    private readonly Affected affected = new();
+    private readonly DirtySet dirty = new();
     private ImmutableSortedSet<NodeName> silent = [];
     private bool hadFirstView;
     private Instant? settlesAt;
@@ -114,23 +114,23 @@ public sealed class Planner
         foreach (var input in inputs)
         {
             if (change.Apply(input))
-                affected.Mark(input, readdressed);
+                dirty.Mark(input, readdressed);
             if (input is PlacementInput.MembersHeard heard)
                 Hear(heard);
             else if (input is PlacementInput.HealthSeen health)
-                (transfers.Health, affected.IsAll, settlesAt) = (health, true, now + PreferenceDelay);
+                (transfers.Health, dirty.IsAll, settlesAt) = (health, true, now + PreferenceDelay);
         }
 
         ClusterState = change.ToClusterState();
         own.Release(ClusterState, change.Freed);
-        affected.Mark(own.Hear(before.Owners, ClusterState.Owners, now, out var hasLost), ClusterState);
+        dirty.Mark(own.Hear(before.Owners, ClusterState.Owners, now, out var hasLost), ClusterState);
         if (hasLost)
             settlesAt = now + PreferenceDelay;
         // A Service that changes its addresses may leave one group and join another.
         foreach (var name in readdressed)
         {
-            affected.Services.UnionWith(before.GroupOf(name));
-            affected.Services.UnionWith(ClusterState.GroupOf(name));
+            dirty.Services.UnionWith(before.GroupOf(name));
+            dirty.Services.UnionWith(ClusterState.GroupOf(name));
         }
     }
 
@@ -138,7 +138,7 @@ public sealed class Planner
     {
         var areHeard = heard is { HearsSpeakers: true, HearsClaims: true };
         // Nobody was waited for until now.
-        affected.IsAll |= areHeard && !awaited.AreHeard;
+        dirty.IsAll |= areHeard && !awaited.AreHeard;
         (awaited.AreHeard, awaited.SuccessorPatience) = (areHeard, heard.SuccessorPatience);
         byLoad.HearsSpeakers = heard.HearsSpeakers;
     }
@@ -146,26 +146,26 @@ public sealed class Planner
     private void PlanAgain(Instant now, Outbox<ServicePlacement> outbox)
     {
         if (orphans.NextDeadline <= now)
-            ClusterState = ClusterState with { L2Rules = orphans.Expire(ClusterState, now, affected.Services) };
-        affected.Mark(own.Expire(now), ClusterState);
-        affected.Mark(handovers.Expire(now), ClusterState);
-        affected.Services.UnionWith(awaited.Expire(now));
-        affected.Services.UnionWith(transfers.Expire(now));
+            ClusterState = ClusterState with { L2Rules = orphans.Expire(ClusterState, now, dirty.Services) };
+        dirty.Mark(own.Expire(now), ClusterState);
+        dirty.Mark(handovers.Expire(now), ClusterState);
+        dirty.Services.UnionWith(awaited.Expire(now));
+        dirty.Services.UnionWith(transfers.Expire(now));
         ApplyMembers(now);
         if (settlesAt <= now)
-            (settlesAt, affected.IsAll) = (null, true);
-        if (affected.IsAll)
-            affected.Services.UnionWith(ClusterState.Services.Keys);
+            (settlesAt, dirty.IsAll) = (null, true);
+        if (dirty.IsAll)
+            dirty.Services.UnionWith(ClusterState.Services.Keys);
         var done = new HashSet<ServiceName>();
-        if (affected.Services.Count > 0)
+        if (dirty.Services.Count > 0)
             PlanServices(done, now, outbox);
-        if (affected.Nodes.Count > 0)
+        if (dirty.Nodes.Count > 0)
             PlanForNodes(done, now, outbox);
         foreach (var (coverage, decision) in byLoad.Place())
             Settle(coverage, decision, now, outbox);
         if (done.Count > 0)
             rebalancing?.Start(now);
-        affected.Clear();
+        dirty.Clear();
     }
 
     private void ApplyMembers(Instant now)
@@ -173,9 +173,9 @@ public sealed class Planner
         if (memberChanges.Count == 0 && ReferenceEquals(silent, readyNodes.Silent))
             return;
         foreach (var change in memberChanges.Items)
-            affected.Nodes.Add(change.Node);
+            dirty.Nodes.Add(change.Node);
         memberChanges.Clear();
-        affected.Nodes.UnionWith(silent.SymmetricExcept(readyNodes.Silent).Where(readyNodes.Current.Contains));
+        dirty.Nodes.UnionWith(silent.SymmetricExcept(readyNodes.Silent).Where(readyNodes.Current.Contains));
         silent = readyNodes.Silent;
         ClusterState = ClusterState.WithReadyNodes(readyNodes.Current, silent);
         rebalancing?.Restart(now);
@@ -184,7 +184,7 @@ public sealed class Planner
     private void PlanServices(HashSet<ServiceName> done, Instant now, Outbox<ServicePlacement> outbox)
     {
         ImmutableArray<NodeFacts> nodes = [.. ClusterState.Nodes.Values];
-        foreach (var name in affected.Services)
+        foreach (var name in dirty.Services)
         {
             if (done.Contains(name))
                 continue;
@@ -203,14 +203,14 @@ public sealed class Planner
     {
         ImmutableArray<NodeFacts> all = [.. ClusterState.Nodes.Values];
         var nodes = ClusterState.Nodes;
-        ImmutableArray<NodeFacts> changed = [.. affected.Nodes.Where(nodes.ContainsKey).Select(name => nodes[name])];
+        ImmutableArray<NodeFacts> changed = [.. dirty.Nodes.Where(nodes.ContainsKey).Select(name => nodes[name])];
         foreach (var name in ClusterState.Services.Keys)
         {
             if (done.Contains(name))
                 continue;
             var group = ClusterState.GroupOf(name);
             var isUntouched = group.Count == 1 && handovers.IsEmpty && placements[name].Owner is { } last
-                && !affected.Nodes.Contains(last);
+                && !dirty.Nodes.Contains(last);
             var inQuestion = isUntouched ? changed.Add(nodes[placements[name].Owner!.Value]) : all;
             PlanGroup(group, inQuestion, done, now, outbox);
         }

@@ -78,9 +78,9 @@ internal sealed class PathTable
 
     private sealed record Candidate(HttpRule Rule, HttpRouteMatch Match)
     {
-        private readonly WantedValue path = new(Match.Path?.Type, Match.Path?.Value ?? "/");
-        private readonly (string Name, WantedValue Value)[] headers = Read(Match.Headers);
-        private readonly (string Name, WantedValue Value)[] parameters = Read(Match.QueryParams);
+        private readonly StringMatcher path = new(Match.Path?.Type, Match.Path?.Value ?? "/");
+        private readonly (string Name, StringMatcher Value)[] headers = Read(Match.Headers);
+        private readonly (string Name, StringMatcher Value)[] parameters = Read(Match.QueryParams);
 
         public string Path => LastElement is null ? Match.Path?.Value ?? "/" : "/";
 
@@ -88,7 +88,7 @@ internal sealed class PathTable
 
         public bool IsExact => Match.Path?.Type == "Exact";
 
-        public bool IsExpression => Match.Path?.Type == WantedValue.RegularExpression;
+        public bool IsExpression => Match.Path?.Type == StringMatcher.RegularExpression;
 
         public bool Matches(IRequestFacts request)
         {
@@ -113,7 +113,7 @@ internal sealed class PathTable
             return !IsExpression || path.Matches(request.Path);
         }
 
-        private static (string Name, WantedValue Value)[] Read(IReadOnlyList<HttpValueMatch>? matches) =>
-            [.. (matches ?? []).Select(match => (match.Name, new WantedValue(match.Type, match.Value)))];
+        private static (string Name, StringMatcher Value)[] Read(IReadOnlyList<HttpValueMatch>? matches) =>
+            [.. (matches ?? []).Select(match => (match.Name, new StringMatcher(match.Type, match.Value)))];
     }
 }

@@ -79,7 +79,7 @@ internal static class RuleLimits
     private static string? FindUnsupported(string? type, string value) => type switch
     {
         null or "Exact" or "PathPrefix" or HttpRule.LastElement => null,
-        WantedValue.RegularExpression => WantedValue.FindProblem(value) is { } problem
+        StringMatcher.RegularExpression => StringMatcher.FindProblem(value) is { } problem
             ? $"has the regular expression '{value}', which {problem}" : null,
         _ => $"has a match of type {type}",
     };

@@ -122,8 +122,8 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     private static HttpRouteMatch ToHttp(GrpcRouteMatch match) => new(
         match.Method switch
         {
-            { Type: WantedValue.RegularExpression } method => new(
-                WantedValue.RegularExpression, $"/(?:{method.Service ?? "[^/]+"})/(?:{method.Method ?? "[^/]+"})"),
+            { Type: StringMatcher.RegularExpression } method => new(
+                StringMatcher.RegularExpression, $"/(?:{method.Service ?? "[^/]+"})/(?:{method.Method ?? "[^/]+"})"),
             { Service: { } service, Method: { } method } => new("Exact", $"/{service}/{method}"),
             { Service: { } service } => new("PathPrefix", $"/{service}"),
             { Method: { } method } => new(HttpRule.LastElement, method),

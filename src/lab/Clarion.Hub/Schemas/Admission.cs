@@ -137,8 +137,8 @@ internal sealed class Admission
         SchemaDefaults.Fill(value, schema);
         KindDefaults.Fill(kind, value);
         MetadataRules.Check(value.Metadata(), kind, causes);
-        foreach (var breach in SchemaChecker.Check(value, stored, schema))
-            causes.Add(breach);
+        foreach (var violation in SchemaChecker.Check(value, stored, schema))
+            causes.Add(violation);
         var refusal = causes.IsEmpty
             ? null
             : ApiFailure.Invalid(kind, value.Metadata().TextOrEmpty("name"), causes.All);

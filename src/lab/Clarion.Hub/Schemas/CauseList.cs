@@ -49,57 +49,57 @@ internal sealed class CauseList
     public void TooLong(string field, int bytesMax) =>
         causes.Add(new("FieldValueTooLong", $"Too long: may not be more than {bytesMax} bytes", field));
 
-    public void Add(Breach breach)
+    public void Add(SchemaViolation violation)
     {
-        var (path, value, schema) = (breach.Path, breach.Value, breach.Schema);
-        switch (breach.Kind)
+        var (path, value, schema) = (violation.Path, violation.Value, violation.Schema);
+        switch (violation.Kind)
         {
-            case BreachKind.Required:
+            case ViolationKind.Required:
                 Required(path);
                 break;
-            case BreachKind.Type:
+            case ViolationKind.Type:
                 var type = TypeCheck.NameOf(value);
                 causes.Add(new(
                     "FieldValueTypeInvalid",
                     $"Invalid value: \"{type}\": {path} in body must be of type {schema.TypeName}: \"{type}\"", path));
                 break;
-            case BreachKind.Values:
+            case ViolationKind.Values:
                 var supported = string.Join(", ", schema.Values.Select(text => $"\"{text}\""));
                 causes.Add(Cause.NotSupported(path, Text(value), supported));
                 break;
-            case BreachKind.Duplicate:
+            case ViolationKind.Duplicate:
                 causes.Add(new("FieldValueDuplicate", $"Duplicate value: {Text(value)}", path));
                 break;
-            case BreachKind.LengthMax:
+            case ViolationKind.LengthMax:
                 TooLong(path, schema.LengthMax!.Value);
                 break;
-            case BreachKind.ItemsMax:
+            case ViolationKind.ItemsMax:
                 causes.Add(new(
                     "FieldValueTooMany", $"Too many: {Count(value)}: must have at most {schema.ItemsMax} items", path));
                 break;
-            case BreachKind.ItemsMin:
+            case ViolationKind.ItemsMin:
                 Invalid(path, Count(value), $"{path} in body should have at least {schema.ItemsMin} items");
                 break;
-            case BreachKind.Format:
+            case ViolationKind.Format:
                 var text = Text(value);
                 causes.Add(new(
                     "FieldValueTypeInvalid",
                     $"Invalid value: {text}: {path} in body must be of type {schema.Format}: {text}", path));
                 break;
-            case BreachKind.Junction:
-                Invalid("<nil>", "", $"\"{path}\" {breach.Detail}");
+            case ViolationKind.Junction:
+                Invalid("<nil>", "", $"\"{path}\" {violation.Detail}");
                 break;
-            case BreachKind.Rule:
-                Rule(breach);
+            case ViolationKind.Rule:
+                Rule(violation);
                 break;
-            case BreachKind.Unchecked when schema.IsBuiltIn:
+            case ViolationKind.Unchecked when schema.IsBuiltIn:
                 break;
-            case BreachKind.Unchecked:
+            case ViolationKind.Unchecked:
                 Invalid("<nil>", null, "some validation rules were not checked because the object was invalid; "
                     + "correct the existing errors to complete validation");
                 break;
             default:
-                Invalid(path, value, Bound(breach));
+                Invalid(path, value, Bound(violation));
                 break;
         }
     }
@@ -107,21 +107,21 @@ internal sealed class CauseList
     /// <summary>A value as Go prints it in an error: as JSON.</summary>
     public static string Text(JsonNode? value) => value?.ToJsonString(Plain) ?? "null";
 
-    private void Rule(Breach breach)
+    private void Rule(SchemaViolation violation)
     {
-        if (breach.Reason == "FieldValueRequired")
-            Required(breach.Path, breach.Detail);
-        else if (breach.Reason == "FieldValueForbidden")
-            Forbidden(breach.Path, breach.Detail);
-        else if (breach.Value is JsonObject or JsonArray)
-            causes.Add(new(breach.Reason, $"Invalid value: {breach.Detail}", breach.Path));
+        if (violation.Reason == "FieldValueRequired")
+            Required(violation.Path, violation.Detail);
+        else if (violation.Reason == "FieldValueForbidden")
+            Forbidden(violation.Path, violation.Detail);
+        else if (violation.Value is JsonObject or JsonArray)
+            causes.Add(new(violation.Reason, $"Invalid value: {violation.Detail}", violation.Path));
         else
-            Invalid(breach.Path, breach.Value, breach.Detail);
+            Invalid(violation.Path, violation.Value, violation.Detail);
     }
 
-    private static string Bound(Breach breach)
+    private static string Bound(SchemaViolation violation)
     {
-        var schema = breach.Schema;
+        var schema = violation.Schema;
         if (schema.IsBuiltIn)
         {
             return schema.Maximum is { } most
@@ -129,11 +129,11 @@ internal sealed class CauseList
                 : $"must be greater than or equal to {schema.Minimum}";
         }
 
-        return $"{breach.Path} in body " + breach.Kind switch
+        return $"{violation.Path} in body " + violation.Kind switch
         {
-            BreachKind.Minimum => $"should be greater than or equal to {schema.Minimum}",
-            BreachKind.Maximum => $"should be less than or equal to {schema.Maximum}",
-            BreachKind.LengthMin => $"should be at least {schema.LengthMin} chars long",
+            ViolationKind.Minimum => $"should be greater than or equal to {schema.Minimum}",
+            ViolationKind.Maximum => $"should be less than or equal to {schema.Maximum}",
+            ViolationKind.LengthMin => $"should be at least {schema.LengthMin} chars long",
             _ => $"should match '{schema.PatternText}'",
         };
     }

@@ -63,8 +63,8 @@ internal static class MetadataRules
 
         CheckAnnotations(metadata.Object("annotations"), causes);
         CheckFinalizers(metadata.Array("finalizers"), kind, causes);
-        foreach (var breach in SchemaChecker.Check(metadata, null, CoreSchemas.ObjectMeta, "metadata"))
-            causes.Add(breach);
+        foreach (var violation in SchemaChecker.Check(metadata, null, CoreSchemas.ObjectMeta, "metadata"))
+            causes.Add(violation);
     }
 
     private static void CheckForm(string format, string text, string path, CauseList causes)

@@ -12,7 +12,7 @@ internal sealed class EventBudget(TimeProvider time)
 
     public static readonly TimeSpan Refill = TimeSpan.FromMinutes(5);
 
-    private readonly RecentlyUsed<ObjectReference, (double Left, Instant At)> spent = new(ObjectLimit);
+    private readonly LruCache<ObjectReference, (double Left, Instant At)> spent = new(ObjectLimit);
 
     /// <summary>Takes one from the budget of an object, if there is one; its version is not to be set.</summary>
     public bool TrySpend(ObjectReference involved)

@@ -20,7 +20,7 @@ internal sealed class EventWriter(KubernetesClient client, EventSource source, T
     /// <summary>A name has at most 253 characters; a dot and 16 digits are ours.</summary>
     private const int ObjectNameLimit = 253 - 17;
 
-    private readonly RecentlyUsed<EventContent, (ObjectKey Key, int Count)> known = new(KnownLimit);
+    private readonly LruCache<EventContent, (ObjectKey Key, int Count)> known = new(KnownLimit);
     private long lastNumber;
     private ApiErrorReason? lastLoss;
 

@@ -46,7 +46,7 @@ internal static class ProxyTrust
         if (certificate is null)
             return false;
         using var chain = new X509Chain();
-        chain.ChainPolicy = Authorities.PolicyOf(new X509Certificate2Collection(authority));
+        chain.ChainPolicy = TrustedCas.PolicyOf(new X509Certificate2Collection(authority));
         using var whole = X509CertificateLoader.LoadCertificate(certificate.GetRawCertData());
         return chain.Build(whole);
     }

@@ -41,7 +41,7 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
         {
             ServerCertificate = own,
             ClientCertificateRequired = true,
-            CertificateChainPolicy = Authorities.PolicyOf((string?)null),
+            CertificateChainPolicy = TrustedCas.PolicyOf((string?)null),
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = [SnapshotMessages.Changes],
             RemoteCertificateValidationCallback = (_, certificate, _, _) => ProxyTrust.IsOurs(certificate, authority),

@@ -33,7 +33,7 @@ public sealed class GatewayProxy(
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     private readonly RequestStatistics statistics = new();
-    private readonly KeptSnapshot kept = new(snapshotFile, logger);
+    private readonly SnapshotCache cache = new(snapshotFile, logger);
     private bool hasSnapshot;
 
     /// <summary>How long it takes to end at most.</summary>
@@ -50,7 +50,7 @@ public sealed class GatewayProxy(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await using var server = new ProxyServer(logger, statistics, hasAccessLog);
-        if (await kept.RestoreAsync(cancellationToken) is { } saved)
+        if (await cache.RestoreAsync(cancellationToken) is { } saved)
             await TryServeAsync(server, saved);
         await FollowAsync(server, cancellationToken);
         server.BeginToEnd();
@@ -65,10 +65,10 @@ public sealed class GatewayProxy(
         {
             try
             {
-                await SnapshotClient.FollowAsync(controller, credentials, kept.Version, async change =>
+                await SnapshotClient.FollowAsync(controller, credentials, cache.Version, async change =>
                 {
                     failures = 0;
-                    await (change is null ? server.OpenPortsAsync() : TryServeAsync(server, kept.Apply(change)));
+                    await (change is null ? server.OpenPortsAsync() : TryServeAsync(server, cache.Apply(change)));
                 }, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -94,7 +94,7 @@ public sealed class GatewayProxy(
         }
         catch (Exception problem)
         {
-            kept.Forget();
+            cache.Forget();
             Log.SnapshotNotServed(logger, problem);
             return;
         }

@@ -21,7 +21,7 @@ internal sealed class PeerLoop(DesiredSession first, BfdThread bfd, TimeProvider
     private readonly List<PeerConnection> connections = [];
     private readonly byte[] message = new byte[ushort.MaxValue];
     private readonly SessionWatch watch = new(bfd);
-    private readonly SegmentWatch segments = new();
+    private readonly DroppedSegmentMonitor segments = new();
     private PeerConnector? connector;
     private DesiredSession wanted = first;
     private PeerStatus status = PeerStatus.Of(first.Peer, PeerState.Idle);

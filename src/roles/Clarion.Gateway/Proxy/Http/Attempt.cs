@@ -14,7 +14,7 @@ internal sealed class Attempt(Exchange exchange)
     public string Target { get; set; } = "";
 
     /// <summary>Keeps the body; null: it is not needed again.</summary>
-    public KeptBody? Kept { get; set; }
+    public ReplayBuffer? Replay { get; set; }
 
     /// <summary>Statuses of which the client is not to hear; null: none.</summary>
     public IReadOnlyList<int>? Refused { get; set; }
@@ -24,11 +24,11 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Of HTTP/1.1 the connection tells it, once for all its requests.</summary>
     public CancellationToken ClientGone =>
-        Context.Request.Protocol == "HTTP/2" ? Context.RequestAborted : exchange.Arrival.Closed;
+        Context.Request.Protocol == "HTTP/2" ? Context.RequestAborted : exchange.Downstream.Closed;
 
     /// <summary>Null: the request has none.</summary>
     public RequestBody? OpenBody() =>
-        Forwarder.HasBody(Context) ? new(Context.Request, Kept, exchange.BodyLengthMax) : null;
+        Forwarder.HasBody(Context) ? new(Context.Request, Replay, exchange.BodyLengthMax) : null;
 }
 
 /// <summary>How a try to have a request answered ended.</summary>

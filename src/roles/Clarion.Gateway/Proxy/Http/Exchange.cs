@@ -18,11 +18,11 @@ internal sealed class Exchange
     public Attempt Attempt => field ??= new(this);
 
     /// <summary>Of its connection.</summary>
-    public Arrival Arrival => field ??= Context.Features.GetRequiredFeature<Arrival>();
+    public DownstreamConnection Downstream => field ??= Context.Features.GetRequiredFeature<DownstreamConnection>();
 
     /// <summary>Whom trusted proxies name, or else the other end of the connection.</summary>
     [AllowNull]
-    public ClientAddress Client { get => field ?? Arrival.Peer; set; }
+    public ClientAddress Client { get => field ?? Downstream.Peer; set; }
 
     /// <summary>What it is served by, from when its port is known, whatever comes into force later.</summary>
     public ServedSnapshot Snapshot { get; set; } = null!;
@@ -74,7 +74,7 @@ internal sealed class Exchange
     public void End()
     {
         Context.Uninitialize();
-        (Client, Snapshot, Port, Span, Vouched, Attempt.Kept) = (null, null!, null!, null, null, null);
+        (Client, Snapshot, Port, Span, Vouched, Attempt.Replay) = (null, null!, null!, null, null, null);
         (Rule, Backend, Partner, Pod, Reason) = (null, null, null, null, null);
     }
 }

@@ -24,14 +24,14 @@ internal static class ForwardedHeaders
     {
         var request = exchange.Context.Request;
         var headers = request.Headers;
-        (headers[For], headers[Proto], headers[Host]) = (exchange.Arrival.Peer.Text, request.Scheme, headers.Host);
+        (headers[For], headers[Proto], headers[Host]) = (exchange.Downstream.Peer.Text, request.Scheme, headers.Host);
     }
 
     /// <summary>Believes what a trusted proxy says, and adds to it.</summary>
     public static void Extend(Exchange exchange)
     {
         var request = exchange.Context.Request;
-        var (headers, peer) = (request.Headers, exchange.Arrival.Peer.Text);
+        var (headers, peer) = (request.Headers, exchange.Downstream.Peer.Text);
         var chain = headers[For].ToString();
         exchange.Client = FindClient(chain, exchange.Port.TrustedProxies ?? []);
         headers[For] = chain.Length == 0 ? peer : $"{chain}, {peer}";

@@ -69,7 +69,8 @@ internal static class HeaderRules
     {
         var headers = exchange.Context.Request.Headers;
         exchange.IsWebSocket = WebSocketRelay.IsWanted(exchange.Context);
-        var isTrusted = exchange.Port.TrustedProxies is { } all && SourceRanges.Admit(all, exchange.Arrival.Peer.Value);
+        var isTrusted = exchange.Port.TrustedProxies is { } all
+            && SourceRanges.Admit(all, exchange.Downstream.Peer.Value);
         var connection = headers.Connection is [] or ["keep-alive"] ? NoneNamed : NamedIn(headers.Connection);
         foreach (var (name, _) in ListOf(headers))
         {

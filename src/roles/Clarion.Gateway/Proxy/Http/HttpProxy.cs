@@ -16,22 +16,22 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 {
     private readonly Func<ServedSnapshot> current;
     private readonly Action<Exchange> onEnd;
-    private readonly Spread spread = new();
+    private readonly WeightedPicker picker = new();
     private readonly Authorizer authorizer;
-    private readonly Delivery delivery;
+    private readonly RetryingForwarder forwarder;
 
     /// <param name="current">The snapshot in force.</param>
     /// <param name="onEnd">Told of each request when it has ended; must not block.</param>
     public HttpProxy(Func<ServedSnapshot> current, Action<Exchange> onEnd)
     {
         (this.current, this.onEnd) = (current, onEnd);
-        (authorizer, delivery) = (new(spread), new(spread));
+        (authorizer, forwarder) = (new(picker), new(picker));
     }
 
     /// <summary>Whether clients of HTTP/1.1 are told to come with another connection next time.</summary>
     public bool IsEnding { get; set; }
 
-    public void Dispose() => delivery.Dispose();
+    public void Dispose() => forwarder.Dispose();
 
     public Exchange CreateContext(IFeatureCollection contextFeatures)
     {
@@ -70,8 +70,8 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         if (!RequestTarget.IsValid(raw) || !HeaderRules.HasClearEnd(context.Request))
             return Refuse(exchange, StatusCodes.Status400BadRequest, AnswerReason.BadRequest);
         (exchange.Target, exchange.Snapshot) = (RequestTarget.Of(raw), current());
-        if (exchange.Snapshot.Find(exchange.Arrival.ProxyPort) is not var (port, table)
-            || port.Gateway != exchange.Arrival.Gateway)
+        if (exchange.Snapshot.Find(exchange.Downstream.ProxyPort) is not var (port, table)
+            || port.Gateway != exchange.Downstream.Gateway)
             return Refuse(exchange, StatusCodes.Status404NotFound, AnswerReason.NoRoute);
         exchange.Port = port;
         HeaderRules.Prepare(exchange);
@@ -120,7 +120,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         if (rule.Filters.Count > 0)
         {
             if (rule.Filters.FirstOrDefault(filter => filter.Cors is not null)?.Cors is { } cors
-                && CrossOrigin.Answer(context, cors))
+                && Cors.Answer(context, cors))
                 return Task.CompletedTask;
             if (rule.Filters.FirstOrDefault(filter => filter.RequestRedirect is not null)
                 ?.RequestRedirect is { } redirect)
@@ -133,8 +133,9 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
             }
         }
 
-        var resumed = rule.Session is null ? null : Sessions.Resume(exchange, exchange.Snapshot, rule, rule.Session);
-        if ((resumed ?? spread.Choose(rule.Backends)) is not { Name: not null } backend)
+        var resumed = rule.Session is null ? null
+            : StickySessions.Resume(exchange, exchange.Snapshot, rule, rule.Session);
+        if ((resumed ?? picker.Choose(rule.Backends)) is not { Name: not null } backend)
         {
             // gRPC knows the first as UNAVAILABLE.
             return Refuse(
@@ -153,7 +154,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         var rule = exchange.Rule!;
         var target = rule.Filters.Count + backend.Filters.Count == 0 ? exchange.Target
             : Apply([.. rule.Filters, .. backend.Filters], exchange.Context, rule, exchange.Target);
-        return delivery.RunAsync(exchange, rule, backend, target);
+        return forwarder.RunAsync(exchange, rule, backend, target);
     }
 
     /// <returns>The target for the pod.</returns>

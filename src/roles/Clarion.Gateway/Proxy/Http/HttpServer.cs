@@ -83,12 +83,12 @@ internal sealed class HttpServer : IDisposable
 
     /// <summary>The connection is the server's once this has returned.</summary>
     public async Task HandOverAsync(
-        Socket client, Arrival arrival, PortProtocol protocol, CancellationToken cancellationToken)
+        Socket client, DownstreamConnection downstream, PortProtocol protocol, CancellationToken cancellationToken)
     {
         var endpoint = protocol == PortProtocol.Tls ? tls
             : await FirstBytes.ReadAsync<bool>(client, TryFindHttp2, cancellationToken) ? http2 : http1;
         var connection = contexts.Create(client);
-        connection.Features.Set(arrival with { Closed = connection.ConnectionClosed });
+        connection.Features.Set(downstream with { Closed = connection.ConnectionClosed });
         try
         {
             await endpoint.HandOverAsync(connection, cancellationToken);
@@ -133,7 +133,7 @@ internal sealed class HttpServer : IDisposable
     /// <summary>Shows a client the certificate of the listener that it asks for, and asks for its own.</summary>
     private ValueTask<SslServerAuthenticationOptions> TlsOptionsOf(TlsHandshakeCallbackContext client)
     {
-        var port = client.Connection.Features.Get<Arrival>()!.ProxyPort;
+        var port = client.Connection.Features.Get<DownstreamConnection>()!.ProxyPort;
         var host = client.ClientHelloInfo.ServerName;
         var snapshot = current();
         if (snapshot.Find(port)?.Table.FindListener(host) is not { } listener
@@ -147,7 +147,7 @@ internal sealed class HttpServer : IDisposable
         if (listener.Clients is { } wanted)
         {
             options.ClientCertificateRequired = true;
-            options.CertificateChainPolicy = Authorities.PolicyOf(wanted.Authorities);
+            options.CertificateChainPolicy = TrustedCas.PolicyOf(wanted.Authorities);
             options.RemoteCertificateValidationCallback = (_, shown, _, errors) =>
                 wanted.AllowsAny || (shown is not null && errors == SslPolicyErrors.None);
             // Another port may have let the client in without.

@@ -4,16 +4,16 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>A request's body on its way to a backend.</summary>
-/// <param name="kept">Keeps what passes, and gives first what has passed already; null: nothing is kept.</param>
+/// <param name="replay">Keeps what passes, and gives first what has passed already; null: nothing is kept.</param>
 /// <param name="lengthMax">In bytes.</param>
-internal sealed class RequestBody(HttpRequest request, KeptBody? kept, long lengthMax) : HttpContent
+internal sealed class RequestBody(HttpRequest request, ReplayBuffer? replay, long lengthMax) : HttpContent
 {
     private readonly CancellationTokenSource end = new();
     private readonly TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int begun;
 
     /// <summary>Whether the request can be sent again: none of it has been read, or it has been kept.</summary>
-    public bool IsRepeatable => Fault is null && (Volatile.Read(ref begun) == 0 || kept is { IsLost: false });
+    public bool IsRepeatable => Fault is null && (Volatile.Read(ref begun) == 0 || replay is { IsLost: false });
 
     /// <summary>What is wrong with what the client has sent; null: nothing.</summary>
     public Outcome? Fault { get; private set; }
@@ -45,7 +45,7 @@ internal sealed class RequestBody(HttpRequest request, KeptBody? kept, long leng
         catch (BadHttpRequestException problem)
         {
             Fault = problem.StatusCode == StatusCodes.Status413PayloadTooLarge ? Outcome.TooLarge : Outcome.Malformed;
-            kept?.IsLost = true;
+            replay?.IsLost = true;
             throw;
         }
         finally
@@ -63,9 +63,9 @@ internal sealed class RequestBody(HttpRequest request, KeptBody? kept, long leng
     /// <summary>What the client sends in pieces the backend is to get in pieces, the headers before all.</summary>
     private async Task CopyAsync(Stream stream, CancellationToken cancellationToken)
     {
-        if (kept is { Bytes.Length: > 0 })
-            await stream.WriteAsync(kept.Bytes, cancellationToken);
-        if (kept?.IsWhole == true)
+        if (replay is { Bytes.Length: > 0 })
+            await stream.WriteAsync(replay.Bytes, cancellationToken);
+        if (replay?.IsWhole == true)
             return;
         if (!request.BodyReader.TryRead(out var read))
         {
@@ -73,14 +73,14 @@ internal sealed class RequestBody(HttpRequest request, KeptBody? kept, long leng
             read = await request.BodyReader.ReadMoreAsync(cancellationToken);
         }
 
-        for (long length = kept?.Bytes.Length ?? 0; ;)
+        for (long length = replay?.Bytes.Length ?? 0; ;)
         {
             try
             {
                 length += read.Buffer.Length;
                 if (length > lengthMax)
                     throw new BadHttpRequestException("the body is too long", StatusCodes.Status413PayloadTooLarge);
-                kept?.Add(read.Buffer, read.IsCompleted);
+                replay?.Add(read.Buffer, read.IsCompleted);
                 foreach (var piece in read.Buffer)
                     await stream.WriteAsync(piece, cancellationToken);
             }

@@ -4,7 +4,7 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Sends copies of requests, whose answers nobody hears (filter RequestMirror).</summary>
-internal sealed class RequestMirrors(Spread spread)
+internal sealed class RequestMirrors(WeightedPicker picker)
 {
     /// <summary>Requests that nobody waits for; more are not made.</summary>
     private const int MirroredMax = 1_000;
@@ -16,24 +16,24 @@ internal sealed class RequestMirrors(Spread spread)
     /// <summary>Those whose share a request belongs to; null: none.</summary>
     public List<Mirror>? Choose(HttpRule rule, WeightedBackend backend) =>
         rule.Mirrors.Count + backend.Mirrors.Count > 0 && rule.Mirrors.Concat(backend.Mirrors)
-            .Where(mirror => spread.Choose(mirror.Denominator) < mirror.Numerator).ToList() is { Count: > 0 } chosen
+            .Where(mirror => picker.Choose(mirror.Denominator) < mirror.Numerator).ToList() is { Count: > 0 } chosen
             ? chosen : null;
 
     /// <summary>Of a request that has been answered. One whose body was too long for keeping is not copied.</summary>
     public void Send(Exchange exchange, List<Mirror> mirrors)
     {
-        if (exchange.Attempt.Kept is null or { IsWhole: true, IsLost: false })
-            mirrors.ForEach(mirror => Send(exchange, mirror, exchange.Attempt.Kept));
+        if (exchange.Attempt.Replay is null or { IsWhole: true, IsLost: false })
+            mirrors.ForEach(mirror => Send(exchange, mirror, exchange.Attempt.Replay));
     }
 
-    private void Send(Exchange exchange, Mirror mirror, KeptBody? kept)
+    private void Send(Exchange exchange, Mirror mirror, ReplayBuffer? replay)
     {
-        if (exchange.Snapshot.PodsOf(mirror.Name).Choose(spread) is not { } pod)
+        if (exchange.Snapshot.PodsOf(mirror.Name).Choose(picker) is not { } pod)
             return;
         var upstream = exchange.Snapshot.UpstreamOf(mirror.Name, exchange.Port);
         var message = Forwarder.MessageOf(
             exchange.Context, upstream, pod, Forwarder.VersionOf(mirror.HasHttp2), exchange.Attempt.Target,
-            kept is null ? null : new ReadOnlyMemoryContent(kept.Bytes));
+            replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes));
         if (Interlocked.Increment(ref mirrored) <= MirroredMax)
         {
             _ = SendAsync(upstream, message);

@@ -14,7 +14,7 @@ internal sealed class StreamProxy
     /// <summary>For the handshakes with both ends.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    private readonly Spread spread = new();
+    private readonly WeightedPicker picker = new();
     private int connections;
 
     /// <summary>Those that are open.</summary>
@@ -25,8 +25,8 @@ internal sealed class StreamProxy
     public async Task ServeAsync(
         Socket client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule)
     {
-        if (spread.Choose(rule.Backends) is not { Name: { } backend }
-            || snapshot.PodsOf(backend).Choose(spread) is null)
+        if (picker.Choose(rule.Backends) is not { Name: { } backend }
+            || snapshot.PodsOf(backend).Choose(picker) is null)
         {
             client.Dispose();
             return;
@@ -44,7 +44,7 @@ internal sealed class StreamProxy
         PodPort? pod = null;
         for (var i = 0; i < TriesMax; i++)
         {
-            pod = snapshot.PodsOf(backend).Choose(spread, pod);
+            pod = snapshot.PodsOf(backend).Choose(picker, pod);
             if (pod is null || await PodConnector.TryConnectAsync(pod, patience.Token) is not { } socket)
                 continue;
             pod.Begin();

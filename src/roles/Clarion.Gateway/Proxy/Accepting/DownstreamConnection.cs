@@ -6,7 +6,7 @@ namespace Clarion.Gateway.Proxy.Accepting;
 /// <param name="ProxyPort">Tells the Gateway and its port.</param>
 /// <param name="Gateway">That had the port then. The connection may outlive it, and is good for no other.</param>
 /// <param name="Peer">The other end, or whom a trusted one has named by the PROXY protocol.</param>
-internal sealed record Arrival(int ProxyPort, string Gateway, ClientAddress Peer)
+internal sealed record DownstreamConnection(int ProxyPort, string Gateway, ClientAddress Peer)
 {
     /// <summary>Cancelled when the client has gone.</summary>
     public CancellationToken Closed { get; init; }

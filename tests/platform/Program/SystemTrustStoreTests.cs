@@ -8,7 +8,7 @@ namespace Clarion.Tests.Platform.Program;
 
 /// <summary>The authorities that the machine trusts, on a cluster that has its own.</summary>
 [Trait("needs", "program")]
-public sealed class MachineAuthorityTests(HubFixture api) : IDisposable
+public sealed class SystemTrustStoreTests(HubFixture api) : IDisposable
 {
     /// <summary>In memory: there the time of reading a file is kept, if the one before lies a day back.</summary>
     private readonly string authorities = $"/dev/shm/clarion-{Environment.ProcessId}";

@@ -6,17 +6,18 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Has a request answered by one of a backend's pods, within the limits of its rule.</summary>
-internal sealed class Delivery : IDisposable
+internal sealed class RetryingForwarder : IDisposable
 {
     /// <summary>Pods that a request is tried with while none can be connected to.</summary>
     private const int ConnectionsMax = 3;
 
-    private readonly Spread spread;
+    private readonly WeightedPicker picker;
     private readonly ConnectionWatch watch = new();
     private readonly Http1Exchange http1;
     private readonly RequestMirrors mirrors;
 
-    public Delivery(Spread spread) => (this.spread, http1, mirrors) = (spread, new(watch), new(spread));
+    public RetryingForwarder(WeightedPicker picker) =>
+        (this.picker, http1, mirrors) = (picker, new(watch), new(picker));
 
     public void Dispose() => watch.Dispose();
 
@@ -26,7 +27,7 @@ internal sealed class Delivery : IDisposable
         var (attempt, copies) = (exchange.Attempt, mirrors.Choose(rule, backend));
         attempt.Target = target;
         if ((rule.Retry is not null || copies is not null) && Forwarder.HasBody(exchange.Context))
-            attempt.Kept = new();
+            attempt.Replay = new();
         var (left, unsent) = (rule.Retry?.Attempts ?? 0, 0);
         while (TryChoosePod(exchange, rule, backend))
         {
@@ -36,7 +37,7 @@ internal sealed class Delivery : IDisposable
             try
             {
                 outcome = await TryAsync(exchange, backend);
-                if (outcome == Outcome.Stale && attempt.Kept is not { IsLost: true })
+                if (outcome == Outcome.Stale && attempt.Replay is not { IsLost: true })
                     outcome = await http1.ConnectAndTryAsync(attempt);
             }
             finally
@@ -49,7 +50,7 @@ internal sealed class Delivery : IDisposable
             if (outcome == Outcome.NotSent)
                 attempt.Pod.MarkUnreachable();
             var isFree = outcome == Outcome.NotSent && ++unsent < ConnectionsMax;
-            if (outcome is Outcome.Lost or Outcome.Malformed or Outcome.TooLarge || attempt.Kept is { IsLost: true }
+            if (outcome is Outcome.Lost or Outcome.Malformed or Outcome.TooLarge || attempt.Replay is { IsLost: true }
                 || (!isFree && left-- <= 0)
                 || TimeProvider.System.GetTimestamp() >= After(rule.Timeout, exchange.Begin))
             {
@@ -73,7 +74,7 @@ internal sealed class Delivery : IDisposable
     {
         var last = exchange.Pod is null ? null : exchange.Attempt.Pod;
         var pod = last is null && exchange.Partner is { IsUnreachable: false } partner ? partner
-            : exchange.Snapshot.PodsOf(backend.Name!).Choose(spread, last);
+            : exchange.Snapshot.PodsOf(backend.Name!).Choose(picker, last);
         if (pod is null)
         {
             exchange.Refuse(StatusCodes.Status503ServiceUnavailable, AnswerReason.NoReadyPod);

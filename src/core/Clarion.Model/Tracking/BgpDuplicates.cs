@@ -7,7 +7,7 @@ using Clarion.Model.Selectors;
 namespace Clarion.Model.Tracking;
 
 /// <summary>Objects that say what another one says already: harmless, and seldom meant.</summary>
-internal static class BgpCopies
+internal static class BgpDuplicates
 {
     /// <param name="peers">The oldest first.</param>
     public static IEnumerable<Refusal> Of(ImmutableArray<Peer> peers) =>

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>What has passed of a request's body, kept for whoever gets it, too.</summary>
-internal sealed class KeptBody
+internal sealed class ReplayBuffer
 {
     private const int LengthMax = 64 * 1024;
 

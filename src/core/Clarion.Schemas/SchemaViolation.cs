@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Clarion.Schemas;
 
 /// <summary>What of a schema a value does not keep to.</summary>
-public enum BreachKind
+public enum ViolationKind
 {
     Type,
     Required,
@@ -32,7 +32,7 @@ public enum BreachKind
 /// </summary>
 /// <param name="Path">The field, for example <c>spec.ports[0].port</c>.</param>
 /// <param name="Value">What stands there; of a duplicate: what identifies it.</param>
-public sealed record Breach(BreachKind Kind, string Path, JsonNode? Value, SchemaNode Schema)
+public sealed record SchemaViolation(ViolationKind Kind, string Path, JsonNode? Value, SchemaNode Schema)
 {
     /// <summary>Of rules and junctions: the sentence that goes with it.</summary>
     public string Detail { get; init; } = "";

@@ -3,7 +3,7 @@ using Clarion.Linux.Processes;
 namespace Clarion.CommandLine;
 
 /// <summary>How a process that answers once and ends uses the machine.</summary>
-internal static class ShortLife
+internal static class OneShotTuning
 {
     /// <summary>An answer about 2,000 Services takes 55 MB; only what is used becomes resident. In bytes.</summary>
     private const long Budget = 128 << 20;

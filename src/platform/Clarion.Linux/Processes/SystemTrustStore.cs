@@ -3,7 +3,7 @@ using Clarion.Linux.Calls;
 namespace Clarion.Linux.Processes;
 
 /// <summary>The certificate authorities that the machine trusts, where OpenSSL finds them.</summary>
-public static class MachineAuthorities
+public static class SystemTrustStore
 {
     /// <summary>
     /// For a process that trusts none of them. .NET reads them all, some hundred files, before it looks at any

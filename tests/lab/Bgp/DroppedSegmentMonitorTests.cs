@@ -3,7 +3,7 @@ using Clarion.Tests.Lab.Network;
 namespace Clarion.Tests.Lab.Bgp;
 
 /// <summary>What a node knows of a router that connects to it and is not let in.</summary>
-public sealed class SegmentWatchTests
+public sealed class DroppedSegmentMonitorTests
 {
     [Theory]
     [InlineData("one", "other", "a peer uses another password than this node")]

@@ -5,7 +5,7 @@ namespace Clarion.Routing.Matching;
 
 /// <summary>What a match asks of a value: to be this very one, or all of it to match a regular expression.</summary>
 /// <param name="type">Null: Exact.</param>
-internal readonly struct WantedValue(string? type, string value)
+internal readonly struct StringMatcher(string? type, string value)
 {
     public const string RegularExpression = "RegularExpression";
 

@@ -8,7 +8,7 @@ namespace Clarion.Gateway.Proxy.Http;
 /// Keeps clients with the pods that answered them first (<c>sessionPersistence</c>). Only clients remember it, so that
 /// any proxy can serve them.
 /// </summary>
-internal static class Sessions
+internal static class StickySessions
 {
     /// <summary>Finds the pod of the client's session, and tells the client if it becomes another one.</summary>
     /// <returns>The pod's backend; null: there is no session, or the pod is gone.</returns>

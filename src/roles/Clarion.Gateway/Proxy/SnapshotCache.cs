@@ -10,7 +10,7 @@ namespace Clarion.Gateway.Proxy;
 /// controller, and is written anew when it has become long.
 /// </summary>
 /// <param name="file">Null: none.</param>
-internal sealed class KeptSnapshot(string? file, ILogger logger)
+internal sealed class SnapshotCache(string? file, ILogger logger)
 {
     private IReadOnlyList<SnapshotPart> parts = [];
 

@@ -6,7 +6,7 @@ namespace Clarion.Speaker.Bgp;
 /// Finds out why a session does not come about from what the kernel has dropped meanwhile: to this program, a wrong
 /// password looks like silence. The kernel does not say whose segments they were.
 /// </summary>
-internal sealed class SegmentWatch
+internal sealed class DroppedSegmentMonitor
 {
     private DroppedSegments? first = DroppedSegments.Read();
 

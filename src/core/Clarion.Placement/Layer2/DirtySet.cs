@@ -4,7 +4,7 @@ using Clarion.Placement.Cluster;
 namespace Clarion.Placement.Layer2;
 
 /// <summary>What has to be planned again after the last inputs. The planner owns it.</summary>
-internal sealed class Affected
+internal sealed class DirtySet
 {
     /// <summary>These, with all that share an address with them.</summary>
     public HashSet<ServiceName> Services { get; } = [];

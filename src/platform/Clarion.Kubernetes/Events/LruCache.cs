@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Clarion.Kubernetes.Events;
 
 /// <summary>A dictionary that forgets what was not used for the longest time.</summary>
-internal sealed class RecentlyUsed<TKey, TValue>(int capacity)
+internal sealed class LruCache<TKey, TValue>(int capacity)
     where TKey : notnull
 {
     private readonly Dictionary<TKey, LinkedListNode<(TKey Key, TValue Value)>> byKey = [];

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Tells browsers which other sites may use an answer (filter CORS; Fetch standard, section 3.3).</summary>
-internal static class CrossOrigin
+internal static class Cors
 {
     private const int MaxAge = 5;
 

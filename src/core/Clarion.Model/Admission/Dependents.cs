@@ -5,7 +5,7 @@ using Clarion.Model.Tracking;
 namespace Clarion.Model.Admission;
 
 /// <summary>Who still uses what a write takes away.</summary>
-internal static class Uses
+internal static class Dependents
 {
     /// <summary>A pool may have thousands of Services, and a message is one line.</summary>
     private const int NamedMax = 3;
