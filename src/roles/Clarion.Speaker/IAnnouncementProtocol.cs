@@ -3,6 +3,7 @@ using Clarion.Api.Views;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Model.Services;
+using Clarion.Placement.Cluster;
 
 namespace Clarion.Speaker;
 
@@ -45,3 +46,11 @@ internal interface IPlanFollower : IDisposable
     /// <summary>Says what there is to announce; the last call wins. Returns at once.</summary>
     void Announce(NodePlan plan);
 }
+
+/// <summary>What protocols announce, as one immutable snapshot.</summary>
+/// <param name="Cluster">What there is, and who may announce it.</param>
+/// <param name="Owned">
+/// What this node alone announces; null: it does not know who announces what, so that it must announce nothing that
+/// another node may have, and leaves what the API was told.
+/// </param>
+internal sealed record NodePlan(ClusterState Cluster, LocalAnnouncements? Owned);

@@ -148,7 +148,7 @@ internal sealed class CelParser(string text)
     }
 
     private CelCall Call(string name, IReadOnlyList<CelExpression> arguments) =>
-        CelFunctions.Names.Contains(name) ? new(name, arguments) : throw lexer.Wrong();
+        CelValues.Functions.Contains(name) ? new(name, arguments) : throw lexer.Wrong();
 
     private List<CelExpression> Arguments(string end)
     {
