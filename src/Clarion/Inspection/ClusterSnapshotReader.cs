@@ -3,7 +3,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Controller;
 using Clarion.Hosting.Facts;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Legacy;
@@ -40,7 +39,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         var profiles = ListOursAsync(Kinds.BfdProfile, cancellationToken);
         var statuses = ListAsync(Kinds.ServiceL2Status, Here, cancellationToken);
         var legacy = FindLegacyAsync(cancellationToken);
-        var lease = FindAsync(Kinds.Lease, ControllerOptions.LeaseName, cancellationToken);
+        var lease = FindAsync(Kinds.Lease, LeaseNames.Controller, cancellationToken);
         var snapshot = new ClusterSnapshot(session.Namespace, session.Time.GetUtcNow())
         {
             Services = await services,

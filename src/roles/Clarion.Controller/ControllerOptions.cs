@@ -5,9 +5,6 @@ namespace Clarion.Controller;
 /// <param name="Namespace">Its own namespace, where the configuration is (<c>--namespace</c>).</param>
 public sealed record ControllerOptions(string Pod, string Namespace)
 {
-    /// <summary>The Lease that one of several controllers holds.</summary>
-    public const string LeaseName = "clarion-controller";
-
     /// <summary><c>--lb-class</c>: handle only Services of this class; empty: only those without one.</summary>
     public string LoadBalancerClass { get; init; } = "";
 

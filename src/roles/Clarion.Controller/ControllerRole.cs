@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Api.Vocabulary;
 using Clarion.Controller.Allocating;
 using Clarion.Controller.Gossip;
 using Clarion.Controller.Webhook;
@@ -45,7 +46,7 @@ public sealed class ControllerRole : IDisposable
         informers = new(client, options.Namespace, time, platform);
         configurations = new(informers.Configuration, time);
         sync = new(informers.Services, client, time, logger);
-        var election = new LeaderElectionOptions(new(options.Namespace, ControllerOptions.LeaseName), options.Pod)
+        var election = new LeaderElectionOptions(new(options.Namespace, LeaseNames.Controller), options.Pod)
         {
             // With the time-out of a last write (2 s) and a look at it (2 s) a successor leads 14 s after a crash at
             // the latest, which leaves it a second of the promised 15 to list the Services.

@@ -1,6 +1,9 @@
 namespace Clarion.Kubernetes.Client;
 
-/// <summary>How long this client waits, how often it tries and how much it takes in, and why just that.</summary>
+/// <summary>
+/// How long requests and watches wait, how often they try and how much they take in, and why just that. The limits of
+/// Events and of YAML stand in their folders.
+/// </summary>
 internal static class ClientLimits
 {
     // Connection

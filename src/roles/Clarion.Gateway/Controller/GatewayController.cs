@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Api.Vocabulary;
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
@@ -33,7 +34,7 @@ public sealed class GatewayController : IDisposable
         var source = new SnapshotSource();
         var trust = new TrustKeeper(client, space, time, logger);
         translation = new(informers, source, trust, time, logger);
-        var elector = new LeaderElector(client, new(new(space, "clarion-gateway"), pod), time, platform);
+        var elector = new LeaderElector(client, new(new(space, LeaseNames.GatewayController), pod), time, platform);
         var writer = new GatewayWriter(client, elector, informers, translation, time, logger);
         var server = new SnapshotServer(source, port, time, logger);
         loops =

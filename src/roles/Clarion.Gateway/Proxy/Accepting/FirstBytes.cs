@@ -9,9 +9,7 @@ internal static class FirstBytes
     /// <summary>A ClientHello with large keys has 2,000; nobody needs more.</summary>
     private const int LengthMax = 16 * 1024;
 
-    private static readonly TimeSpan WaitMin = TimeSpan.FromMilliseconds(1);
-
-    private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(250);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(250));
 
     /// <summary>Whether what has come yet is enough to say what is asked.</summary>
     public delegate bool Reader<T>(ReadOnlySpan<byte> said, out T found);
@@ -21,7 +19,7 @@ internal static class FirstBytes
     {
         // Those who say nothing cost no memory.
         await client.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None, cancellationToken);
-        for (var wait = WaitMin; ; wait = wait * 2 < WaitMax ? wait * 2 : WaitMax)
+        for (var looks = 0; ; looks++)
         {
             // Nor do those who say half of it.
             var buffer = ArrayPool<byte>.Shared.Rent(LengthMax);
@@ -42,7 +40,7 @@ internal static class FirstBytes
             }
 
             // The kernel tells that there is something, not that there is more.
-            await Task.Delay(wait, TimeProvider.System, cancellationToken);
+            await Task.Delay(Backoff.Delay(looks), TimeProvider.System, cancellationToken);
         }
     }
 }
