@@ -64,6 +64,7 @@ internal sealed class GatewayProxyVerb : Command
             parsed.GetRequiredValue(otlpEndpoint), new(Name, Logging.Version), proxy.Meter,
             parsed.GetValue(tracePercent), logger);
         using var end = new CancellationTokenSource();
+        // Live while it answers: a proxy that hears of no changes still serves, and a restart would cut connections.
         var health = new HealthServer(() => null, () => proxy.NotReady, logger, proxy.Meter)
             .RunAsync(null, parsed.GetValue(healthProbePort), "", end.Token);
         await Task.WhenAll(proxy.RunAsync(cancellationToken), StartupMemory.ReleaseAsync(cancellationToken));

@@ -129,7 +129,7 @@ public sealed class ControllerRole : IDisposable
         return
         [
             .. certificates.Informers.Select(LoopOf),
-            new("webhook certificate", certificates.RunAsync),
+            new("webhook certificate", certificates.RunAsync) { LastIteration = () => certificates.LastIteration },
             new("webhook", server.RunAsync),
         ];
     }

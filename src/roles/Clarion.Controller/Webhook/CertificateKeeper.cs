@@ -32,6 +32,7 @@ internal sealed class CertificateKeeper(KubernetesClient client, string space, T
     private (Secret? Secret, WebhookCertificate? Certificate) stored;
     private X509Certificate2? serving;
     private ApiErrorReason? failure;
+    private LoopSignal? signal;
 
     /// <summary>To be run beside it.</summary>
     public IEnumerable<IInformer> Informers => [secrets, configurations];
@@ -39,11 +40,14 @@ internal sealed class CertificateKeeper(KubernetesClient client, string space, T
     /// <summary>The newest one that the API server trusts, from any thread; null before there is one.</summary>
     public X509Certificate2? Serving => Volatile.Read(ref serving);
 
+    public Instant? LastIteration => Volatile.Read(ref signal)?.LastIteration;
+
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var signal = new LoopSignal(time);
-        using var changes = new AnyChange(signal.Set);
+        using var own = new LoopSignal(time);
+        Volatile.Write(ref signal, own);
+        using var changes = new AnyChange(own.Set);
         changes.Watch(secrets);
         changes.Watch(configurations);
         var (writes, next) = (0, Instant.Now(time));
@@ -55,11 +59,11 @@ internal sealed class CertificateKeeper(KubernetesClient client, string space, T
             if (write is not null && now >= next)
             {
                 writes = now - next > Backoff.Longest ? 0 : writes + 1;
-                Report(await write(cancellationToken));
+                Report(await own.IterateUntilAsync(write(cancellationToken), cancellationToken));
                 next = Instant.Now(time) + Backoff.Delay(writes);
             }
 
-            await signal.WaitAsync(write is null ? null : next, cancellationToken);
+            await own.WaitAsync(write is null ? null : next, cancellationToken);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using Clarion.Gateway.Distribution;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -52,7 +53,7 @@ public sealed class GatewayProxy(
         await using var server = new ProxyServer(logger, statistics, hasAccessLog);
         if (await cache.RestoreAsync(cancellationToken) is { } saved)
             await TryServeAsync(server, saved);
-        await FollowAsync(server, cancellationToken);
+        await Supervisor.RunAsync("snapshots", token => FollowAsync(server, token), time, logger, cancellationToken);
         server.BeginToEnd();
         await Task.Delay(Lingering, time, CancellationToken.None);
         using var patience = new CancellationTokenSource(LastRequests, time);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Clarion.Bfd;
+using Clarion.Hosting.Loops;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Datagrams;
 using Microsoft.Extensions.Logging;
@@ -26,7 +27,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     private readonly Dictionary<(IpAddress Local, ushort Port, string? Device), DatagramSocket> receivers = [];
     private readonly Outbox<BfdPacket> outbox = new();
     private readonly byte[] buffer = new byte[BfdPacket.Size * 4];
-    private readonly ReadinessLoop loop = new("BFD", time);
+    private readonly SocketLoop loop = new("BFD", time);
     private Instant nextTry;
     private uint lastDiscriminator;
     private int lastSourcePort = SourcePortMin;

@@ -19,8 +19,12 @@ internal sealed class AddressSpreader(
     TimeProvider time,
     ILogger logger)
 {
+    private readonly SocketLoop loop = new("spread addresses", time);
     private Desired? desired;
     private LoopSignal? signal;
+
+    /// <summary>Null while no address is spread.</summary>
+    public Instant? LastIteration => loop.LastIteration;
 
     /// <param name="inForce">Null: this node has no rules.</param>
     public void Follow(PlansInForce? inForce, NodePlan node)
@@ -50,11 +54,15 @@ internal sealed class AddressSpreader(
             await own.WaitAsync(null, cancellationToken);
             if (Volatile.Read(ref desired)?.Link is not { Mac: { } mac } link)
                 continue;
-            var responder = new SpreadResponder(
-                link.Interface, mac, self,
-                () => Volatile.Read(ref desired) is { } now && now.Link == link ? now.Plan : null, time, logger);
-            await LoopThread.RunAsync("spread addresses", responder.Run, cancellationToken);
+            var responder = new SpreadResponder(link.Interface, mac, self, () => BeginIteration(link), time, logger);
+            await loop.RunAsync(responder.Run, cancellationToken);
         }
+    }
+
+    private SpreadPlan? BeginIteration(InterfaceSubnet link)
+    {
+        loop.BeginIteration();
+        return Volatile.Read(ref desired) is { } now && now.Link == link ? now.Plan : null;
     }
 
     /// <summary>None unless an owner has found the address free, and would recall a dead node's clients.</summary>

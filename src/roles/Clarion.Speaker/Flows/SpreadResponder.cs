@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Flows;
 
 /// <summary>Carries frames between one interface and <see cref="ClientSpread"/>, on the thread that runs it.</summary>
-/// <param name="current">Null: it is to end.</param>
+/// <param name="current">Asked in each iteration; null: it is to end.</param>
 internal sealed class SpreadResponder(
     string interfaceName, MacAddress mac, NodeName self, Func<SpreadPlan?> current, TimeProvider time, ILogger logger)
 {
@@ -24,14 +24,12 @@ internal sealed class SpreadResponder(
     private readonly byte[] sent = new byte[Announcement.LengthMax];
 
     /// <exception cref="IOException">The interface went down, or the kernel refused a socket.</exception>
-    public void Run(CancellationToken cancellationToken)
+    public void Run(ReadinessWait wait, CancellationToken cancellationToken)
     {
         var index = InterfaceIndexes.Find(interfaceName) ?? throw new IOException($"{interfaceName} was removed");
         using var arp = Open(index, PacketFilter.ArpOf([]));
         using var ndp = Open(index, PacketFilter.NeighborDiscoveryOf([]));
         using var groups = new SolicitedNodeGroups(logger);
-        using var wait = ReadinessWait.TryOpen(out var opened, out var failure)
-            ? opened! : throw new IOException(failure.ToString());
         wait.Watch([arp, ndp]);
         for (SpreadPlan? last = null; !cancellationToken.IsCancellationRequested && current() is { } plan; last = plan)
         {

@@ -36,7 +36,7 @@ internal sealed class StableFlows(
     public IReadOnlyList<HostedLoop> Loops =>
     [
         new("stable flows", RunAsync) { LastIteration = () => signal.LastIteration },
-        new("spread addresses", spreader.RunAsync),
+        new("spread addresses", spreader.RunAsync) { LastIteration = () => spreader.LastIteration },
     ];
 
     /// <summary>What the speaker's ConfigurationState is to say; from any thread.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Hosting.Loops;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
 using Clarion.Membership;
@@ -22,7 +23,7 @@ internal sealed class GossipThread(
     TimeProvider time,
     ILogger logger) : IGossip
 {
-    private readonly ReadinessLoop loop = new("gossip", time);
+    private readonly SocketLoop loop = new("gossip", time);
     private readonly ConcurrentQueue<MembershipInput> told = new();
     private MembershipInput? members;
     private MembershipState state = MembershipState.Start;

@@ -8,6 +8,7 @@ namespace Clarion.Speaker.Layer2.Responders;
 /// Answers on all ports from one thread of its own, so that neither a busy thread pool nor a slow system call of the
 /// announcer's loop delays an answer. It alone closes ports: nobody else knows when it has stopped waiting on them.
 /// </summary>
+/// <remarks>No SocketLoop: its owner must know at once that it has started, and that its ports are closed.</remarks>
 internal sealed class ResponderThread : IDisposable
 {
     /// <summary>It iterates at least so often, for the sake of liveness.</summary>

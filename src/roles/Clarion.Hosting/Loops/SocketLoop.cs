@@ -1,17 +1,16 @@
-using Clarion.Hosting.Loops;
 using Clarion.Linux.Calls;
 
-namespace Clarion.Speaker;
+namespace Clarion.Hosting.Loops;
 
 /// <summary>
-/// A loop on a thread of its own that waits for sockets. Any thread may wake it up, and see that it is not stuck.
+/// A loop on a thread of its own that waits for sockets. Any thread may signal it, and see that it is not stuck.
 /// </summary>
-internal sealed class ReadinessLoop(string name, TimeProvider time)
+public sealed class SocketLoop(string name, TimeProvider time)
 {
     private ReadinessWait? wait;
     private long lastIterationNanoseconds;
 
-    /// <summary>Null before the first.</summary>
+    /// <summary>Null before the first, and between two lives.</summary>
     public Instant? LastIteration =>
         Volatile.Read(ref lastIterationNanoseconds) is var last and not 0 ? new Instant(last) : null;
 
@@ -25,7 +24,7 @@ internal sealed class ReadinessLoop(string name, TimeProvider time)
         return now;
     }
 
-    /// <param name="run">One life of the loop; woken up when it is cancelled.</param>
+    /// <param name="run">One life of the loop; signalled when it is cancelled.</param>
     public Task RunAsync(Action<ReadinessWait, CancellationToken> run, CancellationToken cancellationToken) =>
         LoopThread.RunAsync(name, token => Run(run, token), cancellationToken);
 
@@ -43,6 +42,7 @@ internal sealed class ReadinessLoop(string name, TimeProvider time)
         finally
         {
             Volatile.Write(ref wait, null);
+            Volatile.Write(ref lastIterationNanoseconds, 0);
         }
     }
 }
