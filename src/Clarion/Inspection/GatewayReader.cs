@@ -30,7 +30,7 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
     public async Task<GatewayView> ReadIfAnyAsync()
     {
         var gateways = await ListAsync(Kinds.Gateway);
-        return gateways.Count > 0 ? await ReadRestAsync(gateways) : GatewayView.Of(new(), null, gaps);
+        return gateways.Count > 0 ? await ReadRestAsync(gateways) : GatewayView.Of(GatewayObjects.None, null, gaps);
     }
 
     private async Task<GatewayView> ReadRestAsync(IReadOnlyList<Api.Gateways.Gateway> gateways)

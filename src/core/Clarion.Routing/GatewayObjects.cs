@@ -8,24 +8,33 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Routing;
 
 /// <summary>All objects that decide what Gateways do, as the API server has them, in any order.</summary>
+/// <remarks>Required, so that neither the controller nor the command line can forget a kind.</remarks>
 public sealed record GatewayObjects
 {
-    public IEnumerable<GatewayClass> Classes { get; init; } = [];
+    public static GatewayObjects None { get; } = new()
+    {
+        Classes = [], Gateways = [], ListenerSets = [], HttpRoutes = [], GrpcRoutes = [], TlsRoutes = [],
+        TcpRoutes = [], UdpRoutes = [], BackendTlsPolicies = [], Grants = [], LabelsOfNamespace = _ => null,
+        FindService = _ => null, SlicesOfService = _ => [], FindCertificate = _ => null, FindAuthorities = _ => null,
+        ProxyPortOf = (_, _) => null,
+    };
 
-    public IEnumerable<Gateway> Gateways { get; init; } = [];
+    public required IEnumerable<GatewayClass> Classes { get; init; }
+
+    public required IEnumerable<Gateway> Gateways { get; init; }
 
     /// <summary>More listeners for them.</summary>
-    public IEnumerable<ListenerSet> ListenerSets { get; init; } = [];
+    public required IEnumerable<ListenerSet> ListenerSets { get; init; }
 
-    public IEnumerable<HttpRoute> HttpRoutes { get; init; } = [];
+    public required IEnumerable<HttpRoute> HttpRoutes { get; init; }
 
-    public IEnumerable<GrpcRoute> GrpcRoutes { get; init; } = [];
+    public required IEnumerable<GrpcRoute> GrpcRoutes { get; init; }
 
-    public IEnumerable<StreamRoute> TlsRoutes { get; init; } = [];
+    public required IEnumerable<StreamRoute> TlsRoutes { get; init; }
 
-    public IEnumerable<StreamRoute> TcpRoutes { get; init; } = [];
+    public required IEnumerable<StreamRoute> TcpRoutes { get; init; }
 
-    public IEnumerable<StreamRoute> UdpRoutes { get; init; } = [];
+    public required IEnumerable<StreamRoute> UdpRoutes { get; init; }
 
     /// <summary>Those of all kinds.</summary>
     public IEnumerable<(string Kind, IRoute Route)> Routes =>
@@ -35,9 +44,9 @@ public sealed record GatewayObjects
             ("UDPRoute", UdpRoutes),
         }.SelectMany(one => one.Routes, (one, route) => (one.Kind, route));
 
-    public IEnumerable<BackendTlsPolicy> BackendTlsPolicies { get; init; } = [];
+    public required IEnumerable<BackendTlsPolicy> BackendTlsPolicies { get; init; }
 
-    public IEnumerable<ReferenceGrant> Grants { get; init; } = [];
+    public required IEnumerable<ReferenceGrant> Grants { get; init; }
 
     /// <summary>
     /// While it equals that of the last time, all Services, EndpointSlices, ReferenceGrants, BackendTLSPolicies and
@@ -54,21 +63,21 @@ public sealed record GatewayObjects
                 && (string.IsNullOrEmpty(one.Name) || one.Name == to.Name)));
 
     /// <summary>Labels of a namespace; null: it does not exist.</summary>
-    public Func<string, LabelSet?> LabelsOfNamespace { get; init; } = _ => null;
+    public required Func<string, LabelSet?> LabelsOfNamespace { get; init; }
 
     /// <summary>Null: it does not exist.</summary>
-    public Func<ObjectKey, Service?> FindService { get; init; } = _ => null;
+    public required Func<ObjectKey, Service?> FindService { get; init; }
 
-    public Func<ObjectKey, IEnumerable<EndpointSlice>> SlicesOfService { get; init; } = _ => [];
+    public required Func<ObjectKey, IEnumerable<EndpointSlice>> SlicesOfService { get; init; }
 
     /// <summary>What a Secret has for TLS; null: it does not exist, or has no certificate with its key.</summary>
-    public Func<ObjectKey, TlsCertificate?> FindCertificate { get; init; } = _ => null;
+    public required Func<ObjectKey, TlsCertificate?> FindCertificate { get; init; }
 
     /// <summary>
     /// Authorities in <c>ca.crt</c> of a ConfigMap or, without a namespace, in a ClusterTrustBundle, as PEM; null: it
     /// does not exist, or has none.
     /// </summary>
-    public Func<ObjectKey, string?> FindAuthorities { get; init; } = _ => null;
+    public required Func<ObjectKey, string?> FindAuthorities { get; init; }
 
     /// <summary>What to ask <see cref="FindAuthorities"/> for; null: its kind has none.</summary>
     /// <param name="space">That of the object with the reference.</param>
@@ -83,5 +92,5 @@ public sealed record GatewayObjects
     public Func<ObjectKey, string?> RefusalOf { get; init; } = _ => null;
 
     /// <summary>On which port the proxies listen for a port of a Gateway; null: there is none left.</summary>
-    public Func<ObjectKey, int, int?> ProxyPortOf { get; init; } = (_, _) => null;
+    public required Func<ObjectKey, int, int?> ProxyPortOf { get; init; }
 }

@@ -9,6 +9,7 @@ using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Services;
+using Clarion.Placement.Bgp;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
@@ -56,7 +57,7 @@ public sealed class DecisionTests
             var snapshot = cluster.Snapshot();
             // Who was announced before an advertisement was refused stays so: that depends on what was first.
             var isFrozen = new DryRun(snapshot).Configuration.L2Rules.Any(rule => rule.IsFrozen);
-            var placements = Place(cluster, random, client, hasLateChanges: !isFrozen);
+            var placements = Place(cluster, random, client, hasLateChanges: !isFrozen).Placements;
             var expected = new DryRun(snapshot with { Layer2Statuses = new([.. StatusesOf(placements.Values)], null) });
             Assert.Equal(WithoutChoice(expected.Planner.Placements.Values), WithoutChoice(placements.Values));
             reasons.UnionWith(placements.Values.Select(placement => placement.Reason));
@@ -68,6 +69,35 @@ public sealed class DecisionTests
             PlacementReason.NodeNetworkUnavailable,
         ];
         Assert.Empty(Enum.GetValues<PlacementReason>().Except([.. reasons, .. unseen]));
+    }
+
+    [Fact]
+    public async Task The_speakers_tell_routers_of_every_Service_from_the_nodes_that_explain_says()
+    {
+        var counts = new HashSet<int>();
+        await ForAllAsync((cluster, random, client) =>
+        {
+            var expected = new DryRun(cluster.Snapshot());
+            var state = Place(cluster, random, client, hasLateChanges: true).ClusterState;
+            // Long after the nodes were booted, so that none waits for its kube-proxy.
+            var now = Instant.Zero + TimeSpan.FromHours(1);
+            var decided = state.Nodes.Keys.Where(state.ReadyNodes.Contains).Order().ToDictionary(
+                node => node, node => new RoutePlanner(node, TimeSpan.Zero, TimeSpan.Zero).Decide(state, now));
+            Assert.Equal(
+                from service in expected.Services
+                from node in service.Routers
+                select (service.Name, node),
+                from speaker in decided
+                from service in speaker.Value.Services.Keys
+                orderby service
+                select (service, speaker.Key.Value));
+            foreach (var (node, routes) in decided)
+                Assert.Equal(NodeRoutes.Of(expected.Planner.ClusterState, node).All.ToHashSet(), [.. routes.All]);
+            counts.UnionWith(expected.Services.Select(service => service.Routers.Count));
+            return Task.CompletedTask;
+        });
+        // From no node, one and several: else the clusters show too little.
+        Assert.Superset(new HashSet<int> { 0, 1, 2 }, counts);
     }
 
     private static IEnumerable<ServiceL2Status> StatusesOf(IEnumerable<ServicePlacement> placements) =>
@@ -141,8 +171,7 @@ public sealed class DecisionTests
         return decided;
     }
 
-    private IReadOnlyDictionary<ServiceName, ServicePlacement> Place(
-        RandomCluster cluster, Random random, KubernetesClient client, bool hasLateChanges)
+    private Planner Place(RandomCluster cluster, Random random, KubernetesClient client, bool hasLateChanges)
     {
         var options = new SpeakerOptions(new("n0"), "speaker-0", RandomCluster.OwnNamespace)
         {
@@ -173,7 +202,7 @@ public sealed class DecisionTests
         }
         while (hasMore);
         planner.Handle(watch.Drain(), Instant.Zero, outbox);
-        return planner.Placements;
+        return planner;
     }
 
     private static void Configure(InformerScript script, ConfigurationInformers informers, RandomCluster cluster)
