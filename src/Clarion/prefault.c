@@ -1,4 +1,4 @@
-// Before any C# runs, the runtime unpacks its type tables, 15 MB, into the section .hydrated. One page fault for each
+// Before any C# runs, the runtime unpacks its type tables, 12 MB, into the section .hydrated. One page fault for each
 // 4 kB of it is half of the time that the program takes to start, which each readiness probe pays.
 #include <stdint.h>
 #include <sys/mman.h>

@@ -81,9 +81,10 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
     private async Task<IReadOnlyList<T>> ListAsync<T>(ObjectKind<T> kind)
         where T : class, IObject
     {
-        foreach (var version in kind.InAllVersions)
+        foreach (var version in kind.Versions)
         {
-            if ((await session.ListAsync(version, new(), cancellationToken)).TryGet(out var list, out var error))
+            var result = await session.ListAsync(kind with { Version = version }, new(), cancellationToken);
+            if (result.TryGet(out var list, out var error))
                 return list.Items;
             if (error.Reason == ApiErrorReason.KindNotServed)
                 continue;

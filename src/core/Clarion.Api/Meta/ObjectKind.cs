@@ -26,9 +26,8 @@ public sealed record ObjectKind<T>(
     /// <summary>Under which older clusters serve the same fields, the newest first.</summary>
     public IReadOnlyList<string> OlderVersions { get; init; } = [];
 
-    /// <summary>Itself, then the same in each older version.</summary>
-    public IEnumerable<ObjectKind<T>> InAllVersions =>
-        OlderVersions.Select(version => this with { Version = version }).Prepend(this);
+    /// <summary>Its own version, then the older ones.</summary>
+    public IReadOnlyList<string> Versions => [Version, .. OlderVersions];
 
     /// <summary>How people name the resource: <c>services</c> or <c>ipaddresspools.metallb.io</c>.</summary>
     public string Resource => Group.Length == 0 ? Plural : $"{Plural}.{Group}";

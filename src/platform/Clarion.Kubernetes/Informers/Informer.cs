@@ -15,7 +15,7 @@ public sealed class Informer<T>(
     where T : class, IObject
 {
     private readonly InformerHealth health = new(kind.Resource, time, logger);
-    private readonly ObjectKind<T>[] versions = [.. kind.InAllVersions];
+    private readonly IReadOnlyList<string> versions = kind.Versions;
     private int version;
     private int versionsMissed;
     private string? position;
@@ -27,7 +27,7 @@ public sealed class Informer<T>(
     public string Resource => kind.Resource;
 
     /// <summary>In the version that the API server serves, once <see cref="IsSynced"/>.</summary>
-    public ObjectKind<T> Kind => versions[Volatile.Read(ref version)];
+    public ObjectKind<T> Kind => kind with { Version = versions[Volatile.Read(ref version)] };
 
     public bool IsSynced => Cache.Synced.IsCompleted;
 
@@ -215,9 +215,9 @@ public sealed class Informer<T>(
     {
         if (error.Reason == ApiErrorReason.KindNotServed)
         {
-            (version, position) = ((version + 1) % versions.Length, null);
+            (version, position) = ((version + 1) % versions.Count, null);
             // It is absent only if it is in all versions.
-            if (++versionsMissed % versions.Length != 0)
+            if (++versionsMissed % versions.Count != 0)
                 return TimeSpan.Zero;
         }
 

@@ -10,13 +10,13 @@ public sealed class Subscription<T> : IDisposable
     where T : class, IObject
 {
     private readonly Lock gate = new();
-    private readonly Dictionary<ObjectKey, LinkedListNode<Pending>> byKey = [];
-    private readonly LinkedList<Pending> inOrder = new();
+    private readonly Dictionary<ObjectKey, LinkedListNode<PendingChange>> byKey = [];
+    private readonly LinkedList<PendingChange> inOrder = new();
     private readonly Action notify;
     private readonly Action<Subscription<T>> end;
     private long lastNumber;
     private long? syncedAfter;
-    private bool wakeIsDue;
+    private bool signalIsDue;
 
     internal Subscription(Action notify, Action<Subscription<T>> end) => (this.notify, this.end) = (notify, end);
 
@@ -53,7 +53,7 @@ public sealed class Subscription<T> : IDisposable
                 return false;
             }
 
-            change = first.Value.Change;
+            change = new(first.Value.Key, (T?)first.Value.Before, (T?)first.Value.After);
             inOrder.Remove(first);
             byKey.Remove(change.Key);
             return true;
@@ -70,12 +70,13 @@ public sealed class Subscription<T> : IDisposable
         {
             if (!byKey.TryGetValue(change.Key, out var waiting))
             {
-                wakeIsDue |= inOrder.Count == 0;
-                byKey.Add(change.Key, inOrder.AddLast(new Pending(++lastNumber, change)));
+                signalIsDue |= inOrder.Count == 0;
+                var pending = new PendingChange(++lastNumber, change.Key, change.Before, change.After);
+                byKey.Add(change.Key, inOrder.AddLast(pending));
                 return;
             }
 
-            var folded = waiting.Value.Change with { After = change.After };
+            var folded = waiting.Value with { After = change.After };
             if (folded is { Before: null, After: null })
             {
                 inOrder.Remove(waiting);
@@ -83,7 +84,7 @@ public sealed class Subscription<T> : IDisposable
             }
             else
             {
-                waiting.Value = waiting.Value with { Change = folded };
+                waiting.Value = folded;
             }
         }
     }
@@ -94,7 +95,7 @@ public sealed class Subscription<T> : IDisposable
         lock (gate)
         {
             syncedAfter = lastNumber;
-            wakeIsDue = true;
+            signalIsDue = true;
         }
     }
 
@@ -103,13 +104,14 @@ public sealed class Subscription<T> : IDisposable
     {
         bool isDue;
         lock (gate)
-            (isDue, wakeIsDue) = (wakeIsDue, false);
+            (isDue, signalIsDue) = (signalIsDue, false);
         if (isDue)
             notify();
     }
-
-    private readonly record struct Pending(long Number, ObjectChange<T> Change);
 }
+
+/// <summary>A change that waits; one type for all kinds, as in <see cref="Store{T}"/>.</summary>
+internal readonly record struct PendingChange(long Number, ObjectKey Key, IObject? Before, IObject? After);
 
 /// <summary>What became of one object since the subscriber last took a change of it.</summary>
 /// <param name="Before">The state that the subscriber took last; null when it has none.</param>

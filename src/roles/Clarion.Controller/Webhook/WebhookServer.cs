@@ -45,7 +45,9 @@ internal sealed class WebhookServer(
         var (json, response, aborted) = (ApiJson.Default.AdmissionReview, context.Response, context.RequestAborted);
         try
         {
-            var request = (await JsonSerializer.DeserializeAsync(context.Request.Body, json, aborted))?.Request
+            using var body = new MemoryStream();
+            await context.Request.Body.CopyToAsync(body, aborted);
+            var request = JsonSerializer.Deserialize(body.ToArray(), json)?.Request
                 ?? throw new JsonException("it has no request");
             var answer = JsonSerializer.SerializeToUtf8Bytes(
                 new AdmissionReview(Response: await ReviewAsync(request, turn, aborted)), json);

@@ -46,7 +46,7 @@ public sealed class ViewServer(
     private static Task AnswerAsync(HttpContext context, SpeakerView view)
     {
         context.Response.ContentType = "application/json";
-        return JsonSerializer.SerializeAsync(
-            context.Response.Body, view, ViewJson.Default.GetTypeInfo(view.GetType())!, context.RequestAborted);
+        var json = JsonSerializer.SerializeToUtf8Bytes(view, ViewJson.Default.GetTypeInfo(view.GetType())!);
+        return context.Response.Body.WriteAsync(json, context.RequestAborted).AsTask();
     }
 }
