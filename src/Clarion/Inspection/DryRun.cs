@@ -57,7 +57,7 @@ internal sealed class DryRun
                    Placement = Planner.Placements.GetValueOrDefault(request.Name),
                    Statuses = [.. statuses[request.Name]],
                    Routers = RoutersOf(request.Name),
-                   Endpoints = snapshot.EndpointSlices.IsRead ? EndpointTally.Of(slices[request.Name]) : null,
+                   Slices = snapshot.EndpointSlices.IsRead ? slices[request.Name] : null,
                },
         ];
     }

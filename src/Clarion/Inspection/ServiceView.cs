@@ -24,8 +24,11 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request)
     /// <summary>What speakers have said that they announce.</summary>
     public IReadOnlyList<ServiceL2Status> Statuses { get; init; } = [];
 
+    /// <summary>Null where they could not be read.</summary>
+    public IEnumerable<EndpointSlice>? Slices { get; init; }
+
     /// <summary>Where its traffic could go; null where that could not be read.</summary>
-    public EndpointTally? Endpoints { get; init; }
+    public EndpointTally? Endpoints => Slices is null ? null : EndpointTally.Of(Slices);
 
     public bool HasAddress => !Request.HeldAddresses.IsEmpty;
 
@@ -48,9 +51,13 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request)
         ?.LastTransitionTime;
 
     /// <summary>Whether its status shows what the controller would write.</summary>
-    public bool IsWritten => Outcome is not { } outcome
-        || Request.HeldAddresses.SequenceEqual(Enumerable.Range(0, outcome.Addresses.Count)
-            .Select(index => outcome.Addresses[index]));
+    public bool IsWritten => Outcome is not { Addresses: var given } || Request.HeldAddresses switch
+    {
+        [] => given.Count == 0,
+        [var only] => given.Count == 1 && given.First == only,
+        [var first, var second] => given.Count == 2 && (given.First, given.Second) == (first, second),
+        _ => false,
+    };
 
     /// <summary>Whether it asks for something that it cannot have.</summary>
     public bool IsWaiting => Outcome is { } outcome && outcome.Reason != AllocationReason.Allocated;

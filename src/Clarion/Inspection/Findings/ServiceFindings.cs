@@ -14,13 +14,19 @@ internal static class ServiceFindings
     public static IEnumerable<Finding> Of(DryRun dryRun, ServiceView service)
     {
         var about = $"Service/{service.Name}";
-        return new[]
-            {
-                OfAddress(dryRun, service, about), OfPlacement(dryRun, service, about),
-                OfMissingFamily(dryRun, service, about), OfWarning(service, about),
-            }.OfType<Finding>()
-            .Concat(Annotations.UnknownOf(service.Object.Metadata).Select(name => Finding.Of(
-                Level.Notice, about, RefusalReasons.Catalogue[RefusalReason.UnknownAnnotation], $"it is '{name}'")));
+        if (OfAddress(dryRun, service, about) is { } address)
+            yield return address;
+        if (OfPlacement(dryRun, service, about) is { } placement)
+            yield return placement;
+        if (OfMissingFamily(dryRun, service, about) is { } family)
+            yield return family;
+        if (OfWarning(service, about) is { } warning)
+            yield return warning;
+        foreach (var name in Annotations.UnknownOf(service.Object.Metadata))
+        {
+            yield return Finding.Of(
+                Level.Notice, about, RefusalReasons.Catalogue[RefusalReason.UnknownAnnotation], $"it is '{name}'");
+        }
     }
 
     /// <summary>As its condition says; <c>explain</c> works it out itself, for each node.</summary>
@@ -42,8 +48,10 @@ internal static class ServiceFindings
             return Finding.Of(Level.Problem, FindingReason.AddressHeldTwice, about, rival);
         if (service.IsWaiting)
             return Finding.Of(Level.Problem, about, AllocationReasons.Catalogue[outcome.Reason], outcome.Detail);
+        if (service.IsWritten)
+            return null;
         var shown = service.HasAddress ? string.Join(", ", service.Request.HeldAddresses) : "no address";
-        return service.IsWritten ? null : Finding.Of(Level.Problem, FindingReason.StatusOutdated, about,
+        return Finding.Of(Level.Problem, FindingReason.StatusOutdated, about,
             $"it shows {shown}, and {outcome.Addresses} from pool '{outcome.Pool}' is available for it");
     }
 

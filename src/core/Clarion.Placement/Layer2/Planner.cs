@@ -126,12 +126,10 @@ public sealed class Planner
         dirty.Mark(own.Hear(before.Owners, ClusterState.Owners, now, out var hasLost), ClusterState);
         if (hasLost)
             settlesAt = now + PreferenceDelay;
-        // A Service that changes its addresses may leave one group and join another.
+        // A Service that changes its addresses may leave a group; the one that it is in now is planned with it.
+        dirty.Services.UnionWith(readdressed);
         foreach (var name in readdressed)
-        {
             dirty.Services.UnionWith(before.GroupOf(name));
-            dirty.Services.UnionWith(ClusterState.GroupOf(name));
-        }
     }
 
     private void Hear(PlacementInput.MembersHeard heard)
@@ -159,7 +157,7 @@ public sealed class Planner
         var done = new HashSet<ServiceName>();
         if (dirty.Services.Count > 0)
             PlanServices(done, now, outbox);
-        if (dirty.Nodes.Count > 0)
+        if (dirty.Nodes.Count > 0 && !dirty.IsAll)
             PlanForNodes(done, now, outbox);
         foreach (var (coverage, decision) in byLoad.Place())
             Settle(coverage, decision, now, outbox);

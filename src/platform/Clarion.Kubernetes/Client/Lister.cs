@@ -8,8 +8,11 @@ namespace Clarion.Kubernetes.Client;
 
 internal sealed class Lister(Requester requester)
 {
-    /// <summary>Most pages have less, and memory that none was written to costs nothing.</summary>
-    private const int FirstBytes = 2 * 1024 * 1024;
+    /// <summary>Most kinds have a few objects, or none.</summary>
+    private const int FirstBytes = 64 * 1024;
+
+    /// <summary>Most other pages have less, and memory that none was written to costs nothing.</summary>
+    private const int SecondBytes = 4 * 1024 * 1024;
 
     /// <summary>Reads all pages; begins anew when they expire meanwhile.</summary>
     public async Task<ApiResult<ObjectList<T>>> ListAllAsync<T>(
@@ -89,7 +92,7 @@ internal sealed class Lister(Requester requester)
 
     private static byte[] Enlarge(byte[] buffer)
     {
-        var larger = ArrayPool<byte>.Shared.Rent(2 * buffer.Length);
+        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(SecondBytes, 2 * buffer.Length));
         buffer.CopyTo(larger, 0);
         ArrayPool<byte>.Shared.Return(buffer);
         return larger;

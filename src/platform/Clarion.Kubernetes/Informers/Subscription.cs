@@ -99,7 +99,7 @@ public sealed class Subscription<T> : IDisposable
         }
     }
 
-    /// <summary>Wakes the subscriber if there is a reason; outside any lock.</summary>
+    /// <summary>Signals the subscriber if there is a reason; outside any lock.</summary>
     internal void SignalIfDue()
     {
         bool isDue;

@@ -76,16 +76,20 @@ public static class FactsReader
     public static PlacementInput.AnnouncersSeen Announcers(
         IEnumerable<PlacementInput> seen, IEnumerable<ServiceL2Status> statuses)
     {
-        var nodes = statuses.Where(status => status.Status?.Node is not null)
-            .ToLookup(status => ServiceOf(status), status => new NodeName(status.Status!.Node!));
+        var nodes = new Dictionary<ServiceName, NodeName>();
+        foreach (var status in statuses)
+        {
+            if (status.Status?.Node is { } node && ServiceOf(status) is { } name)
+                nodes.TryAdd(name, new(node));
+        }
+
         var announcers = ImmutableDictionary.CreateBuilder<IpAddress, NodeName>();
         foreach (var service in seen.OfType<PlacementInput.ServiceSeen>().Select(input => input.Service))
         {
-            foreach (var node in nodes[service.Name].Take(1))
-            {
-                foreach (var address in service.Addresses)
-                    announcers[address] = node;
-            }
+            if (!nodes.TryGetValue(service.Name, out var node))
+                continue;
+            foreach (var address in service.Addresses)
+                announcers[address] = node;
         }
 
         return new(announcers.ToImmutable());
