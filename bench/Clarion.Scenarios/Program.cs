@@ -1,6 +1,7 @@
 using Clarion.Scenarios.Gateways;
 using Clarion.Scenarios.Measuring;
 using Clarion.Scenarios.Scenarios;
+using Clarion.Testing.Sources;
 
 // Measures scenarios on real programs and prints one table; bench/scenarios prepares what it needs.
 var scenarios = new Dictionary<string, Func<CancellationToken, Task<IEnumerable<Figure>>>>
@@ -24,11 +25,12 @@ var scenarios = new Dictionary<string, Func<CancellationToken, Task<IEnumerable<
     ["standby"] = ControllerScenarios.MeasureStandbyAsync,
     ["webhook"] = ControllerScenarios.MeasureWebhookAsync,
     ["starved"] = StarvedScenario.MeasureAsync,
-    ["api"] = async cancellation => await BurstScenario.MeasureAsync(cancellation),
+    ["api"] = async cancellation => await BurstScenario.MeasureAsync(SourceTree.Program, cancellation),
     ["status"] = async cancellation => await StatusScenario.MeasureAsync(cancellation),
     ["page"] = StatusScenario.MeasurePageAsync,
     ["hub-memory"] = async cancellation => await HubMemoryScenario.MeasureAsync(cancellation),
     ["hub-watch"] = async cancellation => await HubWatchScenario.MeasureAsync(cancellation),
+    ["jit"] = JitScenario.MeasureAsync,
     ["simulation"] = _ => Task.FromResult(SimulationScenario.MeasureSmallClusters()),
     ["simulated-loss"] = _ => Task.FromResult(SimulationScenario.MeasureLoss()),
     ["simulated-size"] = _ => Task.FromResult(SimulationScenario.MeasureLargeClusters()),

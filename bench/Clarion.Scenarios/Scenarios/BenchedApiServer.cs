@@ -78,9 +78,8 @@ internal sealed class BenchedApiServer : IAsyncDisposable
             create);
 
     /// <summary>Starts a controller; who starts it ends it.</summary>
-    public RunningCommand StartController() => new Command(
-        Path.Combine(LabFolder.Repository, "clarion"),
-        "controller", "--kubeconfig", Kubeconfig, "--log-level", "warn",
+    public RunningCommand StartController(string program) => new Command(
+        program, "controller", "--kubeconfig", Kubeconfig, "--log-level", "warn",
         "--health-probe-port", $"{FreePorts.Take(1)[0]}").Start();
 
     /// <summary>Applies objects.</summary>

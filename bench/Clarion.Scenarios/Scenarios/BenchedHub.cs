@@ -1,4 +1,3 @@
-using Clarion.Testing.Clusters;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
@@ -11,20 +10,19 @@ internal sealed class BenchedHub : IAsyncDisposable
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-bench-");
     private readonly RunningCommand process;
 
-    private BenchedHub() => process = new Command(
-        Path.Combine(LabFolder.Repository, "clarion"),
+    private BenchedHub(string program) => process = new Command(
+        program,
         "hub", "--directory", folder.FullName, "--port", $"{FreePorts.Take(1)[0]}", "--log-level", "warn").Start();
 
     /// <summary>The kubeconfig file of an administrator.</summary>
     public string Kubeconfig => Path.Combine(folder.FullName, "admin.kubeconfig");
 
-    /// <summary>The process' id; <c>./clarion</c> has become the program by now.</summary>
     public int ProcessId => process.Id;
 
     /// <summary>Starts it and waits until it serves.</summary>
-    public static async Task<BenchedHub> StartAsync(CancellationToken cancellation)
+    public static async Task<BenchedHub> StartAsync(string program, CancellationToken cancellation)
     {
-        var hub = new BenchedHub();
+        var hub = new BenchedHub(program);
         await Eventually.HoldsAsync("the Hub serves", TimeSpan.FromSeconds(30), _ => !hub.process.HasExited
             ? Task.FromResult(hub.process.Output.Contains("KUBECONFIG", StringComparison.Ordinal))
             : throw new CommandFailedException(hub.process.Output + hub.process.Error), cancellation);

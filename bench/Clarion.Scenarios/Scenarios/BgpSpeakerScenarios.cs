@@ -36,7 +36,7 @@ internal static class BgpSpeakerScenarios
             },
             cancellation);
         await AnnouncedAsync();
-        await RoutedLab.RestartSpeakerAsync(cancellation);
+        await lab.RestartSpeakerAsync(cancellation);
         await Task.Delay(Settling, TimeProvider.System, cancellation);
         await AnnouncedAsync();
         return

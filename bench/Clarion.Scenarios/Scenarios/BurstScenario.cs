@@ -20,10 +20,10 @@ internal static class BurstScenario
         spec: {addresses: [10.100.0.0/16]}
         """;
 
-    public static async Task<IReadOnlyList<Figure>> MeasureAsync(CancellationToken cancellation)
+    public static async Task<IReadOnlyList<Figure>> MeasureAsync(string program, CancellationToken cancellation)
     {
         await using var server = await BenchedApiServer.StartAsync(Objects, cancellation);
-        await using var controller = server.StartController();
+        await using var controller = server.StartController(program);
         using var api = ApiSession.Open(server.Kubeconfig);
         // On a connection of its own: the API server ends the watch of who reads too late.
         using var watcher = ApiSession.Open(server.Kubeconfig);

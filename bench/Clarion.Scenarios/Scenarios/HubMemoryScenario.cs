@@ -1,5 +1,6 @@
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -37,7 +38,7 @@ internal static class HubMemoryScenario
 
     public static async Task<IReadOnlyList<Figure>> MeasureAsync(CancellationToken cancellation)
     {
-        await using var hub = await BenchedHub.StartAsync(cancellation);
+        await using var hub = await BenchedHub.StartAsync(SourceTree.Program, cancellation);
         using var api = ApiSession.Open(hub.Kubeconfig);
         await api.CreateAsync("api/v1/namespaces", """{"metadata":{"name":"bench"}}""", cancellation);
         var empty = Resident.Bytes(hub.ProcessId);

@@ -1,6 +1,7 @@
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -19,9 +20,7 @@ internal sealed class HubWatchScenario(string kubeconfig)
 
     public static async Task<IReadOnlyList<Figure>> MeasureAsync(CancellationToken cancellation)
     {
-        var figures = new List<Figure>();
-        await using (var hub = await BenchedHub.StartAsync(cancellation))
-            figures.AddRange(await new HubWatchScenario(hub.Kubeconfig).RunAsync("Hub", "<= 50 ms", cancellation));
+        List<Figure> figures = [.. await MeasureHubAsync(SourceTree.Program, cancellation)];
         if (!KubeFiles.TryUnpack(out var programs))
             return figures;
         await using var server = await LocalApiServer.StartAsync(programs);
@@ -38,6 +37,12 @@ internal sealed class HubWatchScenario(string kubeconfig)
         }
 
         return figures;
+    }
+
+    public static async Task<IReadOnlyList<Figure>> MeasureHubAsync(string program, CancellationToken cancellation)
+    {
+        await using var hub = await BenchedHub.StartAsync(program, cancellation);
+        return await new HubWatchScenario(hub.Kubeconfig).RunAsync("Hub", "<= 50 ms", cancellation);
     }
 
     private static string Name(int number) => $"written-{number}";

@@ -3,7 +3,6 @@ using Clarion.Scenarios.Api;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Routers;
 using Clarion.Testing.Sources;
-using Clarion.Testing.Waiting;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -16,17 +15,13 @@ internal sealed class RoutedLab : IAsyncDisposable
     /// <summary>The node whose speaker is looked at.</summary>
     public const string Node = "n1";
 
-    private const string Name = "routed";
-
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-
-    private readonly RunningCommand lab = Lab("--stay", "--nodes", "2", "--no-install").Start();
+    private readonly BenchedLab lab = new(SourceTree.Program);
 
     private RoutedLab()
     {
     }
 
-    public FrrRouter Router { get; } = new(NamespaceOf("router"));
+    public FrrRouter Router { get; } = new(BenchedLab.NamespaceOf("router"));
 
     public ApiSession Api { get; private set; } = null!;
 
@@ -36,11 +31,9 @@ internal sealed class RoutedLab : IAsyncDisposable
         var routed = new RoutedLab();
         try
         {
-            await Eventually.HoldsAsync(
-                "the lab runs", Patience, _ => Task.FromResult(routed.lab.Output),
-                output => output.Contains("stop it:", StringComparison.Ordinal), cancellation);
+            await routed.lab.WaitUntilReadyAsync(cancellation);
             await routed.Router.StartAsync(Testing.Routers.Router.Example("frr", options), cancellation);
-            routed.Api = ApiSession.Open($"/run/clarion-lab/{Name}/kubeconfig");
+            routed.Api = ApiSession.Open(BenchedLab.Kubeconfig);
             await routed.Api.CreateAsync("api/v1/namespaces", """{"metadata":{"name":"bench"}}""", cancellation);
             return routed;
         }
@@ -72,31 +65,25 @@ internal sealed class RoutedLab : IAsyncDisposable
         """, cancellation);
 
     /// <summary>Replaces the speaker of <see cref="Node"/>.</summary>
-    public static Task RestartSpeakerAsync(CancellationToken cancellation) =>
-        Lab("restart", Node).RunOrThrowAsync(cancellation);
+    public Task RestartSpeakerAsync(CancellationToken cancellation) => lab.RestartSpeakerAsync(Node, cancellation);
 
     /// <summary>The speaker's process on <see cref="Node"/>.</summary>
     public static async Task<int> SpeakerAsync(CancellationToken cancellation)
     {
-        var processes = await new Command("ip", "netns", "pids", NamespaceOf(Node)).RunOrThrowAsync(cancellation);
+        var processes = await new Command("ip", "netns", "pids", BenchedLab.NamespaceOf(Node))
+            .RunOrThrowAsync(cancellation);
         return processes.Split('\n').Select(id => int.Parse(id, CultureInfo.InvariantCulture)).Single(
             id => File.ReadAllText($"/proc/{id}/cmdline").Split('\0').Contains("speaker"));
     }
 
     /// <summary>Runs <c>ip</c> or a program on <see cref="Node"/>.</summary>
     public static Task<string> OnNodeAsync(string line, CancellationToken cancellation) =>
-        new Command("ip", ["netns", "exec", NamespaceOf(Node), .. line.Split(' ')]).RunOrThrowAsync(cancellation);
+        BenchedLab.RunOnAsync(Node, line.Split(' '), cancellation);
 
     public async ValueTask DisposeAsync()
     {
         Api?.Dispose();
         await Router.DisposeAsync();
-        await Lab("down").RunAsync(CancellationToken.None);
         await lab.DisposeAsync();
     }
-
-    private static string NamespaceOf(string machine) => $"clarion-lab-{Name}-{machine}";
-
-    private static Command Lab(params string[] words) =>
-        new(SourceTree.Program, ["lab", .. words, "--name", Name]);
 }

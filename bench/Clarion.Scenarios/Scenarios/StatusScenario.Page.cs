@@ -1,6 +1,7 @@
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Tests.Page;
 using PuppeteerSharp;
 
@@ -29,7 +30,7 @@ internal sealed partial class StatusScenario
     public static async Task<IEnumerable<Figure>> MeasurePageAsync(CancellationToken cancellation)
     {
         await using var server = await BenchedApiServer.StartAsync(Objects, cancellation);
-        await using var controller = server.StartController();
+        await using var controller = server.StartController(SourceTree.Program);
         await new StatusScenario(server, log: "").FillAsync(cancellation);
         var (start, paint, seen) = (new Sample(), new Sample(), new Sample());
         var begun = TimeProvider.System.GetTimestamp();

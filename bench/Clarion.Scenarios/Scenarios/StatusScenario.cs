@@ -74,7 +74,7 @@ internal sealed partial class StatusScenario(BenchedApiServer server, string log
 
     private async Task<IEnumerable<Figure>> RunAsync(CancellationToken cancellation)
     {
-        await using var controller = server.StartController();
+        await using var controller = server.StartController(SourceTree.Program);
         await FillAsync(cancellation);
         await StatusAsync(cancellation); // the files of the program are in memory from here on
         var before = await RequestsAsync(cancellation);
