@@ -30,9 +30,12 @@ internal sealed class WebhookServer(
         await SmallServer.RunAsync(
             options =>
             {
-                options.Limits.MaxConcurrentConnections = ConnectionsMax;
                 options.Limits.MaxRequestBodySize = BodyLengthMax;
-                options.ConfigureEndpointDefaults(listener => listener.Protocols = HttpProtocols.Http1);
+                options.ConfigureEndpointDefaults(listener =>
+                {
+                    listener.Protocols = HttpProtocols.Http1;
+                    listener.Use(new ConnectionLimit(ConnectionsMax).Around);
+                });
                 endpoint.Listen(options);
             },
             context => AnswerAsync(context, turn),

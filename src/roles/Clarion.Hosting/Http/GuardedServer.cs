@@ -12,8 +12,8 @@ internal sealed class GuardedServer(
     Action<KestrelServerOptions> listen,
     Action<string> tell)
 {
-    /// <summary>A few people and scripts at once; the connections of all others are closed again.</summary>
-    private const int ConnectionsMax = 16;
+    /// <summary>A few people and scripts at once.</summary>
+    internal const int ConnectionsMax = 16;
 
     /// <summary>A token is about 1,200 bytes, and a proxy adds a few headers.</summary>
     private const int HeadersLengthMax = 16 * 1024;
@@ -27,12 +27,15 @@ internal sealed class GuardedServer(
 
     private void Configure(KestrelServerOptions options)
     {
-        options.Limits.MaxConcurrentConnections = ConnectionsMax;
         options.Limits.MaxRequestBodySize = 0;
         options.Limits.MaxRequestHeadersTotalSize = HeadersLengthMax;
         options.Limits.RequestHeadersTimeout = HeadersTimeout;
         options.Limits.KeepAliveTimeout = KeepAlive;
-        options.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = HttpProtocols.Http1);
+        options.ConfigureEndpointDefaults(endpoint =>
+        {
+            endpoint.Protocols = HttpProtocols.Http1;
+            endpoint.Use(new ConnectionLimit(ConnectionsMax).Around);
+        });
         listen(options);
     }
 
