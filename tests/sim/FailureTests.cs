@@ -109,6 +109,37 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public void A_node_that_was_cut_off_answers_for_nothing_as_soon_as_it_hears_the_gateway()
+    {
+        cluster.Start();
+        var cut = cluster.OwnerOf(cluster.Addresses[0]);
+        cluster.Plug(cut, false);
+        cluster.Run(5);
+        Assert.Equal((MembershipPhase.Alone, 4), (cut.Membership!.Phase, cut.Answered.Count));
+
+        cluster.Split([cut]);
+        cluster.Plug(cut, true);
+        AssertSilentUntilItHearsOthers(cut);
+    }
+
+    [Fact]
+    public void A_node_that_lost_its_carrier_answers_for_nothing_when_that_is_back()
+    {
+        cluster.HasGateway = false;
+        cluster.Start();
+        var cut = cluster.OwnerOf(cluster.Addresses[0]);
+        cluster.Plug(cut, false);
+        cut.Handle(new MembershipInput.LinkSeen(false));
+        cluster.Run(5);
+        Assert.Empty(cut.Answered);
+
+        cluster.Split([cut]);
+        cluster.Plug(cut, true);
+        cut.Handle(new MembershipInput.LinkSeen(true));
+        AssertSilentUntilItHearsOthers(cut);
+    }
+
+    [Fact]
     public void A_speaker_that_stalls_or_is_restarted_loses_nothing()
     {
         cluster.Start();
@@ -297,6 +328,20 @@ public sealed class FailureTests
             cluster.Run(1.005);
         }
 
+        Assert.Equal((TimeSpan.Zero, TimeSpan.Zero, 0), Since(begin));
+    }
+
+    private void AssertSilentUntilItHearsOthers(VirtualNode node)
+    {
+        cluster.Run(0.05);
+        var begin = cluster.Now;
+        Assert.Empty(node.Answered);
+        cluster.Run(1);
+        Assert.Empty(node.Answered);
+
+        cluster.MendAll();
+        cluster.Run(5);
+        Assert.Equal(MembershipPhase.Connected, node.Membership!.Phase);
         Assert.Equal((TimeSpan.Zero, TimeSpan.Zero, 0), Since(begin));
     }
 
