@@ -37,9 +37,13 @@ public sealed class InterfaceTests
         Assert.Contains(
             "no usable network interface: eth0 (Down), lo (Loopback); ",
             await speaker.AskAsync("state"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "unusable no usable network interface: eth0 (Down), lo (Loopback); ",
+            await speaker.AskAsync("unusable"), StringComparison.Ordinal);
 
         await lan.Node.IpAsync("link set eth0 up");
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
+        Assert.Equal("unusable -", await speaker.AskAsync("unusable"));
         Assert.InRange(await speaker.AwaitSocketsOpenAsync(), 0, 5_000);
         Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
     }

@@ -11,10 +11,11 @@ namespace Clarion.LabHost;
 
 /// <summary>
 /// A speaker without Kubernetes. In: <c>set 10.0.0.1 10.0.0.2@eth0,eth1</c>, <c>counters</c>, <c>unanswered</c>,
-/// <c>settings</c>, <c>state</c>, and what the API would say: <c>nodes ADDRESS ...</c>, <c>held ADDRESS ...</c>. Out:
-/// <c>ready</c>, <c>outcome ADDRESS@INTERFACES!INTERFACE:VERDICT~INTERFACE:RIVAL ...</c> (<c>RIVAL+</c>: it came
-/// later), <c>counter ADDRESS REQUESTS RESPONSES GRATUITOUS</c>, <c>unanswered REASON=COUNT ...</c>, <c>settings
-/// PROBLEM DETAIL; ...</c>, <c>state OPEN MILLISECONDS DROPPED WHY-NOT</c>, <c>log MESSAGE</c>.
+/// <c>settings</c>, <c>unusable</c>, <c>state</c>, and what the API would say: <c>nodes ADDRESS ...</c>, <c>held
+/// ADDRESS ...</c>. Out: <c>ready</c>, <c>outcome ADDRESS@INTERFACES!INTERFACE:VERDICT~INTERFACE:RIVAL ...</c>
+/// (<c>RIVAL+</c>: it came later), <c>counter ADDRESS REQUESTS RESPONSES GRATUITOUS</c>, <c>unanswered REASON=COUNT
+/// ...</c>, <c>settings PROBLEM DETAIL; ...</c>, <c>unusable WHY</c>, <c>state OPEN MILLISECONDS DROPPED WHY-NOT</c>,
+/// <c>log MESSAGE</c>.
 /// </summary>
 internal static class AnnounceVerb
 {
@@ -78,6 +79,9 @@ internal static class AnnounceVerb
             case "settings":
                 Write("settings " + string.Join("; ", HostFinding.Find(announcer.View)
                     .Select(each => $"{each.Problem} {each.Detail}")));
+                break;
+            case "unusable":
+                Write($"unusable {announcer.View.NoInterface ?? "-"}");
                 break;
             case "state":
                 var age = Instant.Now(TimeProvider.System) - announcer.LastIteration;
