@@ -50,6 +50,17 @@ public sealed class SituationTests
     }
 
     [Fact]
+    public async Task A_pool_with_host_bits_is_said_to_be_the_whole_network()
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        api.Remove("Service").Change("IPAddressPool", "first", pool => pool["spec"] = JsonNode.Parse(
+            """{"addresses": ["10.89.0.243/24"]}"""));
+        Assert.Contains("HostBitsSet IPAddressPool/first", await WarningsAsync(api));
+        Assert.Contains("'10.89.0.243/24' covers all of", (await ReadingRun.OfAsync(api, "warnings")).Output,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_any_speaker_that_is_the_first_thing_said()
     {
         await using var api = await RecordedApi.StartAsync("fine");
