@@ -2,11 +2,14 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Speaker;
 using Clarion.Testing.Logging;
+using Clarion.Tests.Platform.Kubernetes;
 
 namespace Clarion.Tests.Platform.Speaker;
 
-public sealed class EndingTests
+public sealed class EndingTests(HubFixture api)
 {
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Fact]
     public async Task Addresses_are_answered_for_until_everything_else_has_ended()
     {
@@ -36,6 +39,38 @@ public sealed class EndingTests
         Assert.False(answering.IsCancellationRequested);
         slow.SetResult();
         await running;
+        Assert.True(answering.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task The_announcer_is_among_those_that_end_last()
+    {
+        await using var cluster = await Cluster.StartAsync(await api.TestServerAsync(), Cancel, "a");
+        var made = new TaskCompletionSource<FakeAnnouncer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var role = SpeakerRole.Create(
+            new(new(cluster.NodeName("a")), "speaker-a", cluster.Namespace), cluster.Client, TimeProvider.System,
+            new LogRecord(),
+            _ => (exclusion, onOutcome) =>
+            {
+                var announcer = new FakeAnnouncer(exclusion, ["eth0"], onOutcome);
+                made.TrySetResult(announcer);
+                return announcer;
+            },
+            (_, _) => new FakeGossip());
+        using var stop = new CancellationTokenSource();
+        var (answering, wasAnswering) = (CancellationToken.None, false);
+        role.Add("other", async token =>
+        {
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            wasAnswering = !answering.IsCancellationRequested;
+        });
+
+        var running = role.RunAsync(stop.Token);
+        answering = await (await made.Task.WaitAsync(Cancel)).Started.WaitAsync(Cancel);
+        await stop.CancelAsync();
+        await running;
+        Assert.True(wasAnswering);
         Assert.True(answering.IsCancellationRequested);
     }
 }

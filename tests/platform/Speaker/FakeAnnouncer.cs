@@ -19,6 +19,9 @@ internal sealed class FakeAnnouncer(
     private readonly Channel<ImmutableArray<AnnouncedAddress>> calls =
         Channel.CreateUnbounded<ImmutableArray<AnnouncedAddress>>();
 
+    private readonly TaskCompletionSource<CancellationToken> started =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private ImmutableArray<AnnouncementOutcome> outcomes = [];
     private int callCount;
 
@@ -53,6 +56,9 @@ internal sealed class FakeAnnouncer(
     /// <summary>What it was told last, as text.</summary>
     public string Last { get; private set; } = "nothing yet";
 
+    /// <summary>Ends when it runs, with the token that will stop it.</summary>
+    public Task<CancellationToken> Started => started.Task;
+
     /// <summary>How often it was told.</summary>
     public int CallCount => Volatile.Read(ref callCount);
 
@@ -86,6 +92,7 @@ internal sealed class FakeAnnouncer(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         NotOpenBecause = null;
+        started.TrySetResult(cancellationToken);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
