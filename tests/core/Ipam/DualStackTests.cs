@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Clarion.Ipam.Reasons;
 using Clarion.Model.Services;
 using Clarion.Primitives;
 
@@ -141,6 +142,19 @@ public sealed class DualStackTests
         Assert.Equal("10.0.0.0, fd00::", Put(cluster, FamilyPolicy.RequireDualStack));
         Assert.Equal("10.0.0.0", Put(cluster, FamilyPolicy.SingleStack, [IpFamily.IPv4]));
         Assert.Equal("10.0.0.0, fd00::", Put(cluster, FamilyPolicy.RequireDualStack));
+    }
+
+    [Fact]
+    public void A_Service_that_comes_to_require_both_and_cannot_have_them_keeps_its_address()
+    {
+        var cluster = FourAndSix();
+        Assert.Equal("10.0.1.0", Put(cluster, FamilyPolicy.SingleStack, [IpFamily.IPv4]));
+        Assert.Equal("10.0.1.0", Put(cluster, FamilyPolicy.RequireDualStack));
+        Assert.Equal(AllocationReason.NoMatchingPool, cluster.ReasonOf("s"));
+        cluster.Pass(Cluster.Grace);
+        cluster.Restart(new Random(1));
+        Assert.Equal("10.0.1.0", cluster["s"]);
+        Assert.Equal("10.0.1.1", cluster.Put("next"));
     }
 
     [Fact]

@@ -90,6 +90,22 @@ public abstract class AllocationTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task An_address_that_a_Service_of_another_class_shows_is_taken_until_that_is_gone()
+    {
+        await using var stage = await Stage.SetAsync(api);
+        await stage.CreatePoolAsync("first", "10.89.0.0/24");
+        await stage.CreateServiceAsync("foreign", new() { ["loadBalancerClass"] = "example.com/other" });
+        await stage.PatchStatusAsync("foreign", """{"status": {"loadBalancer": {"ingress": [{"ip": "10.89.0.0"}]}}}""");
+        stage.StartController();
+        await stage.CreateServiceAsync("ours");
+        Assert.Equal("10.89.0.1 from pool 'first'.", await stage.SaysAsync("ours", "Allocated"));
+
+        await stage.DeleteServiceAsync("foreign");
+        await stage.CreateServiceAsync("next");
+        await stage.HasAsync("next", "10.89.0.0");
+    }
+
+    [Fact]
     public async Task What_others_write_stays_and_what_they_take_away_is_put_back()
     {
         await using var stage = await Stage.SetAsync(api);
