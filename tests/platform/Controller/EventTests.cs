@@ -65,6 +65,26 @@ public abstract class EventTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task A_waiting_Service_is_told_again_when_it_waits_for_another_reason()
+    {
+        await using var stage = await Stage.SetAsync(api);
+        await stage.CreatePoolAsync("six", "fd89::/64");
+        await stage.CreatePoolAsync("ten", "10.89.0.0/32");
+        stage.StartController(grace: TimeSpan.Zero);
+        await stage.CreateServiceAsync("has");
+        await stage.HasAsync("has", "10.89.0.0");
+        await stage.CreateServiceAsync("waits");
+        await stage.EventAsync("waits", "AllocationFailed", await stage.SaysAsync("waits", "NoFreeAddress"));
+
+        await stage.DeletePoolAsync("ten");
+        await stage.EventAsync("waits", "AllocationFailed", await stage.SaysAsync("waits", "NoMatchingPool"));
+        Assert.Equal(
+            ["Warning", "Warning"],
+            stage.Events.Objects.Where(item => item is { InvolvedObject.Name: "waits", Reason: "AllocationFailed" })
+                .Select(item => item.Type));
+    }
+
+    [Fact]
     public async Task A_Service_that_is_made_again_and_again_is_no_sign_of_another_controller()
     {
         await using var stage = await Stage.SetAsync(api);

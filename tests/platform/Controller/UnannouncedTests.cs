@@ -56,6 +56,24 @@ public abstract class UnannouncedTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task That_all_nodes_are_excluded_is_a_reason_and_an_event_tells()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.LabelNodeAsync("a", "node.kubernetes.io/exclude-from-external-load-balancers", "");
+        await cluster.AdvertiseAsync("all");
+        await cluster.ServiceAsync("web", "10.7.0.1");
+        await using var controller = await StartControllerAsync(cluster, TimeSpan.FromMilliseconds(100));
+
+        var said = await SaysAsync(cluster, "NodeLabeledExcludeBalancers");
+        Assert.Equal("False", said!.Status);
+        Assert.StartsWith("No node announces the Service. Every eligible node is excluded by label.", said.Message,
+            StringComparison.Ordinal);
+        var told = Assert.Single(await Eventually.HoldsAsync("it is told", Limit, token => EventsAsync(cluster, token),
+            list => list.Count > 0, Cancel));
+        Assert.Equal(("Warning", 1, said.Message), (told.Type, told.Count, told.Message));
+    }
+
+    [Fact]
     public async Task The_next_leader_leaves_what_was_said_and_takes_it_back_when_it_is_over()
     {
         await using var cluster = await StartAsync();
