@@ -60,7 +60,10 @@ public abstract class UnannouncedTests(ServerFixture api)
     {
         await using var cluster = await StartAsync();
         await cluster.LabelNodeAsync("a", "node.kubernetes.io/exclude-from-external-load-balancers", "");
-        await cluster.AdvertiseAsync("all");
+        // The server has the nodes of other tests too, which are not excluded.
+        await cluster.LabelNodeAsync("a", "test", cluster.Namespace);
+        await cluster.AdvertiseAsync(
+            "all", $$$"""{"nodeSelectors":[{"matchLabels":{"test":"{{{cluster.Namespace}}}"}}]}""");
         await cluster.ServiceAsync("web", "10.7.0.1");
         await using var controller = await StartControllerAsync(cluster, TimeSpan.FromMilliseconds(100));
 
