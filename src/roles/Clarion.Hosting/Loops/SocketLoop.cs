@@ -3,14 +3,15 @@ using Clarion.Linux.Calls;
 namespace Clarion.Hosting.Loops;
 
 /// <summary>
-/// A loop on a thread of its own that waits for sockets. Any thread may signal it, and see that it is not stuck.
+/// A loop that waits for sockets, on a thread of its own so that a busy thread pool does not delay it. Any thread may
+/// signal it, and see that it is not stuck.
 /// </summary>
 public sealed class SocketLoop(string name, TimeProvider time)
 {
     private ReadinessWait? wait;
     private long lastIterationNanoseconds;
 
-    /// <summary>Null before the first, and between two lives.</summary>
+    /// <summary>Null before the first.</summary>
     public Instant? LastIteration =>
         Volatile.Read(ref lastIterationNanoseconds) is var last and not 0 ? new Instant(last) : null;
 
@@ -24,9 +25,27 @@ public sealed class SocketLoop(string name, TimeProvider time)
         return now;
     }
 
+    /// <summary>Ends, or fails, as the loop does.</summary>
     /// <param name="run">One life of the loop; signalled when it is cancelled.</param>
-    public Task RunAsync(Action<ReadinessWait, CancellationToken> run, CancellationToken cancellationToken) =>
-        LoopThread.RunAsync(name, token => Run(run, token), cancellationToken);
+    public Task RunAsync(Action<ReadinessWait, CancellationToken> run, CancellationToken cancellationToken)
+    {
+        var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(Live) { Name = name, IsBackground = true }.Start();
+        return end.Task;
+
+        void Live()
+        {
+            try
+            {
+                Run(run, cancellationToken);
+                end.SetResult();
+            }
+            catch (Exception exception)
+            {
+                end.SetException(exception);
+            }
+        }
+    }
 
     private void Run(Action<ReadinessWait, CancellationToken> run, CancellationToken cancellationToken)
     {
@@ -42,7 +61,6 @@ public sealed class SocketLoop(string name, TimeProvider time)
         finally
         {
             Volatile.Write(ref wait, null);
-            Volatile.Write(ref lastIterationNanoseconds, 0);
         }
     }
 }

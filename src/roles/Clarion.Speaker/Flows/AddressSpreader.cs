@@ -19,12 +19,12 @@ internal sealed class AddressSpreader(
     TimeProvider time,
     ILogger logger)
 {
-    private readonly SocketLoop loop = new("spread addresses", time);
+    private SocketLoop? running;
     private Desired? desired;
     private LoopSignal? signal;
 
     /// <summary>Null while no address is spread.</summary>
-    public Instant? LastIteration => loop.LastIteration;
+    public Instant? LastIteration => Volatile.Read(ref running)?.LastIteration;
 
     /// <param name="inForce">Null: this node has no rules.</param>
     public void Follow(PlansInForce? inForce, NodePlan node)
@@ -52,17 +52,31 @@ internal sealed class AddressSpreader(
         while (true)
         {
             await own.WaitAsync(null, cancellationToken);
-            if (Volatile.Read(ref desired)?.Link is not { Mac: { } mac } link)
-                continue;
-            var responder = new SpreadResponder(link.Interface, mac, self, () => BeginIteration(link), time, logger);
-            await loop.RunAsync(responder.Run, cancellationToken);
+            if (Volatile.Read(ref desired)?.Link is { Mac: { } mac } link)
+                await RespondAsync(link, mac, cancellationToken);
         }
     }
 
-    private SpreadPlan? BeginIteration(InterfaceSubnet link)
+    private async Task RespondAsync(InterfaceSubnet link, MacAddress mac, CancellationToken cancellationToken)
     {
-        loop.BeginIteration();
-        return Volatile.Read(ref desired) is { } now && now.Link == link ? now.Plan : null;
+        var loop = new SocketLoop("spread addresses", time);
+        var responder = new SpreadResponder(link.Interface, mac, self, BeginIteration, time, logger);
+        Volatile.Write(ref running, loop);
+        try
+        {
+            await loop.RunAsync(responder.Run, cancellationToken);
+        }
+        finally
+        {
+            // Also after a failure: an interface that is down is no reason to restart the speaker.
+            Volatile.Write(ref running, null);
+        }
+
+        SpreadPlan? BeginIteration()
+        {
+            loop.BeginIteration();
+            return Volatile.Read(ref desired) is { } now && now.Link == link ? now.Plan : null;
+        }
     }
 
     /// <summary>None unless an owner has found the address free, and would recall a dead node's clients.</summary>
