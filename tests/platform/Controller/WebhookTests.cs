@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Clarion.Api;
@@ -81,6 +82,30 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
         await pair.Server.SendAsync(HttpMethod.Delete, SecretPath, null, Cancellation);
         Assert.NotEqual(renewed.Serving.Thumbprint, (await ServedAsync()).Serving.Thumbprint);
         await AnswersAt(pair.WebhookPorts.Last());
+    }
+
+    [Fact]
+    public async Task Connections_that_say_nothing_make_room_for_the_API_server()
+    {
+        var port = pair.WebhookPorts.First();
+        var silent = Enumerable.Range(0, 2 * WebhookServer.ConnectionsMax)
+            .Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
+        try
+        {
+            foreach (var socket in silent)
+                await socket.ConnectAsync(IPAddress.Loopback, port, Cancellation);
+
+            // Without a limit they would go from none to all, when the time for their handshakes is up.
+            await Eventually.HoldsAsync(
+                "the older half is closed", ControllerPair.Patience,
+                _ => Task.FromResult(silent.Count(socket => socket.Poll(0, SelectMode.SelectRead))),
+                closed => closed >= WebhookServer.ConnectionsMax && closed < silent.Count, Cancellation);
+            await AnswersAt(port);
+        }
+        finally
+        {
+            silent.ForEach(socket => socket.Dispose());
+        }
     }
 
     private static string Create(string kind, string name, string spec = "") =>

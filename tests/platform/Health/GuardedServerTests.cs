@@ -12,16 +12,18 @@ namespace Clarion.Tests.Platform.Health;
 public sealed class GuardedServerTests : IAsyncDisposable
 {
     private const string Good = "good";
+    private const string Slow = "slow";
     private const string Viewer = "127.77.1.1";
     private const string Stranger = "127.77.1.66";
 
     private readonly int port = FreePorts.Take(1)[0];
     private readonly CancellationTokenSource stop = new();
     private readonly List<TcpClient> connections = [];
+    private readonly OneTokenGate gate = new();
     private readonly Task running;
 
     public GuardedServerTests() => running = new GuardedServer(
-        new OneTokenGate(), new Dictionary<string, RequestDelegate> { ["/"] = _ => Task.CompletedTask },
+        gate, new Dictionary<string, RequestDelegate> { ["/"] = _ => Task.CompletedTask },
         options => options.Listen(IPAddress.Loopback, port), Assert.Fail).RunAsync(stop.Token);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -58,6 +60,18 @@ public sealed class GuardedServerTests : IAsyncDisposable
         Assert.Null(await AskAsync(connections[1], ""));
         Assert.Equal("401", await AskAsync(connections[2], ""));
         Assert.Equal("200", await AskAsync(viewer, Good));
+    }
+
+    [Fact]
+    public async Task A_request_whose_token_is_being_reviewed_keeps_its_connection()
+    {
+        var answer = AskAsync(await ConnectAsync(Stranger), Slow);
+        await gate.SlowReviewBegun.Task.WaitAsync(Cancel);
+        await HoldAsync(GuardedServer.ConnectionsMax);
+        gate.SlowReview.SetResult(Admission.Granted);
+
+        Assert.Equal("200", await answer);
+        Assert.Null(await AskAsync(connections[1], ""));
     }
 
     public async ValueTask DisposeAsync()
@@ -110,11 +124,20 @@ public sealed class GuardedServerTests : IAsyncDisposable
 
     private sealed class OneTokenGate() : TokenGate(new ManualTime())
     {
+        public TaskCompletionSource SlowReviewBegun { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource<Admission> SlowReview { get; } = new();
+
         public override string Requirement => "show the token";
 
         public override string TokenIn(IHeaderDictionary headers) => headers["Token"].ToString();
 
-        protected override Task<Admission> ReviewAsync(string token, CancellationToken cancellationToken) =>
-            Task.FromResult(token == Good ? Admission.Granted : Admission.Refused);
+        protected override Task<Admission> ReviewAsync(string token, CancellationToken cancellationToken)
+        {
+            if (token != Slow)
+                return Task.FromResult(token == Good ? Admission.Granted : Admission.Refused);
+            SlowReviewBegun.SetResult();
+            return SlowReview.Task;
+        }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class WebhookServer(
     int port, CertificateKeeper certificates, AdmissionReviewer reviewer, ILogger logger)
 {
     /// <summary>A few API servers, each with a few connections for each of six kinds.</summary>
-    private const int ConnectionsMax = 64;
+    internal const int ConnectionsMax = 64;
 
     /// <summary>Two versions of a pool with a thousand ranges, each with kubectl's copy in an annotation.</summary>
     private const int BodyLengthMax = 512 * 1024;
@@ -45,15 +45,12 @@ internal sealed class WebhookServer(
 
     private async Task AnswerAsync(HttpContext context, SemaphoreSlim turn)
     {
-        var (json, response, aborted) = (ApiJson.Default.AdmissionReview, context.Response, context.RequestAborted);
+        var (response, aborted) = (context.Response, context.RequestAborted);
         try
         {
-            using var body = new MemoryStream();
-            await context.Request.Body.CopyToAsync(body, aborted);
-            var request = JsonSerializer.Deserialize(body.ToArray(), json)?.Request
-                ?? throw new JsonException("it has no request");
-            var answer = JsonSerializer.SerializeToUtf8Bytes(
-                new AdmissionReview(Response: await ReviewAsync(request, turn, aborted)), json);
+            var request = await ReadAsync(context.Request.Body, aborted);
+            var reviewed = await ConnectionLimit.WhileBusyAsync(context, () => ReviewAsync(request, turn, aborted));
+            var answer = JsonSerializer.SerializeToUtf8Bytes(new(Response: reviewed), ApiJson.Default.AdmissionReview);
             (response.ContentType, response.ContentLength) = ("application/json", answer.Length);
             await response.Body.WriteAsync(answer, aborted);
         }
@@ -62,6 +59,15 @@ internal sealed class WebhookServer(
             response.StatusCode = StatusCodes.Status400BadRequest;
             await response.WriteAsync($"send an AdmissionReview: {problem.Message}\n", aborted);
         }
+    }
+
+    private static async Task<AdmissionRequest> ReadAsync(Stream body, CancellationToken cancellationToken)
+    {
+        using var read = new MemoryStream();
+        await body.CopyToAsync(read, cancellationToken);
+        var json = read.GetBuffer().AsSpan(0, (int)read.Length);
+        return JsonSerializer.Deserialize(json, ApiJson.Default.AdmissionReview)?.Request
+            ?? throw new JsonException("it has no request");
     }
 
     private async Task<AdmissionResponse> ReviewAsync(

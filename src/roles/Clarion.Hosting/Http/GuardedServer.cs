@@ -46,7 +46,7 @@ internal sealed class GuardedServer(
         (response.StatusCode, var problem) =
             answer is null ? (StatusCodes.Status404NotFound, $"not found; try {string.Join(" and ", answers.Keys)}")
             : !HttpMethods.IsGet(request.Method) ? (StatusCodes.Status405MethodNotAllowed, "only GET is allowed")
-            : await FindProblemAsync(context);
+            : await ConnectionLimit.WhileBusyAsync(context, () => FindProblemAsync(context));
         await (problem is null ? answer!(context) : response.WriteAsync(problem + "\n", context.RequestAborted));
     }
 
