@@ -1868,7 +1868,7 @@ rules:
     resourceNames: [clarion-controller]
     verbs: [get, update]
 ---
-# The speaker's role. MetalLB calls it so, and a role of another name would leave MetalLB's rights in place.
+# The speaker's role. MetalLB calls it so, and a role of another name would leave MetalLB's permissions in place.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -58,7 +58,7 @@ subjects:
     name: speaker
     namespace: {{ .Release.Namespace }}
 ---
-# The speaker's role. MetalLB calls it so, and a role of another name would leave MetalLB's rights in place.
+# The speaker's role. MetalLB calls it so, and a role of another name would leave MetalLB's permissions in place.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

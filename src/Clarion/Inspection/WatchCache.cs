@@ -41,7 +41,7 @@ internal sealed class WatchCache(KubernetesClient client, TimeProvider time, Act
     }
 
     /// <inheritdoc cref="AnyChange.Take"/>
-    public bool TakeChanges()
+    public bool TryTakeChanges()
     {
         lock (gate)
             return changes.Take();

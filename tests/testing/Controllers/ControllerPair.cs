@@ -8,7 +8,7 @@ using Clarion.Testing.Waiting;
 namespace Clarion.Testing.Controllers;
 
 /// <summary>
-/// An API server that has the shipped manifests, and two controllers as processes with the rights that those give.
+/// An API server that has the shipped manifests, and two controllers as processes with the permissions that those give.
 /// </summary>
 public sealed class ControllerPair : IAsyncDisposable
 {

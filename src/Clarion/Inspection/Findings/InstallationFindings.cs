@@ -1,3 +1,4 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Inspection.Findings;
@@ -44,7 +45,7 @@ internal static class InstallationFindings
         var (now, renewed) = (dryRun.Snapshot.Taken, dryRun.Snapshot.Lease.Single?.Spec.RenewTime);
         if (now - renewed > LeaseSilenceMax)
         {
-            yield return Finding.Of(Level.Problem, FindingReason.ControllerSilent, "Lease/clarion-controller",
+            yield return Finding.Of(Level.Problem, FindingReason.ControllerSilent, $"Lease/{LeaseNames.Controller}",
                 $"it was last renewed {Cell.Age(renewed, now).Text} ago by this machine's clock");
         }
     }

@@ -44,7 +44,7 @@ internal sealed class LiveOverview : IAsyncDisposable
             var hasAnswers = asking.IsCompleted;
             if (hasAnswers)
                 (speakers, asking) = (await asking, AskLaterAsync(cancellationToken));
-            if ((cache.TakeChanges() || hasAnswers) && await RefreshAsync(cancellationToken) is { } error)
+            if ((cache.TryTakeChanges() || hasAnswers) && await RefreshAsync(cancellationToken) is { } error)
                 Publish(new(Tone.Bad, "The cluster cannot be read", error.Message, new(), session.Time.GetUtcNow()));
         }
     }

@@ -122,7 +122,7 @@ internal sealed class Cache<T>(ObjectKind<T> kind)
         Apply(key, null);
     }
 
-    /// <summary>Wakes those who have something to take; call it after each batch.</summary>
+    /// <summary>Signals those who have something to take; call it after each batch.</summary>
     public void SignalSubscribers()
     {
         foreach (var subscription in subscriptions)

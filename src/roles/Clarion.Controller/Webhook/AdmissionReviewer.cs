@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Controller.Webhook;
 
 /// <summary>
-/// Answers whether a write may be stored. It judges by the caches, and has refusals confirmed. In doubt it allows; the
+/// Answers whether a write may be stored. It decides by the caches, and has refusals confirmed. In doubt it allows; the
 /// roles check everything again.
 /// </summary>
 internal sealed class AdmissionReviewer(

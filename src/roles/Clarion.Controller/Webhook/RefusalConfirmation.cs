@@ -20,7 +20,7 @@ internal sealed class RefusalConfirmation(KubernetesClient client, string ownNam
     private Instant secondEnds;
     private int confirmations;
 
-    /// <returns>What to judge by instead of the caches; null: their verdict stands.</returns>
+    /// <returns>What to decide by instead of the caches; null: their verdict stands.</returns>
     public async Task<ConfigurationInput?> ReadAgainAsync(
         ConfigurationInput cached,
         ProposedWrite write,

@@ -116,17 +116,17 @@ internal sealed class ConflictWatch(
     public ImmutableArray<AnnouncementOutcome> Mark(IEnumerable<AnnouncementOutcome> outcomes)
     {
         var indexes = plans.ToDictionary(plan => plan.Name, plan => plan.Index);
-        ImmutableArray<AnnouncementOutcome> judged =
+        ImmutableArray<AnnouncementOutcome> current =
             [.. outcomes.Select(outcome => Mark(outcome, indexes)).OfType<AnnouncementOutcome>()];
-        var present = judged.SelectMany(each => each.Conflicts, (each, conflict) => (each.Address, conflict))
+        var present = current.SelectMany(each => each.Conflicts, (each, conflict) => (each.Address, conflict))
             .ToImmutableHashSet();
         foreach (var (address, conflict) in present.Except(told))
             Tell(address, conflict);
         foreach (var (address, conflict) in told.Except(present))
             Log.ConflictEnded(logger, address, conflict.Mac, conflict.Interface);
         told = present;
-        last = judged.ToImmutableDictionary(each => each.Address);
-        return judged;
+        last = current.ToImmutableDictionary(each => each.Address);
+        return current;
     }
 
     private AnnouncementOutcome? Mark(AnnouncementOutcome outcome, Dictionary<string, InterfaceIndex> indexes)
