@@ -3,7 +3,7 @@ using Clarion.Testing.Clusters;
 
 namespace Clarion.Scenarios.Scenarios;
 
-/// <summary>Resident memory of the two roles, half a minute after they are Ready, with a few Services.</summary>
+/// <summary>Resident memory of the two roles: idle with a few Services, and right after some work.</summary>
 internal static class MemoryScenario
 {
     private const int Services = 10;
@@ -16,11 +16,14 @@ internal static class MemoryScenario
         await cluster.Lab.TypeAsync("kubectl delete pod -n metallb-system --all", cancellation);
         var pods = await cluster.Clarion.WaitReadyAsync(cancellation);
         await Task.Delay(Settling, TimeProvider.System, cancellation);
+        var (controller, speaker) = (Largest(pods, "controller"), Largest(pods, "speaker"));
         await cluster.DeleteServicesAsync(cancellation);
         return
         [
-            new($"RSS 30 s after Ready, {Services} Services: controller", Largest(pods, "controller"), "<= 40 MB"),
-            new($"RSS 30 s after Ready, {Services} Services: speaker (largest)", Largest(pods, "speaker"), "<= 43 MB"),
+            new($"RSS 30 s after Ready, {Services} Services: controller", controller, "<= 40 MB"),
+            new($"RSS 30 s after Ready, {Services} Services: speaker (largest)", speaker, "<= 43 MB"),
+            new("RSS right after these are deleted: controller; speaker",
+                $"{Largest(pods, "controller")}; {Largest(pods, "speaker")}", "-"),
         ];
     }
 
