@@ -94,7 +94,7 @@ public abstract class InstalledTest(ClusterFixture fixture) : ClusterTest(fixtur
         $"Service {service} has {addresses}", TimeSpan.FromSeconds(seconds), _ => AddressesOf(service),
         shown => shown == addresses, Cancellation);
 
-    /// <summary>Moves the pod of the page to a node.</summary>
+    /// <summary>Moves the pod of the page to a node, and waits until every kube-proxy leads there.</summary>
     protected async Task PutPageOn(LabHost node)
     {
         var patch = $$"""[{"op": "add", "path": "/spec/template/spec/nodeName", "value": "{{node.Name}}"}]""";
@@ -102,6 +102,28 @@ public abstract class InstalledTest(ClusterFixture fixture) : ClusterTest(fixtur
         await Type("kubectl wait --for=condition=Ready nodes --all --timeout=120s");
         await Type($"kubectl patch -n web deploy/page --type=json -p '{patch}'");
         await Type("kubectl rollout status -n web deploy/page --timeout=120s");
+        var clusterIP = await Type("kubectl get svc -n web page -o jsonpath={.spec.clusterIP}");
+        var pods = await Type(
+            $"kubectl get pods -n web -l app=page --field-selector spec.nodeName={node.Name} "
+            + "-o jsonpath={.items[*].metadata.name}");
+        var attempts = 0;
+        foreach (var from in Cluster.Nodes)
+        {
+            await Eventually.HoldsAsync(
+                $"the kube-proxy of {from.Name} leads to {pods}", TimeSpan.FromSeconds(150),
+                token => LeadsThereAsync(from, token), Cancellation);
+        }
+
+        async Task<bool> LeadsThereAsync(LabHost from, CancellationToken token)
+        {
+            var page = (await from.CurlAsync($"http://{clusterIP}", 1, token)).Output;
+            if (pods.Split(' ').Any(pod => page.StartsWith($"Hostname: {pod}\n", StringComparison.Ordinal)))
+                return true;
+            // The EndpointSlice controller's watch may return a minute after the others. What it has tried meanwhile
+            // it tries again only after minutes of back-off, or when the Service changes.
+            await Type($"kubectl annotate -n web svc/page --overwrite example.com/attempt={++attempts}");
+            return false;
+        }
     }
 
     private static string Flow(string fields) => "{" + fields + "}";
