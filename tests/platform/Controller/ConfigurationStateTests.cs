@@ -28,33 +28,18 @@ public abstract class ConfigurationStateTests(ServerFixture api)
         stage.StartController();
         var valid = await SaysAsync(client, stage.Namespace, "Valid");
         Assert.Equal(("", "poolReconcilerValid"), (valid.Status!.ErrorSummary, valid.Status.Conditions![0].Type));
+        Assert.Equal(["metallb.io/component-type=controller"], LabelsOf(valid));
+        Assert.Equal("poolReconcilerValid True Reconciled", ConditionOf(valid));
 
         await stage.CreatePoolAsync("second", "10.89.0.0/25");
         var invalid = await SaysAsync(client, stage.Namespace, "Invalid");
         Assert.Contains("IPAddressPool/second", invalid.Status!.ErrorSummary, StringComparison.Ordinal);
+        Assert.Equal("poolReconcilerValid False ConfigurationError", ConditionOf(invalid));
 
         await client.DeleteAsync(
             Kinds.ConfigurationState, invalid.Metadata.Key, invalid.Metadata.Uid, Cancel);
         var again = await SaysAsync(client, stage.Namespace, "Invalid", other: invalid.Metadata.Uid);
         Assert.Equal(invalid.Status.ErrorSummary, again.Status!.ErrorSummary);
-    }
-
-    [Fact]
-    public async Task The_controller_has_the_label_and_the_condition_of_MetalLB()
-    {
-        await using var stage = await Stage.SetAsync(api);
-        await using var client = KubernetesClient.Connect(
-            (await api.TestServerAsync()).Configuration(), TimeProvider.System, NullLoggerFactory.Instance);
-        await stage.CreatePoolAsync("first", "10.89.0.0/24");
-        stage.StartController();
-        var valid = await SaysAsync(client, stage.Namespace, "Valid");
-        Assert.Equal(["metallb.io/component-type=controller"], LabelsOf(valid));
-        Assert.Equal("poolReconcilerValid True Reconciled", ConditionOf(valid));
-
-        await stage.CreatePoolAsync("second", "10.89.0.0/25");
-        Assert.Equal(
-            "poolReconcilerValid False ConfigurationError",
-            ConditionOf(await SaysAsync(client, stage.Namespace, "Invalid")));
     }
 
     [Fact]
