@@ -39,9 +39,15 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
 
         await Leads(Service, $"{N1} {N2} {N3}");
         var pages = new HashSet<string>();
-        for (var i = 0; i < 50 && pages.Count < 2; i++)
-            pages.Add((await SeesPage(Far, Service)).Split('\n')[0]);
-        Assert.Equal(2, pages.Count);
+        // One pod is enough for the routes; kube-proxy may learn of the others later.
+        await Eventually.HoldsAsync(
+            "all three pods have answered", TimeSpan.FromSeconds(60),
+            async _ =>
+            {
+                pages.Add((await SeesPage(Far, Service)).Split('\n')[0]);
+                return pages;
+            },
+            seen => seen.Count == 3, Cancellation);
         await Shows(
             $"{N1} Established 1, {N2} Established 1, {N3} Established 1",
             "./clarion bgp sessions -o json | python3 -c 'import json, sys; print(\", \".join(\"{node} {state} "
@@ -87,7 +93,6 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
 
         await Type("kubectl delete svc page -n default");
         await Leads(Service, "");
-        await Type($"kubectl wait --for=condition=Ready node/{N3} --timeout=120s");
     }
 
     [Fact]
@@ -111,6 +116,7 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
 
     private async Task ThirdNodeDies()
     {
+        var speaker = await Clarion.SpeakerAsync(Cluster.Nodes[2], Cancellation);
         await using var opening = NewConnections.Open(Far, Service);
         await LabCluster.CrashAsync(Cluster.Nodes[2], Cancellation);
         try
@@ -124,6 +130,8 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
         {
             await LabCluster.BootAsync(Cluster.Nodes[2], CancellationToken.None);
         }
+
+        await Clarion.WaitRestartedAsync(speaker, Cancellation);
     }
 
     /// <summary>Waits until the first node's routing table of unserved ports begins so.</summary>

@@ -86,11 +86,10 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture, RouterFixture rou
         ConnectionTally opened;
         try
         {
-            (opened, _) = await TrafficWhile(async () =>
-            {
-                await LabCluster.CrashAsync(Cluster.Nodes[2], Cancellation);
-                await Leads(Service, $"{N1} {N2}");
-            });
+            await using var opening = NewConnections.Open(Far, Service);
+            await LabCluster.CrashAsync(Cluster.Nodes[2], Cancellation);
+            await Leads(Service, $"{N1} {N2}");
+            opened = await opening.EndAsync();
         }
         finally
         {

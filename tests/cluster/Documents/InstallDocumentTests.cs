@@ -72,10 +72,12 @@ public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(f
         await Run(document.Under("Uninstall")[0]);
         await Silent(FirstAddress);
         Assert.Equal("first", await Type("kubectl get ipaddresspool -A -o jsonpath={.items[*].metadata.name}"));
-        Assert.Equal("", await Type(
+        await Shows(
+            "",
             "kubectl get sa,role,rolebinding,lease,secret,deploy,ds,pod,clusterrole,clusterrolebinding,svc,"
             + "validatingwebhookconfiguration -A -o name "
-            + "| grep -E 'metallb|clarion|speaker$|/controller$' || true"));
+            + "| grep -E 'metallb|clarion|/(speaker|controller)(-[a-z0-9]+)*$' || true",
+            60);
         Assert.Equal(FirstAddress, await AddressOfKeeper());
 
         await Run(document.Under("Install")[0]);

@@ -38,8 +38,9 @@ public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledTes
             await Cluster.ApiServer.StartAsync(CancellationToken.None);
         }
 
+        // After so long an outage their watches wait up to a minute before they try again.
         await Eventually.HoldsAsync(
-            "the kubelets have told of these two restarts and no other", TimeSpan.FromSeconds(60), Clarion.PodsAsync,
+            "the kubelets have told of these two restarts and no other", TimeSpan.FromSeconds(150), Clarion.PodsAsync,
             pods => speakers.TrueForAll(before => pods.Any(pod =>
                 pod.Name == before.Name && pod.Ready && pod.Restarts == (killed.Contains(before) ? 1 : 0))),
             Cancellation);

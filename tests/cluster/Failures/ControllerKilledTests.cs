@@ -1,5 +1,4 @@
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Waiting;
 using Clarion.Tests.Cluster.Setup;
 
 namespace Clarion.Tests.Cluster.Failures;
@@ -17,9 +16,7 @@ public sealed class ControllerKilledTests(ClusterFixture fixture) : InstalledTes
         await CreateService("meanwhile");
         await HasAddresses("meanwhile", "10.89.0.201", seconds: 30);
 
-        var after = await Eventually.HoldsAsync(
-            "the controller is Ready again", TimeSpan.FromSeconds(30), Clarion.ControllerAsync, pod => pod.Ready,
-            Cancellation);
+        var after = await Clarion.WaitRestartedAsync(before, Cancellation);
         Assert.Equal((before.Name, before.Restarts + 1), (after.Name, after.Restarts));
         Assert.Equal(version, await VersionOfPage());
         Assert.Equal(0, await busy.CountBrokenAsync(Cancellation));

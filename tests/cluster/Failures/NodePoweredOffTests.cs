@@ -22,6 +22,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
         await Type("kubectl scale -n metallb-system deploy/controller --replicas=0");
         try
         {
+            await Shows("", "kubectl get pod -n metallb-system -l component=controller -o name", 60);
             await Type(
                 "kubectl create secret generic -n metallb-system memberlist "
                 + "--from-literal=secretkey=\"$(openssl rand -base64 128)\"");
@@ -41,6 +42,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
         var node = await AnnouncerOf(FirstAddress);
         await PutPageOn(Cluster.Nodes.First(other => other != node));
         await SeesPage(Client, FirstAddress);
+        var speaker = await Clarion.SpeakerAsync(node, Cancellation);
         if (!hasApiServer)
             await Cluster.ApiServer.StopAsync(Cancellation);
         LabHost next;
@@ -72,8 +74,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
         }
 
         await using var open = busy;
-        await Type($"kubectl wait --for=condition=Ready node/{node.Name} --timeout=120s");
-        await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=60s");
+        await Clarion.WaitRestartedAsync(speaker, Cancellation);
         Assert.Equal(next, await AnnouncerOf(FirstAddress));
         await SeesPage(Client, FirstAddress);
         Assert.Equal(0, await open.CountBrokenAsync(Cancellation));

@@ -57,6 +57,8 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
                 await Type(text.Replace("=tls.", $"={certificate}/tls.", StringComparison.Ordinal));
         }
 
+        await Type("kubectl rollout status -n company-a deploy/v1 deploy/v2 --timeout=90s");
+        await Type("kubectl rollout status -n metallb-system daemonset/gateway-proxy --timeout=90s");
         var (ours, theirs) = (await AddressOf("company-a"), await AddressOf("company-b"));
         Assert.NotEqual(ours, theirs);
         await Answers(200, "www.company-a.example", ours);
@@ -152,6 +154,7 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
                 {
                     length += await stream.ReadAtLeastAsync(answer.AsMemory(length), 1, true, Cancellation);
                     text = Encoding.ASCII.GetString(answer, 0, length);
+                    Assert.StartsWith("HTTP/1.1 200", text, StringComparison.Ordinal);
                 }
 
                 count += text.Contains("Hostname: v1-", StringComparison.Ordinal) ? 1 : 0;

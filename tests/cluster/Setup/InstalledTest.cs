@@ -98,7 +98,7 @@ public abstract class InstalledTest(ClusterFixture fixture) : ClusterTest(fixtur
     protected async Task PutPageOn(LabHost node)
     {
         var patch = $$"""[{"op": "add", "path": "/spec/template/spec/nodeName", "value": "{{node.Name}}"}]""";
-        // After an outage of the API server the kubelets and the controller manager need a while to return.
+        // After an outage of the API server the kubelets and kube-proxies need a while to return.
         await Type("kubectl wait --for=condition=Ready nodes --all --timeout=120s");
         await Type($"kubectl patch -n web deploy/page --type=json -p '{patch}'");
         await Type("kubectl rollout status -n web deploy/page --timeout=120s");
@@ -106,23 +106,30 @@ public abstract class InstalledTest(ClusterFixture fixture) : ClusterTest(fixtur
         var pods = await Type(
             $"kubectl get pods -n web -l app=page --field-selector spec.nodeName={node.Name} "
             + "-o jsonpath={.items[*].metadata.name}");
-        var attempts = 0;
+        var names = pods.Split(' ');
+        await Eventually.HoldsAsync(
+            $"the page has no endpoint but {pods}", TimeSpan.FromSeconds(60),
+            _ => Type("kubectl get endpointslice -n web -l kubernetes.io/service-name=page "
+                + "-o jsonpath={.items[*].endpoints[*].targetRef.name}"),
+            endpoints => endpoints.Split(' ').All(names.Contains), Cancellation);
         foreach (var from in Cluster.Nodes)
         {
             await Eventually.HoldsAsync(
-                $"the kube-proxy of {from.Name} leads to {pods}", TimeSpan.FromSeconds(150),
+                $"the kube-proxy of {from.Name} leads to {pods} alone", TimeSpan.FromSeconds(150),
                 token => LeadsThereAsync(from, token), Cancellation);
         }
 
+        // One that still knows the old pod as well gets every other request right.
         async Task<bool> LeadsThereAsync(LabHost from, CancellationToken token)
         {
-            var page = (await from.CurlAsync($"http://{clusterIP}", 1, token)).Output;
-            if (pods.Split(' ').Any(pod => page.StartsWith($"Hostname: {pod}\n", StringComparison.Ordinal)))
-                return true;
-            // The EndpointSlice controller's watch may return a minute after the others. What it has tried meanwhile
-            // it tries again only after minutes of back-off, or when the Service changes.
-            await Type($"kubectl annotate -n web svc/page --overwrite example.com/attempt={++attempts}");
-            return false;
+            for (var i = 0; i < 10; i++)
+            {
+                var page = (await from.CurlAsync($"http://{clusterIP}", 1, token)).Output;
+                if (!names.Any(pod => page.StartsWith($"Hostname: {pod}\n", StringComparison.Ordinal)))
+                    return false;
+            }
+
+            return true;
         }
     }
 

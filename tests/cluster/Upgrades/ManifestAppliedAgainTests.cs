@@ -18,6 +18,8 @@ public sealed class ManifestAppliedAgainTests(ClusterFixture fixture) : Installe
         // The controller writes this once, and may be ready before.
         await Type("kubectl wait validatingwebhookconfiguration/metallb-webhook-configuration "
             + "--for=jsonpath='{.webhooks[0].clientConfig.caBundle}' --timeout=60s");
+        // Their status follows that of their pods.
+        await Type("kubectl rollout status -n metallb-system ds/speaker deploy/controller --timeout=60s");
         var pods = await Clarion.PodsAsync(Cancellation);
         var (objects, page) = (await VersionsOfObjects(), await VersionOfPage());
 

@@ -1,4 +1,5 @@
 using Clarion.Testing.Sources;
+using Clarion.Testing.Waiting;
 using Clarion.Tests.Cluster.Setup;
 
 namespace Clarion.Tests.Cluster.Verbs;
@@ -9,7 +10,10 @@ public sealed class ReadingVerbTests(ClusterFixture fixture) : InstalledTest(fix
     [Fact]
     public async Task Nothing_is_wrong_after_the_installation()
     {
-        Assert.StartsWith("No problems found.", await Type($"{SourceTree.Program} warnings"), StringComparison.Ordinal);
+        // A speaker answers for an address before it writes that it does.
+        await Eventually.HoldsAsync(
+            "there is no warning", TimeSpan.FromSeconds(15), _ => Type($"{SourceTree.Program} warnings"),
+            said => said.StartsWith("No problems found.", StringComparison.Ordinal), Cancellation);
         Assert.Contains("1 of 1 ready", await Type($"{SourceTree.Program} status"), StringComparison.Ordinal);
     }
 

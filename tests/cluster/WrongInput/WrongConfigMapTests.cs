@@ -37,11 +37,13 @@ public sealed class WrongConfigMapTests(ClusterFixture fixture) : WrongInputTest
     public async Task A_wrong_ConfigMap_takes_nothing_away_also_after_a_restart(string config, string reason)
     {
         await EverythingElseGoesOn();
+        await SeesPage(Far, "10.89.0.201");
         await ApplyConfig(config);
-        await SomebodySays("", "config", reason);
+        await SomebodySays("", "Invalid configuration", "config", reason);
 
         await AddressesStay();
         await RestartController();
+        await Type("kubectl delete events -n web --field-selector involvedObject.name=waiting");
         await CreateService("waiting");
         await SomebodySays("", "waiting: ");
         await AddressesStay();

@@ -24,6 +24,7 @@ public sealed class WrongServiceTests(ClusterFixture fixture) : WrongInputTest(f
     {
         await CreateService("greedy");
         await HasAddresses("greedy", "10.89.0.201");
+        await SeesPage(Client, "10.89.0.201");
 
         await Type("kubectl annotate svc -n web greedy metallb.io/loadBalancerIPs=192.0.2.1");
         await SomebodySays("", "greedy: ", "192.0.2.1");

@@ -1,40 +1,60 @@
-using System.Globalization;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Testing.Clusters;
 
-/// <summary>Ends the cluster's API server, and starts it again as it was.</summary>
+/// <summary>
+/// Ends the cluster's API server, and starts it again as it was. The controller manager and the scheduler go and come
+/// with it, as those that hold a lease do. Left running, they would act on stale caches for up to a minute afterwards.
+/// </summary>
 public sealed class ApiServerSwitch
 {
-    private static readonly string PidFile = Path.Combine(LabFolder.State, "pid/apiserver");
-    private static readonly string LogFile = Path.Combine(LabFolder.State, "log/apiserver.log");
-
     private readonly LabCluster cluster;
-    private string[] arguments = [];
+    private readonly Component apiServer = new("apiserver");
+    private readonly Component[] controllers = [new("kcm"), new("sched")];
 
     internal ApiServerSwitch(LabCluster cluster) => this.cluster = cluster;
 
     /// <summary>Kills it: connections break, nothing says goodbye.</summary>
     public async Task StopAsync(CancellationToken cancellation)
     {
-        var pid = (await File.ReadAllTextAsync(PidFile, cancellation)).Trim();
-        var commandLine = await File.ReadAllTextAsync($"/proc/{pid}/cmdline", cancellation);
-        arguments = commandLine.TrimEnd('\0').Split('\0');
-        await new Command("kill", "-KILL", pid).RunOrThrowAsync(cancellation);
+        foreach (var component in controllers.Prepend(apiServer))
+            await component.KillAsync(cancellation);
     }
 
     /// <summary>Starts it with the arguments it had, and waits until it is ready.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
-        var start = new Command("bash",
-        [
-            "-c", "setsid nsenter --net=/run/netns/" + LabFolder.Prefix + "cp \"$@\" </dev/null >>" + LogFile
-                + " 2>&1 & echo $!", "-", .. arguments,
-        ]);
-        var pid = int.Parse(await start.RunOrThrowAsync(cancellation), CultureInfo.InvariantCulture);
-        await File.WriteAllTextAsync(PidFile, pid.ToString(CultureInfo.InvariantCulture), cancellation);
+        await apiServer.StartAsync(cancellation);
         await Eventually.HoldsAsync("the API server is ready again", TimeSpan.FromSeconds(60), async token =>
             await cluster.TypeAsync("kubectl get --raw /readyz", token) == "ok", cancellation);
+        foreach (var controller in controllers)
+            await controller.StartAsync(cancellation);
+    }
+
+    /// <summary>A process of the control plane, by the name that the cluster program has for it.</summary>
+    private sealed class Component(string name)
+    {
+        private readonly string pidFile = Path.Combine(LabFolder.State, "pid", name);
+        private readonly string logFile = Path.Combine(LabFolder.State, "log", name + ".log");
+        private string[] arguments = [];
+
+        public async Task KillAsync(CancellationToken cancellation)
+        {
+            var pid = (await File.ReadAllTextAsync(pidFile, cancellation)).Trim();
+            var commandLine = await File.ReadAllTextAsync($"/proc/{pid}/cmdline", cancellation);
+            arguments = commandLine.TrimEnd('\0').Split('\0');
+            await new Command("kill", "-KILL", pid).RunOrThrowAsync(cancellation);
+        }
+
+        public async Task StartAsync(CancellationToken cancellation)
+        {
+            var start = new Command("bash",
+            [
+                "-c", $"setsid nsenter --net=/run/netns/{LabFolder.Prefix}cp \"$@\" </dev/null >>{logFile} 2>&1 & "
+                    + "echo $!", "-", .. arguments,
+            ]);
+            await File.WriteAllTextAsync(pidFile, await start.RunOrThrowAsync(cancellation), cancellation);
+        }
     }
 }

@@ -48,6 +48,14 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
             && pods.Where(pod => pod.Component == "speaker").Select(pod => pod.Node).Order()
                 .SequenceEqual(cluster.Nodes.Select(node => node.Name)), cancellation);
 
+    /// <summary>
+    /// Waits until a pod is Ready with another container. After a crash its status says Ready until the kubelet tells.
+    /// </summary>
+    public Task<PodFacts> WaitRestartedAsync(PodFacts before, CancellationToken cancellation) => Eventually.HoldsAsync(
+        $"{before.Name} is Ready after its restart", 2 * Patience,
+        async token => (await PodsAsync(token)).Single(pod => pod.Name == before.Name),
+        pod => pod.Ready && pod.ContainerId != before.ContainerId, cancellation);
+
     /// <summary>All our pods, by name.</summary>
     public async Task<IReadOnlyList<PodFacts>> PodsAsync(CancellationToken cancellation)
     {
