@@ -3,7 +3,6 @@ using Clarion.Api;
 using Clarion.Api.Admission;
 using Clarion.Hosting.Http;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller.Webhook;
@@ -31,11 +30,7 @@ internal sealed class WebhookServer(
             options =>
             {
                 options.Limits.MaxRequestBodySize = BodyLengthMax;
-                options.ConfigureEndpointDefaults(listener =>
-                {
-                    listener.Protocols = HttpProtocols.Http1;
-                    listener.Use(new ConnectionLimit(ConnectionsMax).Around);
-                });
+                ConnectionLimit.Apply(options, ConnectionsMax);
                 endpoint.Listen(options);
             },
             context => AnswerAsync(context, turn),

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Clarion.Hosting.Http;
 
@@ -11,12 +12,25 @@ namespace Clarion.Hosting.Http;
 /// else; a quota for each address would still do that to those who share one, as all do who come through the API
 /// server's proxy.
 /// </summary>
-public sealed class ConnectionLimit(int max)
+public sealed class ConnectionLimit
 {
+    private readonly int max;
     private readonly Lock gate = new();
 
     /// <summary>The oldest first.</summary>
     private readonly List<OpenConnection> open = [];
+
+    private ConnectionLimit(int max) => this.max = max;
+
+    /// <summary>
+    /// Limits each port that is added afterwards. It speaks HTTP/1.1, where a connection carries one request at a time.
+    /// The limit comes before TLS: a handshake that never ends counts too.
+    /// </summary>
+    public static void Apply(KestrelServerOptions options, int max) => options.ConfigureEndpointDefaults(endpoint =>
+    {
+        endpoint.Protocols = HttpProtocols.Http1;
+        endpoint.Use(new ConnectionLimit(max).Around);
+    });
 
     /// <summary>
     /// The request's connection is not idle while the server works for it. Not for reading or writing, which take as
@@ -36,8 +50,7 @@ public sealed class ConnectionLimit(int max)
         }
     }
 
-    /// <summary>For <c>ListenOptions.Use</c>, before TLS: a handshake that never ends counts too.</summary>
-    public ConnectionDelegate Around(ConnectionDelegate next) => async context =>
+    private ConnectionDelegate Around(ConnectionDelegate next) => async context =>
     {
         var connection = new OpenConnection(context);
         context.Features.Set(connection);

@@ -31,11 +31,7 @@ internal sealed class GuardedServer(
         options.Limits.MaxRequestHeadersTotalSize = HeadersLengthMax;
         options.Limits.RequestHeadersTimeout = HeadersTimeout;
         options.Limits.KeepAliveTimeout = KeepAlive;
-        options.ConfigureEndpointDefaults(endpoint =>
-        {
-            endpoint.Protocols = HttpProtocols.Http1;
-            endpoint.Use(new ConnectionLimit(ConnectionsMax).Around);
-        });
+        ConnectionLimit.Apply(options, ConnectionsMax);
         listen(options);
     }
 

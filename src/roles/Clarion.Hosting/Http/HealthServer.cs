@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Hosting.Http;
@@ -19,6 +20,9 @@ namespace Clarion.Hosting.Http;
 /// </param>
 public sealed class HealthServer(Func<string?> live, Func<string?> ready, ILogger logger, Meter? open = null)
 {
+    /// <summary>The kubelet and a few scrapers. Anybody may connect, and each connection takes memory.</summary>
+    internal const int ConnectionsMax = 16;
+
     private const string Live = "/healthz";
     private const string Ready = "/readyz";
 
@@ -29,14 +33,19 @@ public sealed class HealthServer(Func<string?> live, Func<string?> ready, ILogge
     /// <param name="cancellationToken">Ends it.</param>
     public Task RunAsync(IPAddress? address, int port, string pod, CancellationToken cancellationToken)
     {
-        var onPort = SmallServer.RunAsync(
+        var onPort = ServeAsync(
             options => SmallServer.Listen(options, address, port, _ => { }),
-            AnswerAsync,
-            problem => Log.HealthNotServed(logger, address?.ToString() ?? "any address", port, problem),
-            cancellationToken);
-        return pod.Length == 0 ? onPort : Task.WhenAll(onPort, SmallServer.RunAsync(
-            options => options.Listen(EndpointOf(pod)), AnswerAsync,
-            problem => Log.HealthNotServed(logger, pod, 0, problem), cancellationToken));
+            problem => Log.HealthNotServed(logger, address?.ToString() ?? "any address", port, problem));
+        return pod.Length == 0 ? onPort : Task.WhenAll(onPort, ServeAsync(
+            options => options.Listen(EndpointOf(pod)), problem => Log.HealthNotServed(logger, pod, 0, problem)));
+
+        Task ServeAsync(Action<KestrelServerOptions> listen, Action<string> tell) => SmallServer.RunAsync(
+            options =>
+            {
+                ConnectionLimit.Apply(options, ConnectionsMax);
+                listen(options);
+            },
+            AnswerAsync, tell, cancellationToken);
     }
 
     /// <summary>
