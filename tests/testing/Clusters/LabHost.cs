@@ -45,7 +45,7 @@ public sealed partial record LabHost(string Name)
     {
         var asked = address.Contains(':', StringComparison.Ordinal)
             ? Command("ndisc6", "-m", "-r", "2", "-w", "700", address, Interface)
-            : Command("arping", "-b", "-c", "3", "-w", "2", "-I", Interface, address);
+            : Command("arping", "-b", "-c", "2", "-w", "2", "-I", Interface, address);
         return [.. Answers(await asked.RunAsync(cancellation)).Distinct()];
     }
 
