@@ -36,6 +36,24 @@ public sealed class LargeClusterTests
         Assert.All(cluster.Nodes, node => Assert.DoesNotContain(MemberStatus.Gone, node.Membership!.Members.Values));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Nodes_that_come_back_with_all_their_neighbors_do_not_take_a_part_of_the_claims_for_all(int seed)
+    {
+        // So many that their claims fill several datagrams.
+        var busy = new VirtualCluster(seed, NodeCount, addressCount: 600);
+        busy.Start();
+        var dead = busy.Nodes.SkipLast(2).ToList();
+        dead.ForEach(node => node.PowerOff());
+        busy.Run(2);
+        var begin = busy.Now;
+        busy.Loss = 0.1;
+        dead.ForEach(node => node.Start());
+        busy.Run(3);
+        Assert.Equal(0, busy.Ledger.MoveCount(begin));
+    }
+
     [Fact]
     public void A_loss_burst_moves_nothing_although_the_ARP_requests_of_a_sweep_are_lost_in_it()
     {

@@ -79,6 +79,13 @@ public sealed class MembershipProtocol
     /// <summary>When <see cref="OnDeadline"/> is due.</summary>
     public Instant NextDeadline => Instant.Earlier(detector.NextDeadline, claims.NextDeadline)!.Value;
 
+    /// <summary>
+    /// With what a request for all claims is answered. Who has just started keeps the few that it has heard so far to
+    /// itself: a neighbor that has just started too would take them for all, and the other addresses for free.
+    /// </summary>
+    private IEnumerable<Claim> VouchedClaims =>
+        connectedSince is null && listening is { HasHeardClaims: false } ? [] : claims.All;
+
     /// <summary>Takes the answer to a ping. Allocates nothing while nothing changes.</summary>
     public void Handle(EchoReply reply, Instant now, Outbox<Transmission> outbox)
     {
@@ -257,7 +264,7 @@ public sealed class MembershipProtocol
                 HearDigest(sender, value, now, outbox);
                 break;
             case GossipMessage.Pull { Nonce: var nonce }:
-                claims.Answer(sender, nonce, from, now, outbox);
+                claims.Answer(sender, nonce, from, VouchedClaims, now, outbox);
                 break;
             case GossipMessage.Claimed claimed:
                 claims.Hear(claimed, outbox);
@@ -288,12 +295,12 @@ public sealed class MembershipProtocol
     {
         if (listening is not null && answer.Nonce != listening.Nonce)
             return;
-        sender.ApplyPart(answer.Part, answer.PartCount);
+        var isWhole = sender.ApplyPart(answer.Part, answer.PartCount);
         if (sender.HasSentClaims)
             catchUpRounds = 0;
         if (listening is null)
             return;
-        listening.HasHeardClaims |= sender.HasSentClaims && !answer.Items.IsEmpty;
+        listening.HasHeardClaims |= isWhole && !answer.Items.IsEmpty;
         sender.LastProof = now;
         HearSpeaker(sender, now, outbox);
     }

@@ -10,6 +10,7 @@ internal sealed class Peer(Member member)
     private const int MissesExcused = 2;
 
     private readonly HashSet<int> parts = [];
+    private int expectedPartCount;
     private bool hasWitness;
 
     public NodeName Node => member.Node;
@@ -144,10 +145,17 @@ internal sealed class Peer(Member member)
         HasSentClaims = false;
     }
 
-    public void ApplyPart(int part, int partCount)
+    /// <summary>Parts may come from several answers, as long as those have the same number of them.</summary>
+    /// <returns>Whether all parts of such an answer have come.</returns>
+    public bool ApplyPart(int part, int partCount)
     {
+        if (partCount != expectedPartCount)
+            parts.Clear();
+        expectedPartCount = partCount;
         parts.Add(part);
-        HasSentClaims |= parts.Count >= partCount;
+        var isWhole = parts.Count >= partCount;
+        HasSentClaims |= isWhole;
+        return isWhole;
     }
 }
 

@@ -26,6 +26,9 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
     /// <summary>Who owns which address; another object whenever that changes.</summary>
     public ImmutableDictionary<IpAddress, NodeName> Owners => table.Owners;
 
+    /// <summary>In no order.</summary>
+    public IReadOnlyCollection<Claim> All => table.All;
+
     /// <summary>What this node knows; the same object while it is the same.</summary>
     public GossipMessage.Digest Digest => digest.Value == table.Digest ? digest : digest = new(self, table.Digest);
 
@@ -123,11 +126,10 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
     /// send them again and again.
     /// </summary>
     /// <param name="sender">Who asked; null: a node that is not known yet.</param>
-    /// <param name="nonce">Of the question.</param>
-    /// <param name="to">Where the answer goes.</param>
-    /// <param name="now">The present.</param>
-    /// <param name="outbox">Receives the answer.</param>
-    public void Answer(Peer? sender, ulong nonce, GossipEndpoint to, Instant now, Outbox<Transmission> outbox)
+    /// <param name="known"><see cref="All"/>, or none.</param>
+    public void Answer(
+        Peer? sender, ulong nonce, GossipEndpoint to, IEnumerable<Claim> known, Instant now,
+        Outbox<Transmission> outbox)
     {
         if (now < (sender?.NextAnswer ?? nextAnswerToUnknown))
             return;
@@ -136,7 +138,7 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
             sender.NextAnswer = next;
         else
             nextAnswerToUnknown = next;
-        foreach (var message in Messages(nonce, table.All))
+        foreach (var message in Messages(nonce, known))
             outbox.Add(new(to, 0, message));
     }
 
