@@ -27,11 +27,11 @@ public sealed class HealthServerTests
             foreach (var connection in held)
             {
                 await connection.ConnectAsync(IPAddress.Loopback, port, Cancel);
-                await connection.GetStream().WriteAsync("HEAD /readyz HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray(), Cancel);
-                Assert.StartsWith("HTTP/1.1 200", await ReadAsync(connection), StringComparison.Ordinal);
+                await IsAnswered(connection);
             }
 
             Assert.Equal("", await ReadAsync(held[0]).WaitAsync(Patience, Cancel));
+            await IsAnswered(held[1]);
         }
         finally
         {
@@ -39,6 +39,12 @@ public sealed class HealthServerTests
             await stop.CancelAsync();
             await running;
         }
+    }
+
+    private static async Task IsAnswered(TcpClient connection)
+    {
+        await connection.GetStream().WriteAsync("HEAD /readyz HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray(), Cancel);
+        Assert.StartsWith("HTTP/1.1 200", await ReadAsync(connection), StringComparison.Ordinal);
     }
 
     /// <summary>Empty when the server has closed the connection.</summary>

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Gateway.Proxy.Pods;
+using Clarion.Hosting.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -12,12 +13,17 @@ namespace Clarion.Gateway.Distribution;
 /// <summary>Tells proxies what to serve. Whoever has no certificate of the authority is told nothing.</summary>
 internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvider time, ILogger logger)
 {
+    /// <summary>Anybody may begin one, and each takes memory. Proxies that have ended theirs do not count.</summary>
+    internal const int HandshakesMax = 256;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>For a piece of a snapshot on a slow link. Who takes longer connects again.</summary>
     private static readonly TimeSpan WritePatience = TimeSpan.FromSeconds(60);
 
     private const int PieceLength = 64 * 1024;
+
+    private readonly ConnectionLimit handshakes = new(HandshakesMax);
 
     /// <summary>Listens until cancelled.</summary>
     /// <exception cref="SocketException">The port is taken.</exception>
@@ -59,7 +65,8 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
             await using var stream = new SslStream(new NetworkStream(proxy, ownsSocket: true));
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             patience.CancelAfter(Patience);
-            await stream.AuthenticateAsServerAsync(options, patience.Token);
+            using (handshakes.Add(proxy.RemoteEndPoint, patience.Cancel))
+                await stream.AuthenticateAsServerAsync(options, patience.Token);
             var known = await SnapshotMessages.ReadAsync(
                 stream, SnapshotJson.Default.String, SnapshotMessages.VersionLengthMax, patience.Token);
             await TellAsync(stream, known, patience);

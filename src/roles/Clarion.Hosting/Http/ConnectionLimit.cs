@@ -12,15 +12,12 @@ namespace Clarion.Hosting.Http;
 /// else; a quota for each address would still do that to those who share one, as all do who come through the API
 /// server's proxy.
 /// </summary>
-public sealed class ConnectionLimit
+public sealed class ConnectionLimit(int max)
 {
-    private readonly int max;
     private readonly Lock gate = new();
 
     /// <summary>The oldest first.</summary>
     private readonly List<OpenConnection> open = [];
-
-    private ConnectionLimit(int max) => this.max = max;
 
     /// <summary>
     /// Limits each port that is added afterwards. It speaks HTTP/1.1, where a connection carries one request at a time.
@@ -50,44 +47,47 @@ public sealed class ConnectionLimit
         }
     }
 
+    /// <summary>Counts a connection until the result is disposed of.</summary>
+    /// <param name="remote">Where it comes from.</param>
+    /// <param name="close">Called when it must make room; never after the result was disposed of.</param>
+    public IDisposable Add(EndPoint? remote, Action close) => Add(new(this, remote, close));
+
     private ConnectionDelegate Around(ConnectionDelegate next) => async context =>
     {
-        var connection = new OpenConnection(context);
+        using var connection = Add(new(this, context.RemoteEndPoint, context.Abort));
         context.Features.Set(connection);
-        Add(connection);
-        try
-        {
-            await next(context);
-        }
-        finally
-        {
-            lock (gate)
-                open.Remove(connection);
-        }
+        await next(context);
     };
 
-    private void Add(OpenConnection connection)
+    private OpenConnection Add(OpenConnection connection)
     {
         lock (gate)
         {
             open.Add(connection);
             if (open.Count <= max)
-                return;
+                return connection;
             var most = open.GroupBy(each => each.Source).MaxBy(same => same.Count())!;
             var closed = most.FirstOrDefault(each => !each.IsBusy) ?? most.Last();
             open.Remove(closed);
-            closed.Context.Abort();
+            closed.Close();
+            return connection;
         }
     }
 
-    private sealed class OpenConnection(ConnectionContext context)
+    private sealed class OpenConnection(ConnectionLimit limit, EndPoint? remote, Action close) : IDisposable
     {
         private volatile bool isBusy;
 
-        public ConnectionContext Context => context;
-
-        public IPAddress? Source { get; } = (context.RemoteEndPoint as IPEndPoint)?.Address;
+        public IPAddress? Source { get; } = (remote as IPEndPoint)?.Address;
 
         public bool IsBusy { get => isBusy; set => isBusy = value; }
+
+        public void Close() => close();
+
+        public void Dispose()
+        {
+            lock (limit.gate)
+                limit.open.Remove(this);
+        }
     }
 }
