@@ -198,6 +198,29 @@ public sealed class FailureTests
         Assert.Equal(next, cluster.OwnerOf(cluster.Addresses[0]));
     }
 
+    [Theory]
+    [InlineData(0.12)]
+    [InlineData(0.2)]
+    public void A_machine_that_was_paused_asks_again_if_only_a_starting_speaker_has_answered(double lostSeconds)
+    {
+        cluster.Start();
+        var owner = cluster.OwnerOf(cluster.Addresses[0]);
+        owner.Stall(TimeSpan.FromSeconds(3));
+        cluster.Plug(owner, false);
+        cluster.Run(2.99);
+        var next = cluster.OwnerOf(cluster.Addresses[0]);
+        var starting = cluster.Nodes.First(node => node != owner && node != next);
+        cluster.Split([owner, starting]);
+        starting.Start();
+        cluster.Plug(owner, true);
+        cluster.Run(lostSeconds);
+        var begin = cluster.Now;
+        cluster.MendAll();
+        cluster.Run(5);
+        Assert.InRange(cluster.Ledger.LongestConflict(begin, cluster.Now).TotalMilliseconds, 0, 100);
+        Assert.Equal(next, cluster.OwnerOf(cluster.Addresses[0]));
+    }
+
     [Fact]
     public void A_machine_that_was_paused_cannot_take_what_another_has_claimed_meanwhile()
     {

@@ -51,7 +51,8 @@ public sealed class LargeClusterTests
         busy.Loss = 0.1;
         dead.ForEach(node => node.Start());
         busy.Run(3);
-        Assert.Equal(0, busy.Ledger.MoveCount(begin));
+        Assert.True(busy.Ledger.MoveCount(begin) == 0, busy.Ledger.Describe(begin));
+        Assert.All(dead, node => Assert.Equal(MembershipPhase.Connected, node.Membership!.Phase));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ internal sealed class ListeningPeriod(
     public bool HasHeardClaims { get; set; }
 
     /// <summary>In a large cluster all the nearest nodes may have just started too, and know nothing.</summary>
-    private bool MustAskFurther => peers.Ring.IsPartial && !HasHeardClaims;
+    public bool MustAskFurther => peers.Ring.IsPartial && !HasHeardClaims;
 
     /// <summary>Once in each round: the nodes that this one watches, then any.</summary>
     public void AskForClaims(Instant now, Outbox<Transmission> outbox)

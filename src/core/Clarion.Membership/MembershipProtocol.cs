@@ -84,7 +84,7 @@ public sealed class MembershipProtocol
     /// itself: a neighbor that has just started too would take them for all, and the other addresses for free.
     /// </summary>
     private IEnumerable<Claim> VouchedClaims =>
-        connectedSince is null && listening is { HasHeardClaims: false } ? [] : claims.All;
+        connectedSince is null && listening is { MustAskFurther: true } ? [] : claims.All;
 
     /// <summary>Takes the answer to a ping. Allocates nothing while nothing changes.</summary>
     public void Handle(EchoReply reply, Instant now, Outbox<Transmission> outbox)
@@ -171,7 +171,8 @@ public sealed class MembershipProtocol
 
     /// <summary>
     /// If the whole machine was paused, and not the process alone, others have taken over. Its link may come back a
-    /// little later, so it asks until one answers, or it counts as alone.
+    /// little later, so it asks until one answers, or it counts as alone. That one may have just started and know
+    /// nothing, so the others are then asked like neighbors that are back.
     /// </summary>
     private void CatchUp(Instant now, Outbox<Transmission> outbox)
     {
@@ -180,6 +181,7 @@ public sealed class MembershipProtocol
             if (!peer.IsWatched)
                 continue;
             peer.ForgetClaims();
+            peer.ReconnectedAt = now;
             claims.Pull(peer, now, outbox);
         }
     }
@@ -224,7 +226,7 @@ public sealed class MembershipProtocol
     /// <summary>It did not know that it was called gone, or each side of a cut took the other's addresses.</summary>
     private void Return(Peer peer, Instant now, Outbox<Transmission> outbox)
     {
-        (peer.IsGone, peer.ReturnedAt, detector.HasChanged) = (false, now, true);
+        (peer.IsGone, peer.ReturnedAt, peer.ReconnectedAt, detector.HasChanged) = (false, now, now, true);
         peer.ForgetMisses();
         if (listening is null)
             peer.ForgetClaims();

@@ -52,6 +52,9 @@ internal sealed class Peer(Member member)
     /// <summary>When its kernel answered again after it was gone.</summary>
     public Instant? ReturnedAt { get; set; }
 
+    /// <summary>When it returned, or this node did from a stall: either may have missed the other's claims.</summary>
+    public Instant? ReconnectedAt { get; set; }
+
     /// <summary>When its kernel answered first.</summary>
     public Instant? FirstAnswer { get; set; }
 

@@ -116,13 +116,13 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
     {
         foreach (var peer in peers.Active)
         {
-            if (peer is { IsWatched: true, HasSentClaims: false } && now - peer.ReturnedAt < timing.HearingTime)
+            if (peer is { IsWatched: true, HasSentClaims: false } && now - peer.ReconnectedAt < timing.HearingTime)
                 Pull(peer, now, outbox);
         }
     }
 
     /// <summary>
-    /// Sends all claims to who asked. They may fill many datagrams: who plays a request back must not make this node
+    /// Answers a request for all claims. They may fill many datagrams: who plays a request back must not make this node
     /// send them again and again.
     /// </summary>
     /// <param name="sender">Who asked; null: a node that is not known yet.</param>
