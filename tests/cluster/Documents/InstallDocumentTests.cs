@@ -74,9 +74,9 @@ public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(f
         Assert.Equal("first", await Type("kubectl get ipaddresspool -A -o jsonpath={.items[*].metadata.name}"));
         await Shows(
             "",
-            "kubectl get sa,role,rolebinding,lease,secret,deploy,ds,pod,clusterrole,clusterrolebinding,svc,"
-            + "validatingwebhookconfiguration -A -o name "
-            + "| grep -E 'metallb|clarion|/(speaker|controller)(-[a-z0-9]+)*$' || true",
+            "all=$(kubectl get sa,role,rolebinding,lease,secret,deploy,ds,pod,clusterrole,clusterrolebinding,svc,"
+            + "validatingwebhookconfiguration -A -o name) "
+            + "&& { grep -E 'metallb|clarion|/(speaker|controller)(-[a-z0-9]+)*$' <<<\"$all\" || true; }",
             60);
         Assert.Equal(FirstAddress, await AddressOfKeeper());
 

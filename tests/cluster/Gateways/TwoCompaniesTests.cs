@@ -105,14 +105,16 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
     {
         await Type("kubectl scale -n metallb-system deploy/gateway-controller --replicas=0");
         await Type("kubectl wait --for=delete pod -n metallb-system -l component=gateway-controller --timeout=60s");
-        foreach (var pod in (await Clarion.PodsAsync(Cancellation)).Where(pod => pod.Component == "gateway-proxy"))
+        var proxies = (await Clarion.PodsAsync(Cancellation)).Where(pod => pod.Component == "gateway-proxy").ToList();
+        foreach (var pod in proxies)
         {
             Assert.Equal("credentials snapshot", await Type(
                 $"kubectl get pod -n metallb-system {pod.Name} -o jsonpath={{.spec.volumes[*].name}}"));
             await LabCluster.KillContainerAsync(pod.ContainerId, Cancellation);
         }
 
-        await Clarion.WaitReadyAsync(Cancellation);
+        foreach (var pod in proxies)
+            await Clarion.WaitRestartedAsync(pod, Cancellation);
         await Answers(200, "www.company-a.example", address);
     }
 

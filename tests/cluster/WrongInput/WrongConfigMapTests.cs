@@ -29,7 +29,7 @@ public sealed class WrongConfigMapTests(ClusterFixture fixture) : WrongInputTest
     }
 
     [Theory]
-    [InlineData("address-pools: [", "config")]
+    [InlineData("address-pools: [", "did not find expected node content")]
     [InlineData("address-pools:\n- name: lan\n  protocol: layer2\n  addreses: [10.89.0.200-10.89.0.250]", "addreses")]
     [InlineData(
         "address-pools:\n- name: lan\n  protocol: layer2\n  addresses: [10.89.0.250-10.89.0.200]",
@@ -39,7 +39,7 @@ public sealed class WrongConfigMapTests(ClusterFixture fixture) : WrongInputTest
         await EverythingElseGoesOn();
         await SeesPage(Far, "10.89.0.201");
         await ApplyConfig(config);
-        await SomebodySays("", "Invalid configuration", "config", reason);
+        await SomebodySays("", "Invalid configuration", "ConfigMap/config", reason);
 
         await AddressesStay();
         await RestartController();

@@ -26,10 +26,16 @@ public sealed class ApiServerSwitch
     public async Task StartAsync(CancellationToken cancellation)
     {
         await apiServer.StartAsync(cancellation);
-        await Eventually.HoldsAsync("the API server is ready again", TimeSpan.FromSeconds(60), async token =>
-            await cluster.TypeAsync("kubectl get --raw /readyz", token) == "ok", cancellation);
-        foreach (var controller in controllers)
-            await controller.StartAsync(cancellation);
+        try
+        {
+            await Eventually.HoldsAsync("the API server is ready again", TimeSpan.FromSeconds(60), async token =>
+                await cluster.TypeAsync("kubectl get --raw /readyz", token) == "ok", cancellation);
+        }
+        finally
+        {
+            foreach (var controller in controllers)
+                await controller.StartAsync(cancellation);
+        }
     }
 
     /// <summary>A process of the control plane, by the name that the cluster program has for it.</summary>
