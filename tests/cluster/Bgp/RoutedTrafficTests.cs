@@ -98,8 +98,9 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture, RouterFixture rou
 
         // Thirty within the second that BFD takes; the hold time is 90 s.
         Assert.InRange(opened.Refused, 1, 300);
-        (opened, _) = await TrafficWhile(() => Leads(AllNodes));
-        Assert.Equal(0, opened.Refused);
+        await using var afterwards = NewConnections.Open(Far, Service);
+        await Leads(AllNodes);
+        Assert.Equal(0, (await afterwards.EndAsync()).Refused);
     }
 
     [Fact]

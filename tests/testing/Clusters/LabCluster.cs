@@ -98,8 +98,11 @@ public sealed class LabCluster : IAsyncDisposable
         ToolAsync(["crash", node.Name], cancellation);
 
     /// <summary>Boots a node that was powered off.</summary>
-    public static Task BootAsync(LabHost node, CancellationToken cancellation) =>
-        ToolAsync(["start", node.Name], cancellation);
+    public static async Task BootAsync(LabHost node, CancellationToken cancellation)
+    {
+        await ContainerCgroups.RemoveAsync(ContainerCgroups.Of(node), cancellation);
+        await ToolAsync(["start", node.Name], cancellation);
+    }
 
     /// <summary>Pulls the cable of a node that goes on running.</summary>
     public static Task CutAsync(LabHost node, CancellationToken cancellation) =>
@@ -154,7 +157,9 @@ public sealed class LabCluster : IAsyncDisposable
     {
         if (turn is null)
             return;
+        var cgroups = Nodes.SelectMany(ContainerCgroups.Of).ToList();
         await ToolAsync(["down"], CancellationToken.None);
+        await ContainerCgroups.RemoveAsync(cgroups, CancellationToken.None);
         turn.Dispose();
     }
 
