@@ -49,9 +49,11 @@ internal sealed class HubListener : IAsyncDisposable
             var server = await SmallServer.StartAsync(transport, Configure, application.HandleAsync, cancellationToken);
             return new(server, services, AddressOf(options.Listen, endpoint!.IPEndPoint!.Port));
         }
-        catch (Exception problem) when (problem is IOException or SocketException)
+        catch (Exception problem)
         {
             await services.DisposeAsync();
+            if (problem is not (IOException or SocketException))
+                throw;
             throw new HubStartException(
                 $"Cannot listen on {options.Listen} port {options.Port}: {problem.Message.TrimEnd('.')}. "
                 + "Is another Hub running? Name another port (--port) or address (--listen)");
