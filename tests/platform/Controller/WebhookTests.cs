@@ -1,11 +1,11 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Controller.Webhook;
 using Clarion.Testing.Controllers;
+using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Platform.Kubernetes;
 
@@ -88,24 +88,14 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
     public async Task Connections_that_say_nothing_make_room_for_the_API_server()
     {
         var port = pair.WebhookPorts.First();
-        var silent = Enumerable.Range(0, 2 * WebhookServer.ConnectionsMax)
-            .Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
-        try
-        {
-            foreach (var socket in silent)
-                await socket.ConnectAsync(IPAddress.Loopback, port, Cancellation);
+        using var silent = new SilentConnections();
+        await silent.OpenAsync(port, 2 * WebhookServer.ConnectionsMax, Cancellation);
 
-            // Without a limit they would go from none to all, when the time for their handshakes is up.
-            await Eventually.HoldsAsync(
-                "the older half is closed", ControllerPair.Patience,
-                _ => Task.FromResult(silent.Count(socket => socket.Poll(0, SelectMode.SelectRead))),
-                closed => closed >= WebhookServer.ConnectionsMax && closed < silent.Count, Cancellation);
-            await AnswersAt(port);
-        }
-        finally
-        {
-            silent.ForEach(socket => socket.Dispose());
-        }
+        // Without a limit they would go from none to all, when the time for their handshakes is up.
+        await Eventually.HoldsAsync(
+            "the older half is closed", ControllerPair.Patience, _ => Task.FromResult(silent.Closed.Count),
+            closed => closed is >= WebhookServer.ConnectionsMax and < 2 * WebhookServer.ConnectionsMax, Cancellation);
+        await AnswersAt(port);
     }
 
     private static string Create(string kind, string name, string spec = "") =>

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -62,24 +63,14 @@ public sealed class DistributionTests : IDisposable
         var port = await ListenAsync(source);
         source.Publish(Snapshot(1));
         Write(authority);
-        var silent = Enumerable.Range(0, SnapshotServer.HandshakesMax)
-            .Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
-        try
-        {
-            foreach (var socket in silent)
-                await socket.ConnectAsync(IPAddress.Loopback, port, Cancel);
-            await FollowAsync(port, new(null, NullLogger.Instance), change => change is not null);
+        using var silent = new SilentConnections();
+        await silent.OpenAsync(port, SnapshotServer.HandshakesMax, Cancel);
+        await FollowAsync(port, new(null, NullLogger.Instance), change => change is not null);
 
-            // Without a limit they would go from none to all, when their time is up.
-            await Eventually.HoldsAsync(
-                "the oldest alone is closed", TimeSpan.FromSeconds(5),
-                _ => Task.FromResult(silent.FindAll(socket => socket.Poll(0, SelectMode.SelectRead))),
-                closed => closed.SequenceEqual([silent[0]]), Cancel);
-        }
-        finally
-        {
-            silent.ForEach(socket => socket.Dispose());
-        }
+        // Without a limit they would go from none to all, when their time is up.
+        await Eventually.HoldsAsync(
+            "the oldest alone is closed", TimeSpan.FromSeconds(5), _ => Task.FromResult(silent.Closed),
+            closed => closed is [0], Cancel);
     }
 
     [Fact]

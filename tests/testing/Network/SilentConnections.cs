@@ -1,0 +1,25 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Clarion.Testing.Network;
+
+/// <summary>TCP connections to a port on loopback that send nothing, opened one after the other.</summary>
+public sealed class SilentConnections : IDisposable
+{
+    private readonly List<Socket> sockets = [];
+
+    /// <summary>Which of them the server has closed; 0 is the oldest.</summary>
+    public IReadOnlyList<int> Closed =>
+        [.. Enumerable.Range(0, sockets.Count).Where(i => sockets[i].Poll(0, SelectMode.SelectRead))];
+
+    public async Task OpenAsync(int port, int count, CancellationToken cancellation)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            sockets.Add(new(SocketType.Stream, ProtocolType.Tcp));
+            await sockets[^1].ConnectAsync(IPAddress.Loopback, port, cancellation);
+        }
+    }
+
+    public void Dispose() => sockets.ForEach(socket => socket.Dispose());
+}
