@@ -131,7 +131,7 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
             await LabCluster.BootAsync(Cluster.Nodes[2], CancellationToken.None);
         }
 
-        await Clarion.WaitRestartedAsync(speaker, Cancellation);
+        await Clarion.WaitRestartedAsync(speaker, seconds: 60, Cancellation);
     }
 
     /// <summary>Waits until the first node's routing table of unserved ports begins so.</summary>

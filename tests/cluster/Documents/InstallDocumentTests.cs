@@ -76,7 +76,7 @@ public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(f
             "",
             "all=$(kubectl get sa,role,rolebinding,lease,secret,deploy,ds,pod,clusterrole,clusterrolebinding,svc,"
             + "validatingwebhookconfiguration -A -o name) "
-            + "&& { grep -E 'metallb|clarion|/(speaker|controller)(-[a-z0-9]+)*$' <<<\"$all\" || true; }",
+            + "&& { grep -E 'metallb|clarion|speaker$|/(speaker|controller)(-[a-z0-9]+)*$' <<<\"$all\" || true; }",
             60);
         Assert.Equal(FirstAddress, await AddressOfKeeper());
 

@@ -16,7 +16,7 @@ public sealed class ControllerKilledTests(ClusterFixture fixture) : InstalledTes
         await CreateService("meanwhile");
         await HasAddresses("meanwhile", "10.89.0.201", seconds: 30);
 
-        var after = await Clarion.WaitRestartedAsync(before, Cancellation);
+        var after = await Clarion.WaitRestartedAsync(before, seconds: 30, Cancellation);
         Assert.Equal((before.Name, before.Restarts + 1), (after.Name, after.Restarts));
         Assert.Equal(version, await VersionOfPage());
         Assert.Equal(0, await busy.CountBrokenAsync(Cancellation));

@@ -22,7 +22,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
         await Type("kubectl scale -n metallb-system deploy/controller --replicas=0");
         try
         {
-            await Shows("", "kubectl get pod -n metallb-system -l component=controller -o name", 60);
+            await Type("kubectl wait --for=delete pod -n metallb-system -l component=controller --timeout=60s");
             await Type(
                 "kubectl create secret generic -n metallb-system memberlist "
                 + "--from-literal=secretkey=\"$(openssl rand -base64 128)\"");
@@ -74,7 +74,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
         }
 
         await using var open = busy;
-        await Clarion.WaitRestartedAsync(speaker, Cancellation);
+        await Clarion.WaitRestartedAsync(speaker, seconds: 60, Cancellation);
         Assert.Equal(next, await AnnouncerOf(FirstAddress));
         await SeesPage(Client, FirstAddress);
         Assert.Equal(0, await open.CountBrokenAsync(Cancellation));

@@ -1,5 +1,4 @@
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Waiting;
 using Clarion.Tests.Cluster.Setup;
 
 namespace Clarion.Tests.Cluster.Failures;
@@ -43,10 +42,9 @@ public sealed class SpeakerKilledTests(ClusterFixture fixture) : InstalledTest(f
         var addresses = await AddressesOf("page");
 
         await LabCluster.KillContainerAsync(before.ContainerId, Cancellation);
-        await Eventually.HoldsAsync(
-            "the speaker is Ready again", PlaceKept, token => Clarion.SpeakerAsync(node, token),
-            pod => pod.Ready && pod.Restarts == before.Restarts + 1, Cancellation);
+        var after = await Clarion.WaitRestartedAsync(before, PlaceKept.TotalSeconds, Cancellation);
 
+        Assert.Equal(before.Restarts + 1, after.Restarts);
         Assert.Equal(node, await AnnouncerOf(FirstAddress));
         Assert.Equal(node, await AnnouncerOf(FirstAddressV6));
         Assert.Equal(addresses, await AddressesOf("page"));

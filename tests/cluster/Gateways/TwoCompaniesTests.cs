@@ -114,7 +114,7 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
         }
 
         foreach (var pod in proxies)
-            await Clarion.WaitRestartedAsync(pod, Cancellation);
+            await Clarion.WaitRestartedAsync(pod, seconds: 60, Cancellation);
         await Answers(200, "www.company-a.example", address);
     }
 

@@ -51,10 +51,11 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
     /// <summary>
     /// Waits until a pod is Ready with another container. After a crash its status says Ready until the kubelet tells.
     /// </summary>
-    public Task<PodFacts> WaitRestartedAsync(PodFacts before, CancellationToken cancellation) => Eventually.HoldsAsync(
-        $"{before.Name} is Ready after its restart", 2 * Patience,
-        async token => (await PodsAsync(token)).Single(pod => pod.Name == before.Name),
-        pod => pod.Ready && pod.ContainerId != before.ContainerId, cancellation);
+    public Task<PodFacts> WaitRestartedAsync(PodFacts before, double seconds, CancellationToken cancellation) =>
+        Eventually.HoldsAsync(
+            $"{before.Name} is Ready after its restart", TimeSpan.FromSeconds(seconds),
+            async token => (await PodsAsync(token)).Single(pod => pod.Name == before.Name),
+            pod => pod.Ready && pod.ContainerId != before.ContainerId, cancellation);
 
     /// <summary>All our pods, by name.</summary>
     public async Task<IReadOnlyList<PodFacts>> PodsAsync(CancellationToken cancellation)
