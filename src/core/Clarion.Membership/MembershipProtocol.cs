@@ -27,13 +27,13 @@ public sealed class MembershipProtocol
     private readonly Challenges challenges;
     private readonly MemberStatuses statuses;
     private readonly ClaimExchange claims;
+    private readonly ClaimResync resync;
     private readonly Digests digests;
     private ListeningPeriod? listening;
     private bool hasGateway;
     private bool isLeaving;
     private bool hasHeardSpeaker;
     private bool knowsSpeakers;
-    private int catchUpRounds;
     private Instant? beganAlone;
     private Instant? connectedSince;
     private Instant? carrierLostAt;
@@ -51,6 +51,7 @@ public sealed class MembershipProtocol
         detector = new(self, peers, timing, nonces, challenges);
         statuses = new(self, peers, timing);
         claims = new(self, peers, timing, nonces);
+        resync = new(peers, detector, claims, timing);
         digests = new(self, peers, claims, challenges);
     }
 
@@ -152,38 +153,18 @@ public sealed class MembershipProtocol
     }
 
     /// <summary>The time of day; none after a stall, so that claims which this node has missed beat its own.</summary>
-    private long EpochFloor(Instant now) =>
-        catchUpRounds > 0 || detector.HasStalled(now) ? 0 : unixMillisAtZero + (now.Nanoseconds / 1_000_000);
+    private long EpochFloor(Instant now) => resync.IsBehind(now) ? 0 : unixMillisAtZero + (now.Nanoseconds / 1_000_000);
 
     private void TurnRound(Instant now, Outbox<Transmission> outbox)
     {
-        catchUpRounds = detector.HasStalled(now) ? timing.MissesMax + 1 : Math.Max(0, catchUpRounds - 1);
+        resync.TurnRound(now);
         detector.TurnRound(now, State.Phase == MembershipPhase.Alone, outbox);
         if (listening is not null)
             listening.AskForClaims(now, outbox);
         else if (IsUnplugged(now) || connectedSince is null)
             Listen(now, outbox);
-        else if (catchUpRounds > 0)
-            CatchUp(now, outbox);
         else
-            claims.PullFromReturned(now, outbox);
-    }
-
-    /// <summary>
-    /// If the whole machine was paused, and not the process alone, others have taken over. Its link may come back a
-    /// little later, so it asks until one answers, or it counts as alone. That one may have just started and know
-    /// nothing, so the others are then asked like neighbors that are back.
-    /// </summary>
-    private void CatchUp(Instant now, Outbox<Transmission> outbox)
-    {
-        foreach (var peer in peers.Active)
-        {
-            if (!peer.IsWatched)
-                continue;
-            peer.ForgetClaims();
-            peer.ReconnectedAt = now;
-            claims.Pull(peer, now, outbox);
-        }
+            resync.Pull(now, outbox);
     }
 
     private bool IsUnplugged(Instant now) => now - carrierLostAt >= CarrierDamping;
@@ -299,7 +280,7 @@ public sealed class MembershipProtocol
             return;
         var isWhole = sender.ApplyPart(answer.Part, answer.PartCount);
         if (sender.HasSentClaims)
-            catchUpRounds = 0;
+            resync.HearAllClaims();
         if (listening is null)
             return;
         listening.HasHeardClaims |= isWhole && !answer.Items.IsEmpty;

@@ -110,18 +110,6 @@ internal sealed class ClaimExchange(NodeName self, Peers peers, MembershipTiming
     }
 
     /// <summary>
-    /// In each round, asks again a neighbor that is just back: until it answers, an address may have two owners.
-    /// </summary>
-    public void PullFromReturned(Instant now, Outbox<Transmission> outbox)
-    {
-        foreach (var peer in peers.Active)
-        {
-            if (peer is { IsWatched: true, HasSentClaims: false } && now - peer.ReconnectedAt < timing.HearingTime)
-                Pull(peer, now, outbox);
-        }
-    }
-
-    /// <summary>
     /// Answers a request for all claims. They may fill many datagrams: who plays a request back must not make this node
     /// send them again and again.
     /// </summary>
