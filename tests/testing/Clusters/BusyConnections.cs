@@ -12,7 +12,7 @@ public sealed class BusyConnections : IAsyncDisposable
 
     private readonly Socket[] sockets;
     private readonly int[] heard;
-    private readonly Task[] listening;
+    private readonly Task<string>[] listening;
 
     private BusyConnections(Socket[] sockets, IPAddress server)
     {
@@ -35,8 +35,11 @@ public sealed class BusyConnections : IAsyncDisposable
             server);
         if (await opened.CountBrokenAsync(cancellation) is var broken and > 0)
         {
+            var ends = await Task.WhenAll(opened.listening.Where(task => task.IsCompleted));
             await opened.DisposeAsync();
-            throw new TimeoutException($"{broken} of {count} connections to {address} could not be opened");
+            throw new TimeoutException(
+                $"{broken} of {count} connections to {address} could not be opened; {broken - ends.Length} are silent"
+                + string.Concat(ends.CountBy(end => end).Select(end => $", {end.Value}: {end.Key}")));
         }
 
         return opened;
@@ -69,7 +72,8 @@ public sealed class BusyConnections : IAsyncDisposable
         await Task.WhenAll(listening);
     }
 
-    private async Task ListenAsync(int i, IPAddress server)
+    /// <returns>Why it ended.</returns>
+    private async Task<string> ListenAsync(int i, IPAddress server)
     {
         var buffer = new byte[4096];
         try
@@ -78,10 +82,11 @@ public sealed class BusyConnections : IAsyncDisposable
             await sockets[i].SendAsync("GET /stream HTTP/1.1\r\nHost: page\r\n\r\n"u8.ToArray());
             while (await sockets[i].ReceiveAsync(buffer) > 0)
                 Interlocked.Increment(ref heard[i]);
+            return "closed by the server";
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // It is broken, or the end has come.
+            return e.Message;
         }
     }
 }
