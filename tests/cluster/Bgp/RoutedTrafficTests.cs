@@ -98,6 +98,8 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture, RouterFixture rou
 
         // Thirty within the second that BFD takes; the hold time is 90 s.
         Assert.InRange(opened.Refused, 1, 300);
+        // Its kube-proxy starts with the kubelet, seconds before the speaker. The speaker's own delay after a boot does
+        // not apply here: all nodes have the uptime of this machine.
         await using var afterwards = NewConnections.Open(Far, Service);
         await Leads(AllNodes);
         Assert.Equal(0, (await afterwards.EndAsync()).Refused);

@@ -65,6 +65,9 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
             await SeesPage(Far, FirstAddress);
             // Those through the dead node are lost with it; its return must break none.
             busy = await BusyConnections.OpenAsync(Client, FirstAddress, 10, Cancellation);
+            // With the API server it returns from NotReady; without, before Kubernetes has noticed anything.
+            if (hasApiServer)
+                await Type($"kubectl wait --for=condition=Ready=Unknown node/{node.Name} --timeout=60s");
         }
         finally
         {

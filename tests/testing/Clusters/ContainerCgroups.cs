@@ -10,25 +10,49 @@ internal static class ContainerCgroups
 {
     private const string Root = "/sys/fs/cgroup";
 
+    private static string Nodes => Path.Combine(LabFolder.State, "node");
+
     /// <summary>Those of all containers and sandboxes that a node's containerd knows, with cgroup v1 or v2.</summary>
-    public static IReadOnlyList<string> Of(LabHost node)
+    public static IReadOnlyList<string> Of(string node) =>
+    [
+        .. from kind in FoldersIn(Path.Combine(Nodes, node, "containerd", "io.containerd.grpc.v1.cri"))
+           from container in FoldersIn(kind)
+           from hierarchy in FoldersIn(Root).Append(Root)
+           select Path.Combine(hierarchy, "k8s.io", Path.GetFileName(container)),
+    ];
+
+    /// <summary>The same of all nodes, also those of a run that crashed.</summary>
+    public static IReadOnlyList<string> OfAllNodes() =>
+        [.. FoldersIn(Nodes).SelectMany(node => Of(Path.GetFileName(node)))];
+
+    /// <summary>Removes them as soon as their killed processes have ended. One that stays busy fails nothing.</summary>
+    public static async Task RemoveAsync(IReadOnlyList<string> cgroups, CancellationToken cancellation)
     {
-        var known = Path.Combine(LabFolder.State, "node", node.Name, "containerd", "io.containerd.grpc.v1.cri");
-        return !Directory.Exists(known) ? [] :
-        [
-            .. from kind in Directory.GetDirectories(known)
-               from container in Directory.GetDirectories(kind)
-               from hierarchy in Directory.GetDirectories(Root).Append(Root)
-               select Path.Combine(hierarchy, "k8s.io", Path.GetFileName(container)),
-        ];
+        try
+        {
+            await Eventually.HoldsAsync(
+                "the cgroups of killed containers are removed", TimeSpan.FromSeconds(10),
+                _ => Task.FromResult(cgroups.Where(cgroup => !TryRemove(cgroup)).ToList()), busy => busy is [],
+                cancellation);
+        }
+        catch (TimeoutException e)
+        {
+            await Console.Error.WriteLineAsync(e.Message);
+        }
     }
 
-    /// <summary>Removes them as soon as their killed processes have ended.</summary>
-    public static Task RemoveAsync(IReadOnlyList<string> cgroups, CancellationToken cancellation) =>
-        Eventually.HoldsAsync("the cgroups of killed containers are removed", TimeSpan.FromSeconds(30), _ =>
+    private static bool TryRemove(string cgroup)
+    {
+        try
         {
-            foreach (var cgroup in cgroups.Where(Directory.Exists))
-                Directory.Delete(cgroup);
-            return Task.FromResult(true);
-        }, cancellation);
+            Directory.Delete(cgroup);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return !Directory.Exists(cgroup);
+        }
+    }
+
+    private static string[] FoldersIn(string path) => Directory.Exists(path) ? Directory.GetDirectories(path) : [];
 }

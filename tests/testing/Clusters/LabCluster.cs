@@ -45,7 +45,7 @@ public sealed class LabCluster : IAsyncDisposable
         {
             var nodes = Enumerable.Range(1, nodeCount).Select(number => $"n{number}");
             var cluster = new LabCluster(turn, await LabFolder.UnpackAsync(cancellation), nodes);
-            await ToolAsync(["down"], cancellation);
+            await DownAsync(cancellation);
             await ToolAsync(["up", "--nodes", $"{nodeCount}", .. options], cancellation);
             return cluster;
         }
@@ -100,7 +100,7 @@ public sealed class LabCluster : IAsyncDisposable
     /// <summary>Boots a node that was powered off.</summary>
     public static async Task BootAsync(LabHost node, CancellationToken cancellation)
     {
-        await ContainerCgroups.RemoveAsync(ContainerCgroups.Of(node), cancellation);
+        await ContainerCgroups.RemoveAsync(ContainerCgroups.Of(node.Name), cancellation);
         await ToolAsync(["start", node.Name], cancellation);
     }
 
@@ -157,10 +157,15 @@ public sealed class LabCluster : IAsyncDisposable
     {
         if (turn is null)
             return;
-        var cgroups = Nodes.SelectMany(ContainerCgroups.Of).ToList();
-        await ToolAsync(["down"], CancellationToken.None);
-        await ContainerCgroups.RemoveAsync(cgroups, CancellationToken.None);
-        turn.Dispose();
+        using (turn)
+            await DownAsync(CancellationToken.None);
+    }
+
+    private static async Task DownAsync(CancellationToken cancellation)
+    {
+        var cgroups = ContainerCgroups.OfAllNodes();
+        await ToolAsync(["down"], cancellation);
+        await ContainerCgroups.RemoveAsync(cgroups, cancellation);
     }
 
     private static bool IsIn(string folder, string containerId)
