@@ -2,7 +2,7 @@ using System.Globalization;
 using Clarion.Bgp.Messages;
 using Clarion.Placement.Bgp;
 using Clarion.Primitives;
-using Clarion.Tests.Platform.Speaker;
+using Clarion.Tests.Integration.Speaker;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Benchmarks.Bgp;

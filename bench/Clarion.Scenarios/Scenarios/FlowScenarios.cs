@@ -5,7 +5,7 @@ using Clarion.Primitives;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Routers;
-using Clarion.Tests.Lab.Flows;
+using Clarion.Tests.Network.Flows;
 
 namespace Clarion.Scenarios.Scenarios;
 

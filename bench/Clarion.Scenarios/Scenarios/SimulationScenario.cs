@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Clarion.Scenarios.Measuring;
-using Clarion.Tests.Sim;
+using Clarion.Tests.Simulation;
 
 namespace Clarion.Scenarios.Scenarios;
 
 /// <summary>
-/// Failover in virtual time, by the simulator of <c>tests/sim</c>: more failures than any real cluster has in a year.
+/// Failover in virtual time, by the simulator of <c>tests/simulation</c>: more failures than any real cluster has in a year.
 /// SIM_SEEDS says how many runs, SIM_SEED the first one's seed.
 /// </summary>
 internal static class SimulationScenario

@@ -2,7 +2,7 @@ using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
-using Clarion.Tests.Page;
+using Clarion.Tests.Browser;
 using PuppeteerSharp;
 
 namespace Clarion.Scenarios.Scenarios;

@@ -34,7 +34,7 @@ internal static class ManualPage
     public static string Write(RootCommand root)
     {
         var page = new StringBuilder();
-        page.Append(".\\\" Made from the command line: CLARION_UPDATE=1 ./test --ring tidy ManualPage\n");
+        page.Append(".\\\" Made from the command line: CLARION_UPDATE=1 ./test --suite architecture ManualPage\n");
         page.Append(".TH CLARION 1 \"\" \"Clarion\" \"User Commands\"\n");
         page.Append(".SH NAME\nclarion \\- ").Append(Text(root.Description ?? "")).Append('\n');
         page.Append(".SH SYNOPSIS\n.B clarion\n").Append(Text("VERB [OPTIONS]")).Append('\n');

@@ -14,7 +14,7 @@ public static partial class OwnCluster
     public static bool IsUsed => Kubeconfig is not null;
 
     /// <summary>
-    /// Its nodes are not plugged into the tests' network (tests/cluster/network): this machine is the only client.
+    /// Its nodes are not plugged into the tests' network (tests/e2e/network): this machine is the only client.
     /// </summary>
     public static bool IsUnwired => IsUsed && Environment.GetEnvironmentVariable("CLARION_WIRED") != "yes";
 

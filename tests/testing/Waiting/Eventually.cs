@@ -1,6 +1,6 @@
 namespace Clarion.Testing.Waiting;
 
-/// <summary>Waits for a condition of the world outside, with a deadline. For the rings that meet a real one.</summary>
+/// <summary>Waits for a condition of the world outside, with a deadline. For the suites that meet a real one.</summary>
 public static class Eventually
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

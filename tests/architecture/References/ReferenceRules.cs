@@ -1,0 +1,56 @@
+namespace Clarion.Tests.Architecture.References;
+
+/// <summary>Which of our assemblies may refer to which: one way, from the program down to core.</summary>
+internal static class ReferenceRules
+{
+    public static readonly IReadOnlyDictionary<string, string[]> Core = new Dictionary<string, string[]>
+    {
+        ["Clarion.Primitives"] = [],
+        ["Clarion.Api"] = ["Clarion.Primitives"],
+        ["Clarion.Schemas"] = ["Clarion.Primitives"],
+        ["Clarion.Model"] = ["Clarion.Primitives", "Clarion.Api"],
+        ["Clarion.Ipam"] = ["Clarion.Primitives", "Clarion.Model"],
+        ["Clarion.Placement"] = ["Clarion.Primitives", "Clarion.Membership", "Clarion.Model"],
+        ["Clarion.Membership"] = ["Clarion.Primitives"],
+        ["Clarion.Bgp"] = ["Clarion.Primitives"],
+        ["Clarion.Bfd"] = ["Clarion.Primitives"],
+        ["Clarion.Flows"] = ["Clarion.Primitives"],
+        ["Clarion.Neighbors"] = ["Clarion.Primitives"],
+        ["Clarion.Routing"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Model"],
+    };
+
+    public static readonly string[] Platform = ["Clarion.Kubernetes", "Clarion.Linux"];
+
+    /// <summary>What the roles share: how their loops sleep, and how they read the configuration.</summary>
+    public const string Hosting = "Clarion.Hosting";
+
+    public static readonly string[] Roles = ["Clarion.Controller", "Clarion.Gateway", "Clarion.Speaker"];
+
+    /// <summary>No part of an installed cluster. They may use whatever is below them.</summary>
+    public static readonly string[] Lab = ["Clarion.Hub", "Clarion.Lab"];
+
+    public const string Program = "clarion";
+
+    public static IEnumerable<string> All => [.. Core.Keys, .. Platform, Hosting, .. Roles, .. Lab, Program];
+
+    /// <summary>One line per reference that points the wrong way.</summary>
+    public static IEnumerable<string> Breaches(AssemblyFacts facts) =>
+        facts.Assemblies
+            .Where(reference => All.Contains(reference) && !MayRefer(facts.Name, reference))
+            .Select(reference => $"{facts.Name} refers to {reference}");
+
+    private static bool MayRefer(string from, string to)
+    {
+        if (Core.TryGetValue(from, out var allowed))
+            return allowed.Contains(to);
+        if (Platform.Contains(from))
+            return Core.ContainsKey(to);
+        if (from == Hosting)
+            return Core.ContainsKey(to) || Platform.Contains(to);
+        if (Roles.Contains(from))
+            return Core.ContainsKey(to) || Platform.Contains(to) || to == Hosting;
+        if (Lab.Contains(from))
+            return !Lab.Contains(to) && to != Program;
+        return from == Program && to != Program;
+    }
+}

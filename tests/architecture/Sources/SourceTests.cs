@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+
+namespace Clarion.Tests.Architecture.Sources;
+
+public sealed partial class SourceTests
+{
+    [Fact]
+    public void Files_and_methods_keep_their_size_and_place() =>
+        Rule.HasNoBreach(Sources().SelectMany(path => SourceFile.Read(path).Breaches()));
+
+    [Fact]
+    public void Each_breach_of_size_and_place_is_noticed()
+    {
+        var body = string.Concat(Enumerable.Repeat("        _ = 1;\n", SourceFile.MethodLinesMax));
+        var wide = new string('x', SourceFile.ColumnsMax);
+        var text = $"namespace A {{ class B {{ void M() {{\n{body} }} }} class C {{ int N() => 1; }} }}\n// {wide}\n"
+            + new string('\n', SourceFile.LinesMax);
+        var breaches = string.Join('\n', new SourceFile("src/Utils/B.cs", text).Breaches());
+        Assert.Matches("src/Utils/B.cs: \\d+ lines; at most 400", breaches);
+        Assert.Matches("a method of \\d+ lines; at most 60", breaches);
+        Assert.Contains("columns; at most 120", breaches);
+        Assert.Matches("2 types in \\d+ lines; at most 250", breaches);
+        Assert.Contains("B and C do something; a file each", breaches);
+        Assert.Contains("a namespace with braces", breaches);
+        Assert.Contains("a folder named Utils says nothing", breaches);
+    }
+
+    [Fact]
+    public void Small_types_may_live_with_their_owner() => Assert.Empty(new SourceFile(
+        "src/B.cs",
+        """
+        namespace A;
+        class B { void M() { } }
+        abstract class C { public abstract int N(); }
+        record D(int Value) { int N() => Value; }
+        class E : System.Exception { }
+        enum F { One }
+        """).Breaches());
+
+    [Fact]
+    public void Constructors_take_at_most_seven_parameters_in_the_program() =>
+        Rule.HasNoBreach(Repository.Files("src", "*.cs").SelectMany(ConstructorRule.Breaches));
+
+    [Fact]
+    public void Nothing_is_left_for_later() =>
+        Rule.HasNoBreach(Sources().Where(path => !path.StartsWith("tests/architecture/", StringComparison.Ordinal))
+            .Where(path => Unfinished().IsMatch(File.ReadAllText(Repository.PathOf(path)))));
+
+    private static IEnumerable<string> Sources() => new[] { "src", "tests", "bench", "deploy" }
+        .SelectMany(folder => Repository.Files(folder, "*.cs"));
+
+    [GeneratedRegex(@"\b(TODO(?!\([\w-]+, \d{4}-\d\d-\d\d\))|FIXME|HACK|NotImplementedException)\b")]
+    private static partial Regex Unfinished();
+}

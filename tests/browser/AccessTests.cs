@@ -1,0 +1,53 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
+
+namespace Clarion.Tests.Browser;
+
+/// <summary>Who is answered.</summary>
+public sealed class AccessTests(LabFixture lab)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("GET", "127.0.0.1", "./", 200)]
+    [InlineData("GET", "localhost:8080", "./", 200)]
+    [InlineData("GET", "rebound.example", "./", 403)]
+    [InlineData("GET", "localhost.rebound.example", "./", 403)]
+    [InlineData("GET", "127.0.0.1", "/", 403)]
+    [InlineData("GET", "127.0.0.1", "/00000000000000000000000000000000/", 403)]
+    [InlineData("POST", "127.0.0.1", "./", 405)]
+    [InlineData("GET", "127.0.0.1", "explain?subject=default/..%252Fsecrets", 404)]
+    public async Task Only_who_has_the_link_and_calls_this_machine_by_its_own_name_sees_the_cluster(
+        string method, string host, string path, int status)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var request = new HttpRequestMessage(new(method), new Uri(new(lab.Link), path));
+        request.Headers.Host = host;
+
+        using var response = await http.SendAsync(request, Cancel);
+
+        var body = await response.Content.ReadAsStringAsync(Cancel);
+        Assert.Equal(status, (int)response.StatusCode);
+        Assert.Equal(status == 200, body.Contains("10.0.8.1", StringComparison.Ordinal));
+        Assert.Equal(["no-referrer"], response.Headers.GetValues("Referrer-Policy"));
+    }
+
+    [Fact]
+    public void It_listens_on_loopback_alone() => Assert.Equal(
+        [IPAddress.Loopback],
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()
+            .Where(listener => listener.Port == new Uri(lab.Link).Port).Select(listener => listener.Address));
+
+    [Fact]
+    public async Task A_port_that_is_taken_is_said()
+    {
+        var second = await new Command(
+            SourceTree.Program, "page", "--kubeconfig", lab.Kubeconfig, "--port", $"{new Uri(lab.Link).Port}")
+            .RunAsync(Cancel);
+
+        Assert.Equal((2, ""), (second.ExitCode, second.Output));
+        Assert.EndsWith("address already in use; choose another --port\n", second.Error, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,19 @@
+using PuppeteerSharp;
+
+namespace Clarion.Tests.Browser;
+
+/// <summary>Debian's Chromium, without a screen, and with no way to anything but loopback.</summary>
+internal static class Chromium
+{
+    public static Task<IBrowser> StartAsync() => Puppeteer.LaunchAsync(new()
+    {
+        ExecutablePath = "/usr/bin/chromium",
+        Timeout = 120_000,
+        DefaultViewport = new() { Width = 1280, Height = 800 },
+        Args =
+        [
+            "--no-sandbox", "--disable-gpu", "--no-proxy-server",
+            "--host-resolver-rules=\"MAP * ~NOTFOUND, EXCLUDE 127.0.0.1\"",
+        ],
+    });
+}

@@ -1,0 +1,101 @@
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Bgp;
+
+/// <summary>A test in which nodes announce a page to a router, and a client behind it reaches them.</summary>
+public abstract class RoutedTest(ClusterFixture fixture, RouterFixture router)
+    : ClusterTest(fixture), IClassFixture<RouterFixture>
+{
+    /// <summary>The address of the page.</summary>
+    protected const string Service = "192.168.10.0";
+
+    protected RouterFixture Fixture { get; } = router;
+
+    /// <summary>
+    /// The page stays for a while when its pod is to end, as that of all who care for their clients does.
+    /// </summary>
+    private string Objects =>
+        $$$"""
+        apiVersion: metallb.io/v1beta1
+        kind: BFDProfile
+        metadata: {name: usual, namespace: metallb-system}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: IPAddressPool
+        metadata: {name: routed, namespace: metallb-system}
+        spec: {addresses: [192.168.10.0/24, "2001:db8:10::/112"]}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: BGPAdvertisement
+        metadata: {name: routed, namespace: metallb-system}
+        ---
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: page, namespace: default}
+        spec:
+          replicas: 1
+          selector: {matchLabels: {app: page}}
+          template:
+            metadata: {labels: {app: page}}
+            spec:
+              nodeName: {{{N1}}}
+              containers:
+              - name: page
+                image: {{{WebServerImage.Name}}}
+                lifecycle: {preStop: {sleep: {seconds: 20} }}
+        """;
+
+    /// <summary>Installs Clarion, with a page on the first node and all that announces it but the peer.</summary>
+    protected async Task Expose(string trafficPolicy)
+    {
+        await Clarion.InstallAsync(Cancellation);
+        await Apply(
+            $$"""
+            {{Objects}}
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: page, namespace: default}
+            spec:
+              type: LoadBalancer
+              externalTrafficPolicy: {{trafficPolicy}}
+              ipFamilyPolicy: RequireDualStack
+              selector: {app: page}
+              ports: [{port: 80}]
+            """);
+    }
+
+    protected Task<string> Peer(string options) => Apply(
+        $$"""
+        apiVersion: metallb.io/v1beta2
+        kind: BGPPeer
+        metadata: {name: router, namespace: metallb-system}
+        spec: {myASN: 64500, peerASN: 64501, peerAddress: 10.89.0.1, dualStackAddressFamily: true, {{options}}}
+        """);
+
+    protected async Task PutPageOn(string node)
+    {
+        await Type(
+            "kubectl patch -n default deploy/page --type=merge -p "
+            + "'{\"spec\": {\"template\": {\"spec\": {\"nodeName\": \"" + node + "\"}}}}'");
+        await Type("kubectl rollout status -n default deploy/page --timeout=120s");
+    }
+
+    /// <summary>Where the router's kernel sends what is for an address.</summary>
+    protected Task<IReadOnlyList<string>> NextHops(string address) =>
+        Fixture.Daemon.NextHopsAsync(address, Cancellation);
+
+    /// <summary>Waits until the router's kernel sends what is for an address to these nodes.</summary>
+    protected async Task Leads(string address, string nodes)
+    {
+        var names = Cluster.Nodes.SelectMany(
+            (_, i) => new[] { $"10.89.0.{11 + i}", $"fd89::{11 + i}" }, (node, hop) => (hop, node.Name)).ToDictionary();
+        await Eventually.HoldsAsync(
+            $"the router sends what is for {address} to: {nodes}", TimeSpan.FromSeconds(30),
+            async _ => string.Join(' ', (await NextHops(address))
+                .Select(hop => names.GetValueOrDefault(hop, hop)).Order(StringComparer.Ordinal)),
+            shown => shown == nodes, Cancellation);
+    }
+}

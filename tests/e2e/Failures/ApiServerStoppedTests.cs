@@ -1,0 +1,90 @@
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Processes;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Failures;
+
+[NeedsLabCluster]
+public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    private static readonly TimeSpan Outage = TimeSpan.FromSeconds(60);
+
+    /// <summary>Others take over from a speaker that is silent for longer.</summary>
+    private static readonly TimeSpan Back = TimeSpan.FromSeconds(15);
+
+    [Fact]
+    public async Task Traffic_and_ARP_go_on_without_the_API_server_and_killed_speakers_come_back_by_themselves()
+    {
+        await using var busy = await BusyConnections.OpenAsync(Client, FirstAddress, 5, Cancellation);
+        var node = await AnnouncerOf(FirstAddress);
+        var all = await Clarion.PodsAsync(Cancellation);
+        var speakers = all.Where(pod => pod.Component == "speaker").ToList();
+        var killed = speakers.DistinctBy(pod => pod.Node == node.Name).ToList();
+        foreach (var pod in killed)
+            await HasSavedPage(pod);
+
+        await Cluster.ApiServer.StopAsync(Cancellation);
+        try
+        {
+            foreach (var pod in killed)
+                await LabCluster.KillContainerAsync(pod.ContainerId, Cancellation);
+            await Eventually.HoldsAsync(
+                $"{node.Name} answers again", Back, _ => AnnouncerOf(FirstAddress), node.Equals, Cancellation);
+            await TrafficGoesOn(node);
+        }
+        finally
+        {
+            await Cluster.ApiServer.StartAsync(CancellationToken.None);
+        }
+
+        // After so long an outage their watches wait up to a minute before they try again.
+        await Eventually.HoldsAsync(
+            "the kubelets have told of these two restarts and no other", TimeSpan.FromSeconds(150), Clarion.PodsAsync,
+            pods => speakers.TrueForAll(before => pods.Any(pod =>
+                pod.Name == before.Name && pod.Ready && pod.Restarts == (killed.Contains(before) ? 1 : 0))),
+            Cancellation);
+        var after = await Clarion.WaitReadyAsync(Cancellation);
+        Assert.Equal(all.Select(pod => pod.Name), after.Select(pod => pod.Name));
+        Assert.Equal(node, await AnnouncerOf(FirstAddress));
+        await CreateService("afterwards");
+        await HasAddresses("afterwards", "10.89.0.201");
+        Assert.Equal(0, await busy.CountBrokenAsync(Cancellation));
+    }
+
+    /// <summary>
+    /// Some time after an outage Kubernetes may take pods for unready for a moment. If the next outage began then, the
+    /// speakers would rightly announce nothing.
+    /// </summary>
+    protected override async Task PrepareAsync()
+    {
+        await base.PrepareAsync();
+        await Type("""kubectl patch -n web svc/page -p '{"spec": {"publishNotReadyAddresses": true}}'""");
+        // The kubelet restarts a container at once only if that is the first time.
+        await Type("kubectl rollout restart -n metallb-system ds/speaker");
+        await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
+        await Clarion.WaitReadyAsync(Cancellation);
+    }
+
+    private static Task<bool> HasSavedPage(PodFacts speaker)
+    {
+        var file = $"/proc/{LabCluster.ProcessesOf(speaker.ContainerId)[0]}/root/run/clarion/snapshot";
+        return Eventually.HoldsAsync("the speaker has saved the page's Service", TimeSpan.FromSeconds(30),
+            async token => (await Command.Bash($"zcat {file} | grep -c {FirstAddress}").RunAsync(token)).Succeeded,
+            Cancellation);
+    }
+
+    private async Task TrafficGoesOn(LabHost node)
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        do
+        {
+            await Client.ForgetNeighborsAsync(Cancellation);
+            Assert.Equal(node, await AnnouncerOf(FirstAddress));
+            Assert.Equal(node, await AnnouncerOf(FirstAddressV6));
+            Assert.Equal("", (await Client.CurlAsync($"http://{FirstAddress}", 2, Cancellation)).Error);
+            Assert.Equal("", (await Far.CurlAsync($"http://[{FirstAddressV6}]", 2, Cancellation)).Error);
+        }
+        while (TimeProvider.System.GetElapsedTime(start) < Outage);
+    }
+}

@@ -1,0 +1,52 @@
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Lan;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Failures;
+
+[NeedsLabCluster]
+public sealed class CableCutTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    /// <summary>Ten times what it takes on an idle machine (docs/numbers.md); Kubernetes notices after 20 s.</summary>
+    private static readonly TimeSpan TakeoverMax = TimeSpan.FromSeconds(7);
+
+    /// <summary>
+    /// A question is asked every 2 ms, and a node that is back knows within 50 ms that it must be silent.
+    /// </summary>
+    private const int ConflictsMax = 50;
+
+    [Fact]
+    public async Task A_node_whose_cable_is_mended_yields_to_the_one_that_took_over()
+    {
+        var node = await AnnouncerOf(FirstAddress);
+        await PutPageOn(Cluster.Nodes.First(other => other != node));
+        await SeesPage(Client, FirstAddress);
+        try
+        {
+            var gap = await GapWhile(FirstAddress, async () =>
+            {
+                await LabCluster.CutAsync(node, Cancellation);
+                await Task.Delay(TakeoverMax, TimeProvider.System, Cancellation);
+            });
+            Assert.InRange(gap, TimeSpan.Zero, TakeoverMax);
+        }
+        catch
+        {
+            await LabCluster.MendAsync(node, CancellationToken.None);
+            throw;
+        }
+
+        var next = await AnnouncerOf(FirstAddress);
+        Assert.NotEqual(node, next);
+        await using var busy = await BusyConnections.OpenAsync(Client, FirstAddress, 10, Cancellation);
+        var mended = await AnswersWhile(FirstAddress, async () =>
+        {
+            await LabCluster.MendAsync(node, CancellationToken.None);
+            await Type($"kubectl wait --for=condition=Ready node/{node.Name} --timeout=120s");
+            await Clarion.WaitReadyAsync(Cancellation);
+        });
+        Assert.InRange(ArpAnswer.ConflictCount(mended), 0, ConflictsMax);
+        Assert.Equal(next, await AnnouncerOf(FirstAddress));
+        Assert.Equal(0, await busy.CountBrokenAsync(Cancellation));
+    }
+}

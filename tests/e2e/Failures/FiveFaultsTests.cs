@@ -1,0 +1,120 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Failures;
+
+/// <summary>An installation by Helm is broken in five ways, and each shows wherever an operator looks.</summary>
+public sealed class FiveFaultsTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    private const string Taken = "10.89.0.249";
+
+    private string Objects => $$$"""
+        apiVersion: metallb.io/v1beta1
+        kind: IPAddressPool
+        metadata: {name: tiny, namespace: metallb-system}
+        spec: {addresses: [10.89.0.199/32], autoAssign: false}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: L2Advertisement
+        metadata: {name: lan, namespace: metallb-system}
+        spec: {ipAddressPools: [lan], nodeSelectors: [{matchLabels: {kubernetes.io/hostname: {{{N1}}} }}]}
+        ---
+        apiVersion: metallb.io/v1beta2
+        kind: BGPPeer
+        metadata: {name: deaf, namespace: metallb-system}
+        spec: {myASN: 64500, peerASN: 64501, peerAddress: 10.89.0.100}
+        """;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    /// <summary>For each fault the object and the cause, as a pattern that fits findings and Events alike.</summary>
+    private static readonly (string Cause, string[] Alerts)[] Faults =
+    [
+        ("late.*The requested pool is full",
+        [
+            "ClarionServicesWaiting", "MetalLBAddressPoolExhausted", "MetalLBAddressPoolUsage75Percent",
+            "MetalLBAddressPoolUsage85Percent", "MetalLBAddressPoolUsage95Percent",
+        ]),
+        ("forgotten.*No L2Advertisement or BGPAdvertisement matches", ["ClarionServicesUnannounced"]),
+        ("deaf.*refuses connections", ["MetalLBBGPSessionDown"]),
+        ($"host outside the cluster.*{Taken}", ["ClarionAddressConflict"]),
+        ("speaker-.*(ErrImagePull|ImagePullBackOff)", ["ClarionSpeakerGone"]),
+    ];
+
+    [Fact]
+    public async Task Each_cause_is_found_from_an_alert_the_page_an_event_and_one_command()
+    {
+        var alerts = await ChartAlerts.RenderAsync(await Type("dirname \"$(command -v helm)\""), Cancellation);
+        await using var page = await ServedPage.StartAsync(LabCluster.Kubeconfig, Cancellation);
+        await Type("kubectl create clusterrolebinding scrape --clusterrole=system:monitoring "
+            + "--serviceaccount=web:default");
+        await Fire(alerts, []);
+
+        await Break();
+
+        await NamesAllCauses($"{SourceTree.Program} warnings || true");
+        // The findings alone, a row on each line: the page has the Events too.
+        await NamesAllCauses($"curl -sS --noproxy '*' {page.Link} | sed 's/<section/\\n/g' | grep \"id='warnings'\" "
+            + "| sed 's/<tr>/\\n/g'");
+        await NamesAllCauses("kubectl get events -A --field-selector type=Warning");
+        await Fire(alerts, [.. Faults.SelectMany(fault => fault.Alerts)]);
+    }
+
+    protected override async Task InstallAsync()
+    {
+        await Type("helm install clarion deploy/chart -n metallb-system --create-namespace --wait --take-ownership "
+            + "--server-side=false");
+        await Clarion.WaitReadyAsync(Cancellation);
+    }
+
+    protected override async Task CleanUpAsync()
+    {
+        await Client.Command("ip", "address", "del", $"{Taken}/32", "dev", "eth0").RunAsync(Cancellation);
+        await base.CleanUpAsync();
+        await Type("helm uninstall clarion -n metallb-system --ignore-not-found --wait --cascade=foreground");
+        await Type("kubectl delete --ignore-not-found -n metallb-system ipaddresspool/tiny bgppeer/deaf "
+            + "l2advertisement/lan clusterrolebinding/scrape");
+    }
+
+    private async Task Break()
+    {
+        var speaker = await Clarion.SpeakerAsync(Cluster.Nodes[^1], Cancellation);
+        await Type($"kubectl set image -n metallb-system pod/{speaker.Name} speaker={Installation.Image}-misspelt");
+        await Apply(Objects);
+        await CreateService("forgotten", annotations: "metallb.io/address-pool: tiny");
+        await HasAddresses("forgotten", "10.89.0.199", seconds: 30);
+        await CreateService("late", annotations: "metallb.io/address-pool: tiny");
+        await Client.Command("ip", "address", "add", Taken, "dev", "eth0").RunOrThrowAsync(Cancellation);
+        await CreateService("unlucky", annotations: $"metallb.io/loadBalancerIPs: {Taken}");
+    }
+
+    private async Task NamesAllCauses(string line) => TestContext.Current.TestOutputHelper!.WriteLine(
+        await Eventually.HoldsAsync(
+            $"{line}\nnames all five causes", Patience, async _ => WebUtility.HtmlDecode(await Type(line)),
+            said => Faults.All(fault => Regex.IsMatch(said, fault.Cause)), Cancellation));
+
+    private Task<string> Fire(ChartAlerts alerts, string[] names) => Eventually.HoldsAsync(
+        $"exactly these alerts fire: {string.Join(", ", names)}", Patience,
+        async token => await alerts.ExpectAsync(await Scrape(), names, token), _ => true, Cancellation);
+
+    /// <summary>The metrics of each pod, by its address; none of one that is down.</summary>
+    private async Task<Dictionary<string, string>> Scrape()
+    {
+        var token = await Type("kubectl create token -n web default");
+        var pods = await Type("kubectl get pod -n metallb-system -l app=metallb -o jsonpath={.items[*].status.podIP}");
+        var scrapes = new Dictionary<string, string>();
+        foreach (var address in pods.Split(' '))
+        {
+            var curl = Cluster.Nodes[0].Command(
+                "curl", "-sk", "-m", "5", "--oauth2-bearer", token, $"https://{address}:9120/metrics");
+            scrapes[address] = (await curl.RunAsync(Cancellation)).Output;
+        }
+
+        return scrapes;
+    }
+}

@@ -1,0 +1,85 @@
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Lan;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Failures;
+
+[NeedsLabCluster]
+public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    /// <summary>Ten times what it takes on an idle machine (docs/numbers.md); Kubernetes notices after 20 s.</summary>
+    private static readonly TimeSpan TakeoverMax = TimeSpan.FromSeconds(5);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task Another_node_takes_over_at_once_and_the_dead_one_takes_nothing_back(bool hasApiServer) =>
+        PowerOff(hasApiServer);
+
+    [Fact]
+    public async Task The_speakers_know_each_other_by_the_secret_of_MetalLBs_tutorials()
+    {
+        await Type("kubectl scale -n metallb-system deploy/controller --replicas=0");
+        try
+        {
+            await Type("kubectl wait --for=delete pod -n metallb-system -l component=controller --timeout=60s");
+            await Type(
+                "kubectl create secret generic -n metallb-system memberlist "
+                + "--from-literal=secretkey=\"$(openssl rand -base64 128)\"");
+            // Without the controller there is no other key, and without a key the dead node would take all back.
+            await Type("kubectl delete secret -n metallb-system clarion-gossip --ignore-not-found");
+            await PowerOff(hasApiServer: true);
+        }
+        finally
+        {
+            await Type("kubectl scale -n metallb-system deploy/controller --replicas=1");
+            await Type("kubectl delete secret -n metallb-system memberlist --ignore-not-found");
+        }
+    }
+
+    private async Task PowerOff(bool hasApiServer)
+    {
+        var node = await AnnouncerOf(FirstAddress);
+        await PutPageOn(Cluster.Nodes.First(other => other != node));
+        await SeesPage(Client, FirstAddress);
+        var speaker = await Clarion.SpeakerAsync(node, Cancellation);
+        if (!hasApiServer)
+            await Cluster.ApiServer.StopAsync(Cancellation);
+        LabHost next;
+        BusyConnections busy;
+        try
+        {
+            var gap = TimeSpan.MaxValue;
+            var answers = await AnswersWhile(FirstAddress, async () => gap = await GapWhile(FirstAddress, async () =>
+            {
+                await LabCluster.CrashAsync(node, Cancellation);
+                await Task.Delay(TakeoverMax, TimeProvider.System, Cancellation);
+            }));
+            Assert.InRange(gap, TimeSpan.Zero, TakeoverMax);
+            Assert.InRange(ArpAnswer.LongestSilence(answers), TimeSpan.Zero, TakeoverMax);
+            Assert.Equal(0, ArpAnswer.ConflictCount(answers));
+            next = await AnnouncerOf(FirstAddress);
+            Assert.NotEqual(node, next);
+            Assert.Equal(next, await AnnouncerOf(FirstAddressV6));
+            await SeesPage(Client, FirstAddress);
+            await SeesPage(Far, FirstAddress);
+            // Those through the dead node are lost with it; its return must break none.
+            busy = await BusyConnections.OpenAsync(Client, FirstAddress, 10, Cancellation);
+            // With the API server it returns from NotReady; without, before Kubernetes has noticed anything.
+            if (hasApiServer)
+                await Type($"kubectl wait --for=condition=Ready=Unknown node/{node.Name} --timeout=60s");
+        }
+        finally
+        {
+            if (!hasApiServer)
+                await Cluster.ApiServer.StartAsync(CancellationToken.None);
+            await LabCluster.BootAsync(node, CancellationToken.None);
+        }
+
+        await using var open = busy;
+        await Clarion.WaitRestartedAsync(speaker, seconds: 60, Cancellation);
+        Assert.Equal(next, await AnnouncerOf(FirstAddress));
+        await SeesPage(Client, FirstAddress);
+        Assert.Equal(0, await open.CountBrokenAsync(Cancellation));
+    }
+}

@@ -1,0 +1,74 @@
+using System.Text.RegularExpressions;
+using Clarion.Testing.Clusters;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Gateways;
+
+/// <summary>The official suite of Gateway API, with all features that our GatewayClass says it has.</summary>
+[NeedsLabCluster]
+public sealed partial class ConformanceTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    /// <summary>Of the pool, and of nobody's.</summary>
+    private const string UsableAddress = "10.89.0.249";
+
+    private const string UnusableAddress = "192.0.2.1";
+
+    private static readonly string Files = Path.Combine(LabFolder.Kubernetes, "gateway-api");
+
+    /// <summary>What docs/conformance holds.</summary>
+    private static readonly string Report =
+        Path.Combine(LabFolder.Repository, "artifacts", "test", "gateway-api-conformance.yaml");
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
+    private readonly string folder = Directory.CreateTempSubdirectory("clarion-conformance-").FullName;
+
+    protected override async Task PrepareAsync()
+    {
+        await base.PrepareAsync();
+        await Type($"cd {folder} && mkdir root && xz -dc {Files}/gateway-conformance.xz >suite "
+            + $"&& xz -dc {Files}/echo-basic.xz >root/echo-basic && chmod +x suite root/echo-basic");
+        foreach (var version in new[] { "v0.1.0", "v0.2.0" })
+        {
+            await LabCluster.ToolAsync(
+            [
+                "image", $"registry.k8s.io/gateway-api/conformance/echo-basic:{version}",
+                "--rootfs", $"{folder}/root", "--entrypoint", """["/echo-basic"]""",
+            ], Cancellation);
+        }
+
+        await Type($"kubectl apply --server-side -f {Files}/experimental.yaml");
+        await Type("kubectl apply -f deploy/manifests/clarion-gateway.yaml");
+        await Type("kubectl wait --for=condition=Accepted gatewayclass/clarion --timeout=60s");
+        // The suite runs beside its clients, where the API server has another address.
+        await Type($"sed s/172.31.255.2/10.89.0.2/ $KUBECONFIG >{folder}/kubeconfig");
+    }
+
+    protected override async Task CleanUpAsync()
+    {
+        await Type("kubectl delete --ignore-not-found ns -l gateway-conformance; "
+            + GatewayRemoval.Commands
+            + $"kubectl delete --ignore-not-found -f {Files}/experimental.yaml");
+        Directory.Delete(folder, recursive: true);
+        await base.CleanUpAsync();
+    }
+
+    [Fact]
+    public async Task All_profiles_of_gateways_pass()
+    {
+        var suite = Client.Command(
+            "env", $"KUBECONFIG={folder}/kubeconfig", $"{folder}/suite", "-test.v", "-test.run=^TestConformance$",
+            "--gateway-class=clarion",
+            "--conformance-profiles=GATEWAY-HTTP,GATEWAY-GRPC,GATEWAY-TLS,GATEWAY-TCP,GATEWAY-UDP",
+            $"--usable-address={UsableAddress}", $"--unusable-address={UnusableAddress}", $"--report-output={Report}",
+            "--organization=clarion-lb", "--project=clarion", "--url=https://clarion-lb.dev",
+            $"--version={Installation.Version}", "--contact=https://clarion-lb.dev") with { TimeLimit = Patience };
+        var result = await suite.RunAsync(Cancellation);
+        Assert.Equal([], Failed().Matches(result.Output).Select(match => match.Groups[1].Value));
+        Assert.True(result.ExitCode == 0, string.Join('\n', result.Output.Split('\n')[^20..]));
+        Assert.DoesNotMatch("unsupportedFeatures|Skipped: [1-9]", await File.ReadAllTextAsync(Report, Cancellation));
+    }
+
+    [GeneratedRegex(@"^ +--- FAIL: TestConformance/(\S+)", RegexOptions.Multiline)]
+    private static partial Regex Failed();
+}

@@ -1,0 +1,93 @@
+using System.Security.Cryptography;
+using System.Text;
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Lan;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Upgrades;
+
+/// <summary>Clarion's manifest applied over MetalLB's, whose speakers metallb.pl plays, and the other way.</summary>
+public sealed class MetalLbTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    private const string Image = "quay.io/metallb/speaker:v0.16.2";
+
+    /// <summary>MetalLB's speakers need a second or two to agree on the next owner.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>In MetalLB's order for the address: its owner first.</summary>
+    private IReadOnlyList<LabHost> Ranked => [.. Cluster.Nodes.OrderBy(
+        node => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{node.Name}#{FirstAddress}"))))];
+
+    private IEnumerable<string> Nodes =>
+        Ranked.Select(node => $"{node.Name}=10.89.0.{11 + Cluster.Nodes.ToList().IndexOf(node)}");
+
+    private string MetalLb =>
+        $$$$"""
+        apiVersion: apps/v1
+        kind: DaemonSet
+        metadata: {name: speaker, namespace: metallb-system, labels: {app: metallb, component: speaker}}
+        spec:
+          selector: {matchLabels: {app: metallb, component: speaker}}
+          template:
+            metadata: {labels: {app: metallb, component: speaker}}
+            spec:
+              hostNetwork: true
+              terminationGracePeriodSeconds: 2
+              containers:
+                - name: speaker
+                  image: {{{{Image}}}}
+                  args: [{{{{FirstAddress}}}}, {{{{string.Join(", ", Nodes)}}}}]
+                  env:
+                    - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                    - {name: INTERFACE, value: {{{{Ranked[0].Interface}}}} }
+                  ports:
+                    - {name: monitoring, containerPort: 7472}
+                    - {name: memberlist-tcp, containerPort: 7946}
+                    - {name: memberlist-udp, containerPort: 7946, protocol: UDP}
+                  securityContext: {capabilities: {drop: [ALL], add: [NET_RAW]}}
+        """;
+
+    [Fact]
+    public async Task MetalLBs_speakers_are_replaced_node_by_node_and_back_and_new_connections_go_on()
+    {
+        await ScriptImage.PushAsync(Image, "Upgrades/metallb.pl", Cancellation);
+
+        await Replaced("Clarion by MetalLB", () => Apply(MetalLb));
+        Assert.Equal(Ranked[0], await AnnouncerOf(FirstAddress));
+        // MetalLB deletes what is not its own speakers', and writes none before 0.14.
+        await Type("kubectl delete servicel2status -n metallb-system --all");
+
+        var document = await File.ReadAllLinesAsync(
+            Path.Combine(LabFolder.Repository, "docs/migrate.md"), Cancellation);
+        await Replaced("MetalLB by Clarion", () => Type(document.Single(line => line.StartsWith("sed "))));
+        await Type($"kubectl apply -f {Installation.Manifest}");
+        await Clarion.WaitReadyAsync(Cancellation);
+        Assert.Equal(Ranked[0], await AnnouncerOf(FirstAddress));
+        await SeesPage(Client, FirstAddress);
+    }
+
+    /// <summary>Has 20 busy connections meanwhile, and opens 20 new ones a second.</summary>
+    private async Task Replaced(string what, Func<Task> apply)
+    {
+        await using var busy = await BusyConnections.OpenAsync(Client, FirstAddress, 20, Cancellation);
+        await using var pages = Client.Command(
+            "curl", "-s", "-o", "/dev/null", "-w", "%{stderr}%{http_code}\n", "-H", "Connection: close",
+            "--connect-timeout", "1", "--rate", "20/s", $"http://{FirstAddress}/?[1-9999]").Start();
+        var answers = await AnswersWhile(FirstAddress, async () =>
+        {
+            await apply();
+            await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
+            await Task.Delay(SilenceMax, TimeProvider.System, Cancellation);
+        });
+        pages.Kill();
+        var codes = pages.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var (failed, broken) = (codes.Count(code => code != "200"), await busy.CountBrokenAsync(Cancellation));
+        var (silence, conflicts) = (ArpAnswer.LongestSilence(answers), ArpAnswer.ConflictCount(answers));
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{what}: {failed} of {codes.Length} new connections failed, {broken} of 20 busy ones broke; longest "
+            + $"silence {silence.TotalMilliseconds:0} ms; two owners at {conflicts} of {answers.Count} answers");
+        Assert.NotEmpty(codes);
+        Assert.InRange(failed, 0, codes.Length / 20);
+        Assert.InRange(silence, TimeSpan.Zero, SilenceMax);
+    }
+}

@@ -1,0 +1,45 @@
+using Clarion.Testing.Sources;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.E2E.Setup;
+
+namespace Clarion.Tests.E2E.Verbs;
+
+/// <summary>The reading verbs as an operator has them: from outside, and in the controller's pod.</summary>
+public sealed class ReadingVerbTests(ClusterFixture fixture) : InstalledTest(fixture)
+{
+    [Fact]
+    public async Task Nothing_is_wrong_after_the_installation()
+    {
+        // A speaker answers for an address before it writes that it does.
+        await Eventually.HoldsAsync(
+            "there is no warning", TimeSpan.FromSeconds(15), _ => Type($"{SourceTree.Program} warnings"),
+            said => said.StartsWith("No problems found.", StringComparison.Ordinal), Cancellation);
+        Assert.Contains("1 of 1 ready", await Type($"{SourceTree.Program} status"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_speaker_of_the_announcing_node_says_through_the_pod_proxy_what_it_answered()
+    {
+        var owner = await AnnouncerOf(FirstAddress);
+        var said = await Type($"{SourceTree.Program} explain web/page");
+        Assert.Matches($@"{owner.Name} +{FirstAddress} +[1-9][0-9]* +[1-9]", said);
+        Assert.Contains("No action needed: Clarion found no problems.", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Each_node_is_pinged_by_both_others_and_answers()
+    {
+        var said = await Type($"{SourceTree.Program} nodes");
+        Assert.All(Cluster.Nodes, node => Assert.Matches(
+            $@"\n  {node.Name} +[0-9]{{1,3}} +[1-9][0-9]{{1,}} +[0-9.]+ms +[0-9.]+ms(\n|$)", said));
+    }
+
+    [Fact]
+    [RunsAnywhere]
+    public async Task In_the_controllers_pod_it_says_what_its_account_may_not_read()
+    {
+        var said = await Type("kubectl exec -n metallb-system deploy/controller -- clarion status");
+        Assert.Contains("1 total, 1 with an address", said, StringComparison.Ordinal);
+        Assert.Contains("servicel2statuses", said, StringComparison.Ordinal);
+    }
+}

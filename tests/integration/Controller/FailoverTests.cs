@@ -1,0 +1,27 @@
+using Clarion.Testing.Controllers;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Kubernetes;
+
+namespace Clarion.Tests.Integration.Controller;
+
+[NeedsApiServer]
+[Trait("needs", "program")]
+public sealed class FailoverTests(ControllerPairFixture fixture) : IClassFixture<ControllerPairFixture>
+{
+    [Fact]
+    public async Task Every_Service_gets_an_address_of_its_own_while_leaders_are_stopped_frozen_and_killed()
+    {
+        var (pair, cancellation) = (fixture.Pair, TestContext.Current.CancellationToken);
+        await using var load = new ServiceLoad(pair.Server);
+
+        await pair.FailOverAsync(LeaderFailure.Stopped, load, cancellation);
+        Assert.Empty(load.Mistakes);
+
+        // In this order the one that was frozen has to lead again.
+        await pair.FailOverAsync(LeaderFailure.Frozen, load, cancellation);
+        await pair.FailOverAsync(LeaderFailure.Killed, load, cancellation);
+        await Eventually.HoldsAsync(
+            "there are as many addresses as Services", ControllerPair.Patience,
+            _ => Task.FromResult(load.Addresses.Values.Except([""]).Count() == load.Addresses.Count), cancellation);
+    }
+}

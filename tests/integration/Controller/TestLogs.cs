@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Tests.Integration.Controller;
+
+/// <summary>Keeps what is logged.</summary>
+internal sealed class TestLogs : ILoggerFactory, ILogger
+{
+    private readonly ConcurrentQueue<(LogLevel Level, string Text)> lines = [];
+
+    public IEnumerable<string> Lines => lines.Select(line => line.Text);
+
+    public IEnumerable<string> Warnings =>
+        lines.Where(line => line.Level >= LogLevel.Warning).Select(line => line.Text);
+
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public void AddProvider(ILoggerProvider provider)
+    {
+    }
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => true;
+
+    public void Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter) =>
+        lines.Enqueue((logLevel, $"{formatter(state, exception)}{(exception is null ? "" : $"\n{exception}")}"));
+
+    public void Dispose()
+    {
+    }
+}

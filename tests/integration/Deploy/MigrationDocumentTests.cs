@@ -1,0 +1,53 @@
+using Clarion.Testing.Controllers;
+using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Kubernetes;
+
+namespace Clarion.Tests.Integration.Deploy;
+
+/// <summary>The commands of docs/migrate.md about kube-vip and PureLB, on objects as those leave them.</summary>
+[NeedsApiServer]
+[Trait("needs", "program")]
+public sealed class MigrationDocumentTests
+{
+    private const string Before =
+        """
+        kubectl create -f tests/integration/Deploy/Examples/other-balancers.yaml
+        kubectl apply --server-side --subresource=status -l has=address \
+            -f tests/integration/Deploy/Examples/other-balancers.yaml
+        """;
+
+    private const string Services =
+        "kubectl get service -n shop -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.finalizers}"
+        + "{.status.loadBalancer.ingress[*].ip} "
+        + "{.status.conditions[?(@.type==\"clarion-lb.dev/AddressAllocated\")].status}{\"\\n\"}{end}'";
+
+    private const string After =
+        """
+        pending 192.168.1.240 True
+        purelb-tcp 192.168.1.247 True
+        purelb-udp 192.168.1.247 True
+        vip-dual 192.168.1.245 fd00:1::245 True
+        vip-http 192.168.1.246 True
+        vip-https 192.168.1.246 True
+        """;
+
+    [Fact]
+    public async Task Services_of_kube_vip_and_PureLB_keep_their_addresses_also_shared_and_dual_ones()
+    {
+        if (!KubeFiles.TryUnpack(out var programs))
+            Assert.Skip(KubeFiles.SkipReason);
+        var cancellation = TestContext.Current.CancellationToken;
+        await using var pair = await ControllerPair.InstallAsync(programs, cancellation);
+        var document = await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "docs/migrate.md"), cancellation);
+        var blocks = document.Split("\n## From kube-vip or PureLB\n")[1].Split("```").Where((_, i) => i % 2 == 1);
+
+        foreach (var block in blocks.Prepend(Before))
+            await pair.Typed(block).RunOrThrowAsync(cancellation);
+        await pair.StartAsync(cancellation);
+
+        await Eventually.HoldsAsync(
+            After, ControllerPair.Patience, pair.Typed(Services).RunOrThrowAsync, now => now == After, cancellation);
+    }
+}

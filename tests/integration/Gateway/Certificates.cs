@@ -1,0 +1,45 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>An authority, and what it signs.</summary>
+internal sealed class Certificates : IDisposable
+{
+    private readonly X509Certificate2 root;
+    private byte lastSerial = 1;
+
+    public Certificates()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=authority", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        root = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(99));
+    }
+
+    /// <summary>The authority's own, as PEM.</summary>
+    public string Authority => root.ExportCertificatePem();
+
+    public TlsCertificate Issue(string host, string? uri = null)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={host}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(host);
+        if (uri is not null)
+            names.AddUri(new(uri));
+        request.CertificateExtensions.Add(names.Build());
+        using var own = request.Create(root, root.NotBefore, root.NotAfter, [++lastSerial]);
+        return new(own.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+    }
+
+    public static X509Certificate2 WithKey(TlsCertificate certificate)
+    {
+        using var read = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);
+        // A key that has no file or store behind it is not taken for handshakes everywhere.
+        return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null);
+    }
+
+    public void Dispose() => root.Dispose();
+}

@@ -1,0 +1,233 @@
+using System.Net;
+using System.Net.WebSockets;
+using System.Text;
+using Clarion.Api.Gateways;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>What a rule does to its requests besides sending them on (HTTPRoute <c>spec.rules[]</c>).</summary>
+public sealed class FilterTests : ProxyTest
+{
+    [Fact]
+    public async Task A_redirect_has_the_headers_of_its_rule_and_each_cookie_has_its_own()
+    {
+        var cookies = new HttpHeaderFilter(Set: [new("Set-Cookie", "a=1")], Add: [new("Set-Cookie", "b=2")]);
+        await ServeAsync(Rule() with
+        {
+            Filters = [new("RequestRedirect", RequestRedirect: new()), new("", ResponseHeaderModifier: cookies)],
+        });
+        using var answer = await GetAsync("/");
+        Assert.Equal(["a=1", "b=2"], answer.Headers.GetValues("Set-Cookie"));
+    }
+
+    [Fact]
+    public async Task Filters_change_headers_on_their_way_in_and_out()
+    {
+        var request = new HttpHeaderFilter([new("X-Set", "new")], [new("X-Add", "2")], ["X-Gone"]);
+        var response = new HttpHeaderFilter(Set: [new("X-Pod", "changed")]);
+        await ServeAsync(Rule() with
+        {
+            Filters = [new("RequestHeaderModifier", request), new("ResponseHeaderModifier", null, response)],
+        });
+        var answer = await SayAsync(
+            "GET / HTTP/1.0\r\nHost: a\r\nConnection: x-set\r\nX-Set: old\r\nX-Add: 1\r\nX-Gone: 1\r\n\r\n");
+        Assert.Contains("X-Add: 1,2\n", answer, StringComparison.Ordinal);
+        Assert.Contains("X-Set: new\n", answer, StringComparison.Ordinal);
+        Assert.DoesNotContain("X-Gone", answer, StringComparison.Ordinal);
+        Assert.Contains("X-Pod: changed\r\n", answer, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, null, null, null, "http://a.example:PORT/x?y=1", 302)]
+    [InlineData("https", null, null, 301, "https://a.example/x?y=1", 301)]
+    [InlineData("https", "b.example", 8443, 308, "https://b.example:8443/x?y=1", 308)]
+    [InlineData(null, null, 80, null, "http://a.example/x?y=1", 302)]
+    public async Task A_redirect_changes_what_it_names(
+        string? scheme, string? hostname, int? to, int? code, string location, int status)
+    {
+        await ServeAsync(Rule() with
+        {
+            Filters = [new("RequestRedirect", RequestRedirect: new(scheme, hostname, to, code))],
+        });
+        using var answer = await GetAsync("/x?y=1");
+        Assert.Equal(status, (int)answer.StatusCode);
+        Assert.Equal(
+            location.Replace("PORT", $"{Port}", StringComparison.Ordinal), answer.Headers.Location!.OriginalString);
+    }
+
+    [Fact]
+    public async Task A_rewrite_changes_what_the_pod_sees_and_leaves_it_the_name_that_the_client_used()
+    {
+        await ServeAsync(Rule() with
+        {
+            Filters =
+            [
+                new("URLRewrite", UrlRewrite: new("b.example", new("ReplacePrefixMatch", null, "/new"))),
+            ],
+        });
+        var answer = await SayAsync("GET /x%2Fy?z=1 HTTP/1.0\r\nHost: a.example\r\n\r\n");
+        Assert.Contains("GET /new/x%2Fy?z=1\n", answer, StringComparison.Ordinal);
+        Assert.Contains("\nHost: b.example\n", answer, StringComparison.Ordinal);
+        Assert.Contains("\nX-Forwarded-Host: a.example\n", answer, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.0/8", HttpStatusCode.OK)]
+    [InlineData("10.0.0.0/8", HttpStatusCode.Forbidden)]
+    public async Task Clients_from_elsewhere_are_refused(string range, HttpStatusCode status)
+    {
+        Assert.True(Prefix.TryParse(range, out var source));
+        await ServeAsync(Rule() with { Sources = [source] });
+        Assert.Equal(status, (await GetAsync("/")).StatusCode);
+    }
+
+    [Fact]
+    public async Task A_request_that_takes_longer_than_its_rule_allows_ends_with_504()
+    {
+        await ServeAsync(Rule() with { Timeout = TimeSpan.FromMilliseconds(100) });
+        Client.DefaultRequestHeaders.Add("x-answer", "never");
+        Assert.Equal(HttpStatusCode.GatewayTimeout, (await GetAsync("/")).StatusCode);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_WebSocket_passes_both_ways_and_outlives_the_timeout_of_its_rule(int version)
+    {
+        await ServeAsync(Rule() with { Timeout = TimeSpan.FromMilliseconds(500) });
+        using var socket = new ClientWebSocket();
+        socket.Options.HttpVersion = new(version, version == 1 ? 1 : 0);
+        socket.Options.HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        await socket.ConnectAsync(new($"ws://127.0.0.1:{Port}/"), Client, Cancel);
+        await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancel);
+        for (var i = 0; i < 3; i++)
+        {
+            await socket.SendAsync(Encoding.ASCII.GetBytes($"message {i}"), WebSocketMessageType.Text, true, Cancel);
+            var received = new byte[100];
+            var result = await socket.ReceiveAsync(received, Cancel);
+            Assert.Equal($"message {i}", Encoding.ASCII.GetString(received, 0, result.Count));
+        }
+
+        await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, Cancel);
+        Assert.Equal(WebSocketState.Closed, socket.State);
+    }
+
+    [Fact]
+    public async Task Pods_of_gRPC_get_HTTP_2_and_their_trailers_pass()
+    {
+        await ServeAsync(Rule() with { Backends = [new("http2", 1, [], HasHttp2: true)] });
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{Port}/")
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = new StringContent("a call"),
+        };
+        using var answer = await Client.SendAsync(request, Cancel);
+        Assert.EndsWith("\na call", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+        Assert.Equal(["trailers"], answer.TrailingHeaders.GetValues("X-Last"));
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
+    }
+
+    [Theory]
+    [InlineData("http2", true)]
+    [InlineData("pod", false)]
+    public async Task An_answer_may_come_whole_before_the_request_has_ended(string backend, bool hasHttp2)
+    {
+        await ServeAsync(Rule() with { Backends = [new(backend, 1, [], hasHttp2)] });
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{Port}/")
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = new EndlessContent(),
+        };
+        request.Headers.Add("x-answer", "early");
+        using var answer = await Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancel);
+        Assert.Equal("early", await answer.Content.ReadAsStringAsync(Cancel));
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
+    }
+
+    [Fact]
+    public async Task Nothing_but_a_WebSocket_gets_past_the_rules()
+    {
+        await ServeAsync(Rule());
+        var answer = await SayAsync(
+            "GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade, HTTP2-Settings, close\r\nUpgrade: h2c\r\n"
+            + "HTTP2-Settings: AAMAAABkAAQAAP__\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 200", answer, StringComparison.Ordinal);
+        Assert.DoesNotContain("h2c", answer, StringComparison.Ordinal);
+        answer = await SayAsync("CONNECT a:80 HTTP/1.1\r\nHost: a:80\r\nConnection: close\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 405", answer, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("https://a.example", true, "GET", "x-one", "https://a.example GET, PUT x-one")]
+    [InlineData("https://x.y.b.example", true, "PUT", "x-one", "https://x.y.b.example GET, PUT x-one")]
+    [InlineData("https://b.example", true, "GET", "x-one", "  ")]
+    [InlineData("http://a.example", true, "GET", "x-one", "  ")]
+    [InlineData("https://a.example", false, "GET", "x-one", "https://a.example GET, PUT *")]
+    public async Task A_preflight_is_answered_without_a_pod(
+        string origin, bool hasCredentials, string method, string headers, string expected)
+    {
+        await ServeCorsAsync(hasCredentials);
+        using var answer = await AskAsync(HttpMethod.Options, origin, request =>
+        {
+            request.Headers.Add("Access-Control-Request-Method", method);
+            request.Headers.Add("Access-Control-Request-Headers", headers);
+        });
+        Assert.Equal(HttpStatusCode.NoContent, answer.StatusCode);
+        var allowed = new[] { "Allow-Origin", "Allow-Methods", "Allow-Headers" };
+        Assert.Equal(expected, string.Join(' ', allowed.Select(name => HeaderOf(answer, name))));
+        Assert.Equal(expected == "  " ? "" : "5", HeaderOf(answer, "Max-Age"));
+    }
+
+    [Theory]
+    [InlineData("https://a.example", "https://a.example")]
+    [InlineData("https://c.example", "")]
+    public async Task Answers_of_pods_say_which_sites_may_use_them(string origin, string expected)
+    {
+        await ServeCorsAsync(hasCredentials: true);
+        using var answer = await AskAsync(HttpMethod.Get, origin, _ => { });
+        Assert.Equal(expected, HeaderOf(answer, "Allow-Origin"));
+        Assert.Equal(expected.Length > 0 ? "X-Pod" : "", HeaderOf(answer, "Expose-Headers"));
+        Assert.Equal(["yes"], answer.Headers.GetValues("X-Pod"));
+    }
+
+    private static string HeaderOf(HttpResponseMessage answer, string name) =>
+        answer.Headers.TryGetValues($"Access-Control-{name}", out var values) ? string.Join(" + ", values) : "";
+
+    private Task ServeCorsAsync(bool hasCredentials) => ServeAsync(Rule() with
+    {
+        Filters =
+        [
+            new("CORS", Cors: new(
+                ["https://a.example", "https://*.b.example"], hasCredentials, ["GET", "PUT"], ["*"], ["X-Pod"])),
+        ],
+    });
+
+    private async Task<HttpResponseMessage> AskAsync(
+        HttpMethod method, string origin, Action<HttpRequestMessage> change)
+    {
+        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{Port}/");
+        request.Headers.Add("Origin", origin);
+        change(request);
+        return await Client.SendAsync(request, Cancel);
+    }
+
+    /// <summary>The client's own kinds of content make it wait for their end before it looks at the answer.</summary>
+    private sealed class EndlessContent : HttpContent
+    {
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
+        {
+            await stream.WriteAsync(new byte[1]);
+            await stream.FlushAsync();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, Cancel);
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = 0;
+            return false;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>Requests that are too large, and clients that are too slow.</summary>
+public sealed class LimitTests : ProxyTest
+{
+    private const string Post = "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nx-answer: later\r\n";
+    private const string Chunks = "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n";
+
+    [Theory]
+    [InlineData(null, "pod", "Content-Length: 4\r\n\r\nabcd", 200)]
+    [InlineData(null, "pod", "Content-Length: 5\r\n\r\nabcde", 413)]
+    [InlineData(null, "pod", Chunks, 413)]
+    [InlineData(null, "http2", Chunks, 413)]
+    [InlineData(5, "pod", Chunks, 200)]
+    [InlineData(0, "pod", Chunks, 200)]
+    public async Task A_body_is_as_long_as_its_route_allows_or_else_its_Gateway(
+        int? ofRoute, string backend, string body, int status)
+    {
+        var rule = Rule() with { BodyLengthMax = ofRoute, Backends = [new(backend, 1, [], backend == "http2")] };
+        await ServeAsync(PortWith(rule) with { BodyLengthMax = 4 });
+        Assert.StartsWith($"HTTP/1.1 {status} ", await SayAsync(Post + body), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(8 * 1024, 9_000, 431)]
+    [InlineData(256 * 1024, 250_000, 200)]
+    public async Task A_head_is_as_long_as_its_Gateway_allows(int limit, int length, int status)
+    {
+        await ServeAsync(Rule());
+        await ServeAsync(PortWith(Rule()) with { HeadLengthMax = limit });
+        Client.DefaultRequestHeaders.Add("X-Long", new string('x', length));
+        using var answer = await GetAsync("/");
+        Assert.Equal(status, (int)answer.StatusCode);
+    }
+
+    [Fact]
+    public async Task Slow_clients_hold_up_nobody_and_fill_no_memory()
+    {
+        const int PieceLength = 64 * 1024;
+        var written = 0L;
+        await using var endless = await Pod.StartAsync(async context =>
+        {
+            await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
+            while (context.Request.Path == "/endless" && !context.RequestAborted.IsCancellationRequested)
+            {
+                await context.Response.Body.WriteAsync(new byte[PieceLength], context.RequestAborted);
+                Interlocked.Add(ref written, PieceLength);
+            }
+        });
+        await Proxy.ServeAsync(new(
+            [PortWith(Rule())], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [endless.Endpoint] }));
+        using var reader = await BeginAsync("GET /endless HTTP/1.1\r\nHost: a\r\n\r\n");
+        using var writer = await BeginAsync(Post + "Content-Length: 100\r\n\r\nx");
+        var (silent, slow) = (SayAsync(""), SayAsync("GET / HTTP/1.1\r\nHost: a\r\nX-Slow: "));
+
+        using var other = await GetAsync("/");
+        Assert.Equal(HttpStatusCode.OK, other.StatusCode);
+        Assert.Equal("", await silent);
+        Assert.Equal(1, Statistics.Errors["first_bytes_timeout"]);
+        Assert.StartsWith("HTTP/1.1 408 ", await slow, StringComparison.Ordinal);
+        // In all that time the pod has got rid of no more than four sockets hold.
+        Assert.InRange(Volatile.Read(ref written), PieceLength, 80 << 20);
+    }
+
+    private async Task<Socket> BeginAsync(string said)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, Port, Cancel);
+        await socket.SendAsync(Encoding.ASCII.GetBytes(said), Cancel);
+        return socket;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Buffers;
+using System.Text;
+using Clarion.Gateway.Proxy;
+using Clarion.Gateway.Proxy.Http;
+using Clarion.Hosting.Metrics;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>What operators are told about requests: the access log, and metrics.</summary>
+public sealed class ObservationTests : ProxyTest
+{
+    private const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+
+    [Fact]
+    public async Task Each_request_has_a_line_with_its_rule_and_pod_or_why_there_was_none()
+    {
+        await ServeAsync(Rule() with { Number = 2 });
+        Assert.Contains($"traceparent: {Trace}\n", await AskAsync(), StringComparison.OrdinalIgnoreCase);
+        await ServeAsync(Rule() with { Backends = [new("none", 1, [])] });
+        await AskAsync();
+        await ServeAsync(Rule() with { Hostnames = ["b.example"] });
+        await AskAsync();
+
+        var lines = Logs.Lines.Where(line => line.StartsWith("GET a.example/x?y ", StringComparison.Ordinal)).ToList();
+        Assert.Equal(3, lines.Count);
+        Assert.Contains(
+            $"client 127.0.0.1, route a/www, rule 2, backend pod, pod {Pod.Endpoint}, reason , traceparent {Trace}",
+            lines[0], StringComparison.Ordinal);
+        Assert.Contains(" 503 in ", lines[1], StringComparison.Ordinal);
+        Assert.Contains(
+            "route a/www, rule 0, backend none, pod , reason NoReadyPod,", lines[1], StringComparison.Ordinal);
+        Assert.Contains("route , rule , backend , pod , reason NoRoute,", lines[2], StringComparison.Ordinal);
+
+        var metrics = MetricsOf(Statistics);
+        foreach (var count in new[] { "\"a/www\",code=\"2xx\"", "\"a/www\",code=\"5xx\"", "\"\",code=\"4xx\"" })
+            Assert.Contains($"clarion_gateway_requests_total{{route={count}}} 1\n", metrics, StringComparison.Ordinal);
+        Assert.Contains("duration_seconds_bucket{le=\"+Inf\"} 3\n", metrics, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_cluster_of_many_routes_has_a_bounded_number_of_metrics()
+    {
+        var statistics = new RequestStatistics();
+        for (var route = 0; route < 1_200; route++)
+        {
+            var exchange = new Exchange();
+            exchange.Start(new DefaultHttpContext().Features);
+            exchange.Rule = Rule() with { Route = $"a/{route}" };
+            statistics.Count(exchange);
+        }
+
+        var counts = MetricsOf(statistics).Split('\n')
+            .Where(line => line.StartsWith("clarion_gateway_requests_total{", StringComparison.Ordinal)).ToList();
+        Assert.Equal(1_001, counts.Count);
+        Assert.Contains("clarion_gateway_requests_total{route=\"others\",code=\"2xx\"} 200", counts);
+    }
+
+    /// <summary>The connection ends after the request has been told and counted.</summary>
+    private Task<string> AskAsync() =>
+        SayAsync($"GET /x?y HTTP/1.1\r\nHost: a.example\r\ntraceparent: {Trace}\r\nConnection: close\r\n\r\n");
+
+    private static string MetricsOf(RequestStatistics statistics)
+    {
+        using var meter = statistics.CreateMeter();
+        var output = new ArrayBufferWriter<byte>();
+        MetricsText.Write(meter, output);
+        return Encoding.UTF8.GetString(output.WrittenSpan);
+    }
+}

@@ -1,0 +1,65 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>
+/// Listens on loopback, answers every connection with its name, then with all that it hears once the client has
+/// finished, and finishes itself. Who says <c>reset</c> is reset.
+/// </summary>
+internal sealed class TcpPod : IDisposable
+{
+    private readonly LoopbackListener listener;
+    private readonly string name;
+    private readonly X509Certificate2? certificate;
+
+    /// <param name="certificate">Null: it speaks no TLS.</param>
+    public TcpPod(string name, X509Certificate2? certificate = null)
+    {
+        (this.name, this.certificate) = (name, certificate);
+        listener = new(AnswerAsync);
+    }
+
+    public string Endpoint => listener.Endpoint;
+
+    public void Dispose() => listener.Dispose();
+
+    private async Task AnswerAsync(Socket client)
+    {
+        try
+        {
+            Stream stream = new NetworkStream(client, ownsSocket: true);
+            if (certificate is not null)
+            {
+                var encrypted = new SslStream(stream);
+                await encrypted.AuthenticateAsServerAsync(certificate);
+                stream = encrypted;
+            }
+
+            await using (stream)
+            {
+                await stream.WriteAsync(Encoding.ASCII.GetBytes(name));
+                var heard = new MemoryStream();
+                var buffer = new byte[1_000];
+                while (await stream.ReadAsync(buffer) is var length and > 0)
+                {
+                    heard.Write(buffer, 0, length);
+                    if (!buffer.AsSpan(0, length).StartsWith("reset"u8))
+                        continue;
+                    client.LingerState = new(true, 0);
+                    client.Dispose();
+                    return;
+                }
+
+                await stream.WriteAsync(heard.ToArray());
+            }
+        }
+        catch (Exception problem) when (problem is IOException or SocketException or ObjectDisposedException
+            or System.Security.Authentication.AuthenticationException)
+        {
+            // The client has gone.
+        }
+    }
+}

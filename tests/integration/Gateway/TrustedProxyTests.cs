@@ -1,0 +1,95 @@
+using System.Text;
+using Clarion.Gateway.Proxy.Accepting;
+using Clarion.Primitives;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>Behind another proxy, which says who the client is.</summary>
+public sealed class TrustedProxyTests : ProxyTest
+{
+    private const string Get = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n";
+    private const string Line = "PROXY TCP4 192.0.2.7 192.0.2.1 5000 80\r\n";
+    private const string Signature = "\r\n\r\n\0\r\nQUIT\n";
+
+    /// <summary>The same in version 2, with a TLV behind the addresses.</summary>
+    private const string Binary = Signature + "\x21\x11\0\x0f\xc0\0\x02\x07\xc0\0\x02\x01\x13\x88\0\x50\x04\0\0";
+
+    [Theory]
+    [InlineData("", "203.0.113.9, 127.0.0.1", "https")]
+    [InlineData(Line, "192.0.2.7", "http")]
+    [InlineData(Binary, "192.0.2.7", "http")]
+    [InlineData("PROXY TCP6 2001:db8::7 2001:db8::1 5000 80\r\n", "2001:db8::7", "http")]
+    [InlineData("PROXY UNKNOWN\r\n", "203.0.113.9, 127.0.0.1", "https")]
+    [InlineData(Signature + "\x20\0\0\0", "203.0.113.9, 127.0.0.1", "https")]
+    public async Task A_trusted_proxy_is_believed_and_its_client_is_not(string header, string chain, string scheme)
+    {
+        await ServeAsync(PortWith(Rule()) with { TrustedProxies = Range("127.0.0.0/8") });
+        var answer = await SayAsync(
+            $"{header}{Get}X-Forwarded-For: 203.0.113.9\r\nX-Forwarded-Proto: https\r\n"
+            + "X_Forwarded_For: forged\r\nX-Forwarded-Host: forged\r\nX-Forwarded-Uri: forged\r\n\r\n");
+        Assert.Contains($"X-Forwarded-For: {chain}\n", answer, StringComparison.Ordinal);
+        Assert.Contains($"X-Forwarded-Proto: {scheme}\n", answer, StringComparison.Ordinal);
+        Assert.DoesNotContain("forged", answer, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.0/8", "", "192.0.2.7", 200)]
+    [InlineData("127.0.0.0/8", "", "198.51.100.1, 192.0.2.7, 127.0.0.9", 200)]
+    [InlineData("127.0.0.0/8", "", "192.0.2.7, 198.51.100.1", 403)]
+    [InlineData("127.0.0.0/8", "", "192.0.2.7, unknown", 403)]
+    [InlineData("10.0.0.0/8", "", "192.0.2.7", 403)]
+    [InlineData("10.0.0.0/8", Line, "192.0.2.7", 400)]
+    public async Task Nobody_gets_in_by_an_address_that_they_wrote_themselves(
+        string trusted, string header, string chain, int status)
+    {
+        await ServeAsync(
+            PortWith(Rule() with { Sources = Range("192.0.2.0/24") }) with { TrustedProxies = Range(trusted) });
+        var answer = await SayAsync($"{header}{Get}X-Forwarded-For: {chain}\r\n\r\n");
+        Assert.StartsWith($"HTTP/1.1 {status} ", answer, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Binary, "192.0.2.0/24", "220 hello")]
+    [InlineData("", null, "220 hello")]
+    [InlineData("", "127.0.0.0/8", "")]
+    public async Task A_server_of_TCP_may_speak_first_unless_it_matters_to_whom(
+        string header, string? sources, string heard)
+    {
+        using var pod = new LoopbackListener(async client =>
+        {
+            using (client)
+                await client.SendAsync("220 hello"u8.ToArray());
+        });
+        var rule = new StreamRule("a/mail", [""], [new("pod", 1, [])])
+        {
+            Sources = sources is null ? null : Range(sources),
+        };
+        await Proxy.ServeAsync(new(
+            [
+                new("a/front", Port, Port, [new("tcp", "", []) { Streams = [rule] }], PortProtocol.Tcp)
+                {
+                    TrustedProxies = Range("127.0.0.0/8"),
+                },
+            ],
+            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [pod.Endpoint] }));
+        Assert.Equal(heard, await SayAsync(header));
+    }
+
+    [Theory]
+    [InlineData(Line, true)]
+    [InlineData(Binary, true)]
+    [InlineData("PROXY TCP4 somebody 192.0.2.1 5000 80\r\n", false)]
+    [InlineData(Signature + "\x21\x21\0\x01\0", false)]
+    [InlineData(Signature + "\x31\0\0\0", false)]
+    public void A_header_is_judged_when_all_of_it_has_come(string text, bool isValid)
+    {
+        var bytes = Encoding.Latin1.GetBytes(text);
+        for (var length = 1; length < bytes.Length; length++)
+            Assert.False(ProxyHeader.TryRead(bytes.AsSpan(0, length), out _));
+        Assert.True(ProxyHeader.TryRead(bytes, out var header));
+        Assert.Equal(isValid ? bytes.Length : null, header?.Length);
+    }
+
+    private static Prefix[] Range(string text) => Prefix.TryParse(text, out var range) ? [range] : [];
+}

@@ -1,0 +1,63 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Clarion.Hosting.Http;
+using Clarion.Testing.Network;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Health;
+
+public sealed class HealthServerTests
+{
+    /// <summary>Kestrel itself closes an idle connection after 130 s.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Of_too_many_connections_the_oldest_is_closed_and_the_newest_probe_is_answered()
+    {
+        var port = FreePorts.Take(1)[0];
+        using var stop = new CancellationTokenSource();
+        var running = new HealthServer(() => null, () => null, NullLogger.Instance)
+            .RunAsync(IPAddress.Loopback, port, "", stop.Token);
+        var held = Enumerable.Range(0, HealthServer.ConnectionsMax + 1).Select(_ => new TcpClient()).ToList();
+        try
+        {
+            foreach (var connection in held)
+            {
+                await connection.ConnectAsync(IPAddress.Loopback, port, Cancel);
+                await IsAnswered(connection);
+            }
+
+            Assert.Equal("", await ReadAsync(held[0]).WaitAsync(Patience, Cancel));
+            await IsAnswered(held[1]);
+        }
+        finally
+        {
+            held.ForEach(connection => connection.Dispose());
+            await stop.CancelAsync();
+            await running;
+        }
+    }
+
+    private static async Task IsAnswered(TcpClient connection)
+    {
+        await connection.GetStream().WriteAsync("HEAD /readyz HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray(), Cancel);
+        Assert.StartsWith("HTTP/1.1 200", await ReadAsync(connection), StringComparison.Ordinal);
+    }
+
+    /// <summary>Empty when the server has closed the connection.</summary>
+    private static async Task<string> ReadAsync(TcpClient connection)
+    {
+        var bytes = new byte[1024];
+        try
+        {
+            return Encoding.ASCII.GetString(bytes, 0, await connection.Client.ReceiveAsync(bytes, Cancel));
+        }
+        catch (SocketException)
+        {
+            return "";
+        }
+    }
+}

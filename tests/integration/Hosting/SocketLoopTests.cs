@@ -1,0 +1,27 @@
+using Clarion.Hosting.Loops;
+using Clarion.Testing.Clocks;
+
+namespace Clarion.Tests.Integration.Hosting;
+
+public sealed class SocketLoopTests
+{
+    [Fact]
+    public async Task A_loop_that_has_failed_and_does_not_come_back_is_stuck()
+    {
+        var time = new ManualTime();
+        time.Advance(TimeSpan.FromSeconds(1));
+        var loop = new SocketLoop("test", time);
+        HostedLoop[] loops = [new("test", _ => Task.CompletedTask) { LastIteration = () => loop.LastIteration }];
+        await Assert.ThrowsAsync<IOException>(() => loop.RunAsync(
+            (_, _) =>
+            {
+                loop.BeginIteration();
+                throw new IOException("the kernel has no more sockets");
+            },
+            TestContext.Current.CancellationToken));
+        Assert.Null(loops.FindStuck(time));
+
+        time.Advance(TimeSpan.FromMinutes(1));
+        Assert.NotNull(loops.FindStuck(time));
+    }
+}

@@ -1,0 +1,54 @@
+using Clarion.Api.Core;
+using Clarion.Hosting.Lifecycle;
+using Clarion.Kubernetes.Client;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Hosting;
+
+public sealed class StopReasonTests
+{
+    [Theory]
+    [InlineData(true, false, null, StopReason.Restarting)]
+    [InlineData(true, false, "node-role.kubernetes.io/control-plane", StopReason.Restarting)]
+    [InlineData(false, false, null, StopReason.Leaving)]
+    [InlineData(true, true, null, StopReason.Leaving)]
+    [InlineData(false, true, null, StopReason.Leaving)]
+    [InlineData(true, false, "node.kubernetes.io/out-of-service", StopReason.Leaving)]
+    [InlineData(true, false, "node.cloudprovider.kubernetes.io/shutdown", StopReason.Leaving)]
+    [InlineData(true, false, "ToBeDeletedByClusterAutoscaler", StopReason.Leaving)]
+    [InlineData(true, false, "karpenter.sh/disrupted", StopReason.Leaving)]
+    [InlineData(true, false, "node.kubernetes.io/unreachable:NoExecute", StopReason.Restarting)]
+    [InlineData(true, false, "repair:NoExecute", StopReason.Leaving)]
+    public void Only_a_deleted_pod_on_a_node_that_stays_is_replaced(
+        bool isDeleted, bool isCordoned, string? taint, StopReason expected)
+    {
+        var pod = new Pod
+        {
+            Metadata = new() { DeletionTimestamp = isDeleted ? DateTimeOffset.UnixEpoch : null },
+            Spec = new() { Tolerations = [new("node.kubernetes.io/unreachable", "Exists", Effect: "NoExecute")] },
+        };
+        var parts = taint?.Split(':');
+        var node = new Node
+        {
+            Spec = new()
+            {
+                Unschedulable = isCordoned,
+                Taints = parts is null ? null : [new() { Key = parts[0], Effect = parts.ElementAtOrDefault(1) ?? "" }],
+            },
+        };
+        Assert.Equal(expected, StopReasons.Of(pod, node));
+    }
+
+    [Fact]
+    public async Task Who_cannot_ask_leaves()
+    {
+        await using var client = KubernetesClient.Connect(
+            new() { Server = new("http://127.0.0.1:1") }, TimeProvider.System, NullLoggerFactory.Instance);
+        foreach (var pod in new[] { "speaker-a", "" })
+        {
+            Assert.Equal(
+                StopReason.Leaving,
+                await StopReasons.AskAsync(client, new("metallb-system", pod), new("n1"), TimeProvider.System));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using Clarion.Hub.Discovery;
+
+namespace Clarion.Tests.Integration.Hub.Discovery;
+
+public sealed class DiscoveryDocumentsTests
+{
+    [Theory]
+    [InlineData("/api", "APIVersions")]
+    [InlineData("/apis", "APIGroupList")]
+    [InlineData("/apis/metallb.io", "APIGroup")]
+    [InlineData("/api/v1", "APIResourceList")]
+    [InlineData("/apis/metallb.io/v1beta1", "APIResourceList")]
+    [InlineData("/apis/metallb.io/v1beta2/", "APIResourceList")]
+    public void There_is_a_document_per_group_and_version(string path, string kind)
+    {
+        var document = DiscoveryDocuments.Find(path)!;
+        Assert.Equal("application/json", document.ContentType);
+        Assert.Equal(kind, (string?)Read(document)["kind"]);
+    }
+
+    [Fact]
+    public void A_group_lists_its_resources_with_their_parts()
+    {
+        var names = Read(DiscoveryDocuments.Find("/api/v1")!)["resources"]!.AsArray()
+            .Select(resource => (string)resource!["name"]!);
+        Assert.Equal(
+            [
+                "configmaps", "events", "namespaces", "namespaces/finalize", "namespaces/status",
+                "nodes", "nodes/status", "pods", "pods/status", "secrets",
+                "serviceaccounts", "serviceaccounts/token", "services", "services/status",
+            ],
+            names.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void The_version_is_that_of_the_Kubernetes_that_is_followed()
+    {
+        var version = Read(DiscoveryDocuments.Find("/version")!);
+        Assert.Equal(("1", "36"), ((string?)version["major"], (string?)version["minor"]));
+        Assert.StartsWith("v1.36.", (string?)version["gitVersion"]);
+    }
+
+    [Theory]
+    [InlineData("/apis/foo.io")]
+    [InlineData("/apis/metallb.io/v1")]
+    [InlineData("/api/v2")]
+    [InlineData("/")]
+    public void Other_paths_have_no_document(string path) => Assert.Null(DiscoveryDocuments.Find(path));
+
+    private static JsonNode Read(DiscoveryDocument document) => JsonNode.Parse(document.Body)!;
+}

@@ -1,0 +1,117 @@
+using Clarion.Kubernetes.Client;
+using Clarion.Kubernetes.LeaderElection;
+using Clarion.Testing.Clocks;
+using Clarion.Testing.Logging;
+
+namespace Clarion.Tests.Integration.Kubernetes.LeaderElection;
+
+/// <summary>What becomes of a term when its renewals go wrong, request by request.</summary>
+public sealed class LeaderElectionOnScriptTests : IAsyncDisposable
+{
+    private const string Absent = """{"message":"none","reason":"NotFound","details":{"kind":"leases"},"code":404}""";
+
+    private const string Held = """
+        {"metadata":{"namespace":"t","name":"lease","resourceVersion":"1"},"spec":{"holderIdentity":"us"}}
+        """;
+
+    /// <summary>Spans that all differ, so that a test knows what is waited for.</summary>
+    private readonly LeaderElectionOptions options = new(new("t", "lease"), "us")
+    {
+        RetryPeriod = TimeSpan.FromSeconds(1),
+        WriteTimeout = TimeSpan.FromSeconds(3),
+    };
+
+    private readonly ManualTime time = new();
+    private readonly ScriptedServer server = new();
+    private readonly LogRecord log = new();
+    private readonly CancellationTokenSource stop = new();
+    private readonly TaskCompletionSource leads = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource isToldToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource mayStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly KubernetesClient client;
+    private readonly LeaderElector elector;
+    private Task running = Task.CompletedTask;
+
+    public LeaderElectionOnScriptTests()
+    {
+        client = server.Then(404, Absent).Then(201, Held).Client(time);
+        elector = new(client, options, time, log);
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Whatever_a_renewal_throws_the_election_goes_on_only_when_the_acting_has_ended()
+    {
+        server.Then(_ => throw new NotSupportedException("nobody thought of this"));
+        running = elector.RunAsync(LeadAsync, stop.Token);
+        await LeadsAsync();
+        await RenewAsync();
+
+        await Task.WhenAny(isToldToStop.Task, running).WaitAsync(Cancel);
+        Assert.True(isToldToStop.Task.IsCompleted);
+        Assert.False(running.IsCompleted);
+        Assert.False(elector.IsLeader);
+
+        mayStop.SetResult();
+        await Assert.ThrowsAsync<NotSupportedException>(() => running);
+    }
+
+    [Fact]
+    public async Task A_page_of_a_proxy_in_place_of_an_answer_costs_one_renewal_and_not_the_term()
+    {
+        server.ThenFalselyCompressed(502).Then(200, Held);
+        running = elector.RunAsync(LeadAsync, stop.Token);
+        await LeadsAsync();
+        await RenewAsync();
+        await RenewAsync(options.RetryPeriod / 4);
+        await WaitsForRenewalAsync(options.RetryPeriod);
+        Assert.Equal(options.RenewDeadline, elector.TimeLeft);
+        Assert.False(isToldToStop.Task.IsCompleted);
+
+        server.Then(200, Held);
+        mayStop.SetResult();
+        await stop.CancelAsync();
+        await running;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        stop.Dispose();
+        await client.DisposeAsync();
+        server.Dispose();
+        log.Dispose();
+    }
+
+    /// <summary>Waits until the Lease was looked at and taken, and the acting has begun.</summary>
+    private async Task LeadsAsync()
+    {
+        await server.ArrivedAsync(Cancel);
+        await server.ArrivedAsync(Cancel);
+        await leads.Task.WaitAsync(Cancel);
+    }
+
+    /// <summary>Lets the time to the next renewal pass, and waits until it is sent.</summary>
+    private async Task RenewAsync(TimeSpan? after = null)
+    {
+        var wait = after ?? options.RetryPeriod;
+        await WaitsForRenewalAsync(wait);
+        time.Advance(wait);
+        await server.ArrivedAsync(Cancel);
+    }
+
+    private async Task WaitsForRenewalAsync(TimeSpan wait)
+    {
+        await Task.WhenAny(time.WhenWaitingForAsync(span => span == wait, Cancel), running);
+        Assert.False(running.IsCompleted);
+    }
+
+    private async Task LeadAsync(CancellationToken cancellationToken)
+    {
+        leads.SetResult();
+        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        isToldToStop.SetResult();
+        await mayStop.Task;
+    }
+}

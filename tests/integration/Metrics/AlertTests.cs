@@ -1,0 +1,45 @@
+using System.Text.Json.Nodes;
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
+using Clarion.Tests.Integration.Kubernetes;
+
+namespace Clarion.Tests.Integration.Metrics;
+
+/// <summary>The chart's alerts and the dashboard's queries, evaluated by Prometheus' own program.</summary>
+[NeedsApiServer]
+public sealed class AlertTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Each_goes_off_for_what_is_wrong_and_for_nothing_else()
+    {
+        var alerts = await RenderAsync();
+        var test = Read("tests/integration/Metrics/alerts.yaml");
+        Assert.All(
+            alerts.Rules.Split("- alert: ").Skip(1).Select(alert => alert.Split('\n')[0]),
+            name => Assert.Contains($"alertname=\"{name}\"", test, StringComparison.Ordinal));
+        await alerts.TestAsync(test, Cancel);
+    }
+
+    [Fact]
+    public async Task Every_query_of_the_dashboard_is_one_that_Prometheus_can_evaluate()
+    {
+        var dashboard = Read("deploy/monitoring/clarion.json")
+            .Replace("$__rate_interval", "5m", StringComparison.Ordinal);
+        var queries = JsonNode.Parse(dashboard)!["panels"]!.AsArray().SelectMany(panel => panel!["targets"]!.AsArray())
+            .Select(target => new JsonObject { ["expr"] = $"({target!["expr"]}) < 0" }.ToJsonString());
+        await (await RenderAsync()).TestAsync(
+            $"tests: [{{interval: 1m, promql_expr_test: [{string.Join(", ", queries)}]}}]", Cancel);
+    }
+
+    private static string Read(string path) => File.ReadAllText(Path.Combine(SourceTree.Root, path));
+
+    private static Task<ChartAlerts> RenderAsync()
+    {
+        if (!KubeFiles.TryUnpack(out var programs))
+            Assert.Skip(KubeFiles.SkipReason);
+        return ChartAlerts.RenderAsync(programs, Cancel);
+    }
+}

@@ -1,0 +1,83 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Text.Json.Nodes;
+using Clarion.Hosting.Http;
+using Clarion.Kubernetes.Client;
+using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Network;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Metrics;
+
+/// <summary>Serves a role's metrics as its process does, and scrapes them as Prometheus does.</summary>
+internal sealed class Scraper : IAsyncDisposable
+{
+    private readonly TestServer server;
+    private readonly string space;
+    private readonly KubernetesClient client;
+    private readonly CancellationTokenSource stop = new();
+    private readonly HttpClient http = new(new HttpClientHandler
+    {
+        ServerCertificateCustomValidationCallback = (_, _, _, _) => true,
+    });
+
+    private readonly Uri address;
+    private readonly Task running;
+
+    /// <param name="server">Who knows the tokens.</param>
+    /// <param name="space">A namespace for the scraper's ServiceAccounts.</param>
+    /// <param name="meter">What is served.</param>
+    public Scraper(TestServer server, string space, Meter meter)
+    {
+        (this.server, this.space) = (server, space);
+        var port = FreePorts.Take(1)[0];
+        address = new($"https://127.0.0.1:{port}{MetricsServer.Path}");
+        client = KubernetesClient.Connect(server.Configuration(), TimeProvider.System, NullLoggerFactory.Instance);
+        running = new MetricsServer(
+            IPAddress.Loopback, port, new ScraperGate(client, TimeProvider.System), meter, NullLogger.Instance)
+            .RunAsync(stop.Token);
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    /// <summary>The token of a new ServiceAccount.</summary>
+    public async Task<string> TokenAsync(string account)
+    {
+        var accounts = $"/api/v1/namespaces/{space}/serviceaccounts";
+        await server.SendAsync(HttpMethod.Post, accounts, $$$"""{"metadata":{"name":"{{{account}}}"}}""", Cancel);
+        var answer = await server.SendAsync(HttpMethod.Post, $"{accounts}/{account}/token", "{}", Cancel);
+        return (string)JsonNode.Parse(answer)!["status"]!["token"]!;
+    }
+
+    /// <summary>Asks with a token, or without.</summary>
+    public async Task<(HttpStatusCode Code, string Text)> AskAsync(string? token)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        if (token is not null)
+            request.Headers.Authorization = new("Bearer", token);
+        using var response = await http.SendAsync(request, Cancel);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync(Cancel));
+    }
+
+    /// <summary>All samples: the value by the metric with its labels.</summary>
+    public async Task<IReadOnlyDictionary<string, string>> ScrapeAsync() => (await TextAsync()).Split('\n')
+        .Where(line => line.Length > 0 && line[0] != '#')
+        .ToDictionary(line => line[..line.LastIndexOf(' ')], line => line[(line.LastIndexOf(' ') + 1)..]);
+
+    /// <summary>What an administrator is answered.</summary>
+    public async Task<string> TextAsync()
+    {
+        var (code, text) = await AskAsync(server.Token);
+        Assert.Equal(HttpStatusCode.OK, code);
+        return text;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await stop.CancelAsync();
+        await running;
+        http.Dispose();
+        stop.Dispose();
+        await client.DisposeAsync();
+    }
+}

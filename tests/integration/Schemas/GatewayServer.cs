@@ -1,0 +1,19 @@
+using Clarion.Tests.Integration.Deploy;
+
+namespace Clarion.Tests.Integration.Schemas;
+
+/// <summary>An API server with the kinds of the Gateway API.</summary>
+public sealed class GatewayServer : IAsyncLifetime
+{
+    public DeployServer Server { get; } = new();
+
+    public async ValueTask InitializeAsync()
+    {
+        await Server.InitializeAsync();
+        // Created, not applied: the definitions are too long for the annotation of the latter.
+        await Server.KubectlAsync("create", "-f", GatewayDefinitions.PathOf("experimental"));
+        await Server.KubectlAsync("wait", "--for=condition=Established", "crd", "--all");
+    }
+
+    public ValueTask DisposeAsync() => Server.DisposeAsync();
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Clarion.Membership;
+using Clarion.Primitives;
+using Clarion.Speaker.Gossip;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Speaker;
+
+/// <summary>
+/// Speakers that hear of each other what a test says; without a word of it, only the API server counts.
+/// </summary>
+internal sealed class FakeGossip : IGossip
+{
+    private static readonly ImmutableSortedDictionary<NodeName, MemberStatus> Nobody =
+        ImmutableSortedDictionary<NodeName, MemberStatus>.Empty;
+
+    private MembershipState state = new(MembershipPhase.Connected, Nobody);
+    private ImmutableDictionary<IpAddress, NodeName> owners = ImmutableDictionary<IpAddress, NodeName>.Empty;
+
+    public MembershipState State => Volatile.Read(ref state);
+
+    public ImmutableDictionary<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
+
+    public GossipStatistics Statistics { get; init; } = new(new("a"), NullLogger.Instance);
+
+    public Action? OnChange { get; set; }
+
+    public Action<ImmutableArray<IpAddress>>? OnDispute { get; set; }
+
+    public Instant? LastIteration => null;
+
+    /// <summary>Who takes part, each time that this was said.</summary>
+    public ConcurrentQueue<ImmutableArray<Member>> Members { get; } = new();
+
+    /// <summary>Whether the speaker has told the others that it ends.</summary>
+    public bool HasSaidGoodbye { get; private set; }
+
+    public void Tell(MembershipInput input)
+    {
+        HasSaidGoodbye |= input is MembershipInput.Leaving;
+        if (input is MembershipInput.MembersSeen { Others: var others })
+            Members.Enqueue(others);
+    }
+
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
+
+    /// <summary>Others may have this node's addresses, or have said what they have.</summary>
+    public void Stand(MembershipPhase phase)
+    {
+        Volatile.Write(ref state, state with { Phase = phase });
+        OnChange?.Invoke();
+    }
+
+    public void Hear(string node, MemberStatus status)
+    {
+        Volatile.Write(ref state, state with { Members = state.Members.SetItem(new(node), status) });
+        OnChange?.Invoke();
+    }
+
+    public void HearOwner(string address, string node)
+    {
+        Volatile.Write(ref owners, owners.SetItem(IpAddress.ParseOrThrow(address), new(node)));
+        OnChange?.Invoke();
+    }
+}

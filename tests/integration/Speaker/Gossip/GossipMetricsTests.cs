@@ -1,0 +1,64 @@
+using System.Buffers;
+using System.Diagnostics.Metrics;
+using System.Text;
+using Clarion.Hosting.Metrics;
+using Clarion.Membership;
+using Clarion.Speaker.Gossip;
+
+namespace Clarion.Tests.Integration.Speaker.Gossip;
+
+/// <summary>What operators see of pings and gossip.</summary>
+public sealed class GossipMetricsTests : IDisposable
+{
+    private readonly LoopbackSpeakers speakers = new(3);
+
+    public void Dispose() => speakers.Dispose();
+
+    [Fact]
+    public void Members_pings_lateness_takeovers_and_what_was_ignored_are_told()
+    {
+        speakers.Start();
+        speakers.Send("garbage"u8);
+        speakers.Run(seconds: 1);
+        speakers.Time.Advance(TimeSpan.FromMilliseconds(140));
+        speakers.Run(seconds: 1);
+        var statistics = speakers.Statistics[0];
+        statistics.Takeovers.Add(Takeovers.CauseOf(MemberStatus.Gone));
+        statistics.Takeovers.EndFailover(TimeSpan.FromMilliseconds(430));
+
+        var text = Read(new FakeGossip { Statistics = statistics });
+        string[] expected =
+        [
+            "clarion_pings_unanswered_total{node=\"node-1\"} 0",
+            "clarion_ping_latency_seconds{node=\"node-2\"} 0.",
+            "clarion_gossip_lateness_seconds 0.1",
+            "clarion_gossip_dropped_datagrams_total{reason=\"NotGossip\"} 1",
+            "clarion_takeovers_total{cause=\"NodeGone\"} 1",
+            "clarion_last_failover_seconds 0.43",
+        ];
+        Assert.All(expected, line => Assert.Contains($"\n{line}", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Who_asks_the_speaker_is_told_of_each_node_that_it_pings()
+    {
+        speakers.Start();
+        var gossip = new FakeGossip { Statistics = speakers.Statistics[0] };
+        foreach (var (node, status) in speakers.State.Members)
+            gossip.Hear(node.Value, status);
+
+        Assert.Contains("\nclarion_members{status=\"Present\"} 3\n", Read(gossip), StringComparison.Ordinal);
+        var peers = PeerViewBuilder.Build(gossip);
+        Assert.Equal(["node-1 Present", "node-2 Present"], peers.Select(peer => $"{peer.Node} {peer.Status}"));
+        Assert.All(peers, peer => Assert.True(peer is { PingsSent: >= 199, PingsUnanswered: 0 }, peer.ToString()));
+    }
+
+    private static string Read(FakeGossip gossip)
+    {
+        using var meter = new Meter("test");
+        GossipMetrics.AddTo(meter, gossip);
+        var output = new ArrayBufferWriter<byte>();
+        MetricsText.Write(meter, output);
+        return Encoding.UTF8.GetString(output.WrittenSpan);
+    }
+}

@@ -1,0 +1,129 @@
+using System.Collections.Immutable;
+using Clarion.Membership.Claims;
+using Clarion.Membership.Wire;
+using Clarion.Primitives;
+using Clarion.Speaker.Gossip;
+
+namespace Clarion.Tests.Integration.Speaker.Gossip;
+
+/// <summary>What anybody may send to the port of gossip: it is counted, told once, and moves nothing.</summary>
+public sealed class HostileDatagramTests : IDisposable
+{
+    private const int FirstLine = 1320;
+
+    private static readonly GossipMessage Theft = new GossipMessage.Claimed(
+        new("node-9"), 0, 0, 1, [new Claim(new(IpFamily.IPv4, 100), new("node-9"), long.MaxValue / 4)]);
+
+    private readonly LoopbackSpeakers speakers = new(3);
+
+    public HostileDatagramTests() => speakers.Start();
+
+    public static TheoryData<string, string> Datagrams => new()
+    {
+        { "garbage", nameof(DatagramDropReason.NotGossip) },
+        { "nothing at all", nameof(DatagramDropReason.NotGossip) },
+        { "what is too long", nameof(DatagramDropReason.WrongKey) },
+        { "a key that is old or another cluster's", nameof(DatagramDropReason.WrongKey) },
+        { "a damaged claim", nameof(DatagramDropReason.WrongKey) },
+        { "a cut claim", nameof(DatagramDropReason.WrongKey) },
+        { "no message", nameof(DatagramDropReason.Malformed) },
+        { "another version", nameof(DatagramDropReason.OtherVersion) },
+        { "a new kind", nameof(DatagramDropReason.UnknownKind) },
+        { "a claim in this node's own name", nameof(DatagramDropReason.SameName) },
+    };
+
+    public void Dispose() => speakers.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Datagrams))]
+    public void It_is_counted_told_once_and_moves_nothing(string what, string reason)
+    {
+        var datagram = Make(what);
+        var (state, owners) = (speakers.State, speakers.Loops[0].Protocol.Owners);
+        speakers.Run(seconds: 1, () => speakers.Send(datagram));
+
+        Assert.Equal(100, speakers.Statistics[0].Dropped[Enum.Parse<DatagramDropReason>(reason)]);
+        var lines = speakers.Log.Lines.Where(line => line.Id >= FirstLine).ToList();
+        Assert.Equal(reason == nameof(DatagramDropReason.UnknownKind) ? 0 : 1, lines.Count);
+        Assert.Same(state, speakers.State);
+        Assert.Same(owners, speakers.Loops[0].Protocol.Owners);
+    }
+
+    [Fact]
+    public void In_a_flood_of_50000_datagrams_a_second_pings_are_judged_as_ever_and_none_takes_memory()
+    {
+        var datagram = Make("a damaged claim");
+        var state = speakers.State;
+        speakers.Run(seconds: 0.1, () => speakers.Send(datagram));
+        var allocated = speakers.Run(seconds: 1, () =>
+        {
+            for (var i = 0; i < 500; i++)
+                speakers.Send(datagram);
+        });
+
+        // A digest that was lost in the flood is asked for.
+        Assert.InRange(allocated, 0, 20_000);
+        Assert.InRange(speakers.Statistics[0].Dropped[DatagramDropReason.WrongKey], 20_000, 50_010);
+        Assert.Same(state, speakers.State);
+        Assert.Equal(0, speakers.Statistics[0].Pings.Values.Sum(each => each.UnansweredCount));
+    }
+
+    [Fact]
+    public void Without_a_secret_nothing_is_said_but_one_line()
+    {
+        var log = speakers.Log;
+        for (var i = 0; i < 100; i++)
+        {
+            speakers.Time.Advance(TimeSpan.FromSeconds(1));
+            speakers.Send(Make("a damaged claim"));
+            speakers.Loops[0].Iterate([], true, speakers.Told[0]);
+        }
+
+        Assert.Contains("no key was found", Assert.Single(log.Texts(1322)), StringComparison.Ordinal);
+        Assert.Empty(log.Texts(1324));
+    }
+
+    private static byte[] Make(string what)
+    {
+        var claim = Encrypt(LoopbackSpeakers.Keys, Write(Theft));
+        switch (what)
+        {
+            case "garbage":
+                return "GET / HTTP/1.1"u8.ToArray();
+            case "nothing at all":
+                return [];
+            case "what is too long":
+                return [claim[0], .. new byte[9_000]];
+            case "a key that is old or another cluster's":
+                return Encrypt(["another secret"u8.ToArray()], Write(Theft));
+            case "a damaged claim":
+                claim[^20] ^= 1;
+                return claim;
+            case "a cut claim":
+                return claim[..^1];
+            case "no message":
+                return Encrypt(LoopbackSpeakers.Keys, [1, 2, 3]);
+            case "another version":
+                return Encrypt(LoopbackSpeakers.Keys, [2, .. Write(Theft)[1..]]);
+            case "a new kind":
+                return Encrypt(LoopbackSpeakers.Keys, [1, 99, .. Write(Theft)[2..]]);
+            case "a claim in this node's own name":
+                return Encrypt(LoopbackSpeakers.Keys, Write(Theft with { Sender = LoopbackSpeakers.NameOf(0) }));
+            default:
+                throw new ArgumentOutOfRangeException(nameof(what), what, "unknown");
+        }
+    }
+
+    private static byte[] Encrypt(ImmutableArray<byte[]> keys, byte[] text)
+    {
+        using var cipher = new GossipCipher(keys);
+        var datagram = new byte[text.Length + GossipCipher.Overhead];
+        return datagram[..cipher.Encrypt(text, datagram)];
+    }
+
+    private static byte[] Write(GossipMessage message)
+    {
+        var buffer = new byte[GossipWriter.LengthMax];
+        return buffer[..GossipWriter.Write(message, buffer)];
+    }
+}

@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using Clarion.Linux.Calls;
+using Clarion.Membership;
+using Clarion.Primitives;
+using Clarion.Speaker;
+using Clarion.Speaker.Gossip;
+using Clarion.Testing.Clocks;
+using Clarion.Testing.Logging;
+using Clarion.Testing.Network;
+
+namespace Clarion.Tests.Integration.Speaker.Gossip;
+
+/// <summary>
+/// Speakers that talk to each other over this machine's loopback, in time that the test moves: what one sends is there
+/// for the next one at once.
+/// </summary>
+internal sealed class LoopbackSpeakers : IDisposable
+{
+    public static readonly ImmutableArray<byte[]> Keys = ["a secret"u8.ToArray()];
+
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
+
+    private readonly int[] ports;
+    private readonly List<ReadinessWait> waits = [];
+    private readonly Socket stranger = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+
+    public LoopbackSpeakers(int count)
+    {
+        ports = FreePorts.Take(count);
+        for (var i = 0; i < count; i++)
+        {
+            Assert.True(ReadinessWait.TryOpen(out var wait, out _));
+            waits.Add(wait!);
+            var options = new SpeakerOptions(NameOf(i), $"speaker-{i}", "test") { GossipPort = (ushort)ports[i] };
+            Statistics.Add(new(options.Node, Log));
+            Loops.Add(new(options, Statistics[i], wait!, () => [], Time, Log));
+            var others = Enumerable.Range(0, count).Except([i]);
+            Told.Add(new([new MembershipInput.MembersSeen([.. others.Select(MemberOf)])]));
+        }
+    }
+
+    public ManualTime Time { get; } = new();
+
+    public LogRecord Log { get; } = new();
+
+    public List<GossipLoop> Loops { get; } = [];
+
+    public List<GossipStatistics> Statistics { get; } = [];
+
+    /// <summary>What each is told by its own node.</summary>
+    public List<ConcurrentQueue<MembershipInput>> Told { get; } = [];
+
+    /// <summary>What the first one sees of all.</summary>
+    public MembershipState State => Loops[0].Protocol.State;
+
+    public static NodeName NameOf(int i) => new($"node-{i}");
+
+    /// <summary>Starts them, and gives each an address.</summary>
+    public void Start()
+    {
+        Run(seconds: 5);
+        for (var i = 0; i < Loops.Count; i++)
+            Told[i].Enqueue(new MembershipInput.Claiming([new(IpFamily.IPv4, (UInt128)(100 + i))]));
+        Run(seconds: 5);
+        Assert.All(State.Members, member => Assert.Equal(MemberStatus.Present, member.Value));
+        Assert.Equal(Loops.Count, Loops[0].Protocol.Owners.Count);
+    }
+
+    /// <summary>Lets time pass.</summary>
+    /// <param name="seconds">How much.</param>
+    /// <param name="turn">What else happens in each turn, of which there is one every 10 ms.</param>
+    /// <returns>How much memory the first speaker took, in bytes.</returns>
+    public long Run(double seconds, Action? turn = null)
+    {
+        var allocated = 0L;
+        for (var end = Time.GetUtcNow().AddSeconds(seconds); Time.GetUtcNow() < end;)
+        {
+            Time.Advance(Step);
+            turn?.Invoke();
+            for (var i = 0; i < Loops.Count; i++)
+            {
+                var before = GC.GetAllocatedBytesForCurrentThread();
+                Loops[i].Iterate(Keys, true, Told[i]);
+                allocated += i == 0 ? GC.GetAllocatedBytesForCurrentThread() - before : 0;
+            }
+        }
+
+        return allocated;
+    }
+
+    /// <summary>A stranger sends a datagram to the first speaker.</summary>
+    public void Send(ReadOnlySpan<byte> datagram) =>
+        stranger.SendTo(datagram, SocketFlags.None, new IPEndPoint(IPAddress.Loopback, ports[0]));
+
+    public void Dispose()
+    {
+        stranger.Dispose();
+        Loops.ForEach(loop => loop.Dispose());
+        waits.ForEach(wait => wait.Dispose());
+    }
+
+    private Member MemberOf(int i) =>
+        new(NameOf(i), new(IpAddress.FromBytes([127, 0, 0, (byte)(10 + i)]), (ushort)ports[i]));
+}

@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using Clarion.Bgp.Session;
+using Clarion.Model.Peers;
+using Clarion.Placement.Bgp;
+using Clarion.Primitives;
+using Clarion.Speaker.Bfd;
+using Clarion.Speaker.Bgp;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Tests.Integration.Speaker;
+
+/// <summary>A node's BGP session over this machine's loopback; whoever uses it plays the router.</summary>
+internal sealed class LoopbackSession : IAsyncDisposable
+{
+    private readonly TcpListener listener = new(IPAddress.Loopback, 0);
+    private readonly PeerSession session;
+
+    public LoopbackSession(ILogger logger, TimeSpan? holdTime = null)
+    {
+        listener.Start();
+        var peer = new Peer("tor", new(64500))
+        {
+            PeerAsn = new(64501),
+            Address = IpAddress.ParseOrThrow("127.0.0.1"),
+            Port = ((IPEndPoint)listener.LocalEndpoint).Port,
+            HoldTime = holdTime,
+        };
+        Loop = new(
+            new(peer, 1, ImmutableDictionary<Prefix, RoutePolicy>.Empty), new BfdThread(TimeProvider.System, logger),
+            TimeProvider.System, logger);
+        session = new(Loop, isRestarting: false, TimeSpan.Zero, TimeProvider.System, logger);
+    }
+
+    public PeerLoop Loop { get; }
+
+    /// <summary>Waits for the node to connect.</summary>
+    public Task<Socket> AcceptAsync(CancellationToken cancellationToken) =>
+        listener.AcceptSocketAsync(cancellationToken).AsTask();
+
+    /// <summary>Says what the router is to be told.</summary>
+    public void Announce(IReadOnlyDictionary<Prefix, RoutePolicy> routes) =>
+        Loop.Follow(Loop.Desired with { Routes = routes });
+
+    /// <summary>Speaks for the router until the session is established.</summary>
+    /// <returns>Its side, which knows the socket as connection 1 and keeps the routes.</returns>
+    public static PeerMachine Meet(Socket socket)
+    {
+        var router = new PeerMachine(
+            new(new(64501), 2) { PeerAs = PeerAs.Of(new(64500)), KeepsReceivedRoutes = true }, false, 1, Instant.Zero);
+        var outbox = new Outbox<PeerOutput>();
+        router.Handle(new PeerInput.Connected(1, IsIncoming: true), Instant.Zero, outbox);
+        Send();
+        while (router.State != PeerState.Established)
+        {
+            Receive(router, socket, outbox);
+            Send();
+        }
+
+        return router;
+
+        void Send()
+        {
+            foreach (var message in outbox.Items.ToArray().OfType<PeerOutput.Send>())
+                socket.Send(message.Message.AsSpan());
+            outbox.Clear();
+        }
+    }
+
+    /// <summary>Reads one message for the router.</summary>
+    public static void Receive(PeerMachine router, Socket socket, Outbox<PeerOutput> outbox)
+    {
+        Span<byte> message = stackalloc byte[ushort.MaxValue];
+        ReadWhole(socket, message[..19]);
+        var length = (message[16] << 8) | message[17];
+        ReadWhole(socket, message[19..length]);
+        router.Receive(1, message[..length], Instant.Zero, outbox);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await session.DisposeAsync();
+        listener.Dispose();
+    }
+
+    private static void ReadWhole(Socket socket, Span<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var length = socket.Receive(bytes);
+            bytes = length > 0 ? bytes[length..] : throw new EndOfStreamException("the node closed the connection");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using Clarion.Api;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Kubernetes;
+
+namespace Clarion.Tests.Integration.Speaker;
+
+/// <summary>A BGPPeer names a Secret, and the session waits until that has a password.</summary>
+public abstract class PeerPasswordTests(ServerFixture api)
+{
+    public sealed class OnHub(HubFixture api) : PeerPasswordTests(api);
+
+    [NeedsApiServer]
+    public sealed class OnApiServer(ApiServerFixture api) : PeerPasswordTests(api);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_speaker_says_of_which_type_the_Secret_must_be_until_it_is()
+    {
+        await using var cluster = await Cluster.StartAsync(await api.TestServerAsync(), Cancel, "a");
+        await cluster.SendAsync(
+            HttpMethod.Post, $"/apis/metallb.io/v1beta2/namespaces/{cluster.Namespace}/bgppeers", """
+            {"apiVersion": "metallb.io/v1beta2", "kind": "BGPPeer", "metadata": {"name": "tor"},
+             "spec": {"myASN": 64500, "peerASN": 64501, "peerAddress": "127.0.0.1", "peerPort": 1,
+                      "passwordSecret": {"name": "key"}}}
+            """);
+        var secrets = $"/api/v1/namespaces/{cluster.Namespace}/secrets";
+        await cluster.SendAsync(
+            HttpMethod.Post, secrets, """{"metadata": {"name": "key"}, "stringData": {"password": "x"}}""");
+        cluster.StartSpeaker("a");
+        await SaysAsync(cluster, "BGPPeer/tor spec.passwordSecret: there is no Secret 'key' of type "
+            + "kubernetes.io/basic-auth with the key 'password' of 1 to 80 bytes");
+
+        await cluster.SendAsync(HttpMethod.Delete, $"{secrets}/key", null);
+        await cluster.SendAsync(HttpMethod.Post, secrets, """
+            {"metadata": {"name": "key"}, "type": "kubernetes.io/basic-auth", "stringData": {"password": "x"}}
+            """);
+        await SaysAsync(cluster, "");
+    }
+
+    private static Task<string?> SaysAsync(Cluster cluster, string summary) => Eventually.HoldsAsync(
+        $"the ConfigurationState says '{summary}'", TimeSpan.FromSeconds(60),
+        async token => (await cluster.Client.GetAsync(
+            Kinds.ConfigurationState, new(cluster.Namespace, $"speaker-{cluster.NodeName("a")}"), token))
+            .TryGet(out var found, out _) ? found.Status?.ErrorSummary : null,
+        said => said == summary, Cancel);
+}

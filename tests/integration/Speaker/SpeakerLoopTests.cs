@@ -1,0 +1,73 @@
+using System.Diagnostics.Metrics;
+using Clarion.Api.Views;
+using Clarion.Hosting.Facts;
+using Clarion.Hosting.Lifecycle;
+using Clarion.Hosting.Loops;
+using Clarion.Kubernetes.Client;
+using Clarion.Kubernetes.Credentials;
+using Clarion.Membership;
+using Clarion.Model.Services;
+using Clarion.Primitives;
+using Clarion.Speaker;
+using Clarion.Speaker.Observing;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Speaker;
+
+public sealed class SpeakerLoopTests
+{
+    /// <summary>A cluster without Services is no news: BGP would withdraw them all.</summary>
+    [Theory]
+    [InlineData(MembershipPhase.Listening)]
+    [InlineData(MembershipPhase.Connected)]
+    public async Task Protocols_are_told_nothing_before_the_first_complete_view(MembershipPhase phase)
+    {
+        // Nobody answers there.
+        var nowhere = new ClientConfiguration { Server = new("https://127.0.0.1:1") };
+        await using var client = KubernetesClient.Connect(nowhere, TimeProvider.System, NullLoggerFactory.Instance);
+        var options = new SpeakerOptions(new("a"), "speaker-a", "metallb-system");
+        var informers = new ClusterInformers(client, options, TimeProvider.System, NullLoggerFactory.Instance);
+        using var configurations = new ConfigurationView(informers.Configuration, () => { });
+        using var protocol = new SilentProtocol();
+        var gossip = new FakeGossip();
+        gossip.Stand(phase);
+        using var loop = new SpeakerLoop(
+            informers, configurations, [protocol], gossip, options, TimeProvider.System, NullLogger.Instance);
+        using var end = new CancellationTokenSource();
+        var running = loop.RunAsync(end.Token);
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        Assert.Equal(0, protocol.PlanCount);
+    }
+
+    private sealed class SilentProtocol : IAnnouncementProtocol
+    {
+        public int PlanCount { get; private set; }
+
+        public string Name => "none";
+
+        public IEnumerable<(ServiceName Service, IpAddress Address)> Announced => [];
+
+        public IReadOnlyList<HostedLoop> Loops => [];
+
+        public string? NotReadyBecause => null;
+
+        public string ViewPath => "/none";
+
+        public SpeakerView View => new Layer2View();
+
+        public void AddMetrics(Meter meter)
+        {
+        }
+
+        public void Announce(NodePlan plan) => PlanCount++;
+
+        public void PrepareStop(StopReason reason)
+        {
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}

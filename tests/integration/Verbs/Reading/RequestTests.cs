@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+using Clarion.CommandLine;
+
+namespace Clarion.Tests.Integration.Verbs.Reading;
+
+/// <summary>How often the verbs ask, and what they ask only when it matters.</summary>
+public sealed class RequestTests
+{
+    [Fact]
+    public async Task Status_asks_where_Clarion_is_and_then_fourteen_times()
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        await ReadingRun.OfAsync(api, "status");
+        Assert.Equal(15, api.Requests.Count);
+    }
+
+    [Fact]
+    public async Task Nobody_is_asked_where_Clarion_is_when_it_was_said()
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        await ReadingRun.OfAsync(api, "status --system-namespace metallb-system");
+        Assert.Equal(14, api.Requests.Count);
+    }
+
+    [Fact]
+    public async Task Namespaces_are_asked_for_only_where_a_pool_selects_them_by_label()
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        api.Change("IPAddressPool", "first", pool => pool["spec"]!["serviceAllocation"] =
+            JsonNode.Parse("""{"namespaceSelectors": [{"matchLabels": {"team": "x"}}]}"""));
+        await ReadingRun.OfAsync(api, "status");
+        Assert.Equal(16, api.Requests.Count);
+        Assert.Contains("GET /api/v1/namespaces?limit=5000", api.Requests);
+    }
+
+    [Fact]
+    public async Task Without_the_Services_there_is_no_answer()
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        api.Forbid("services");
+        var run = await ReadingRun.OfAsync(api, "status");
+        Assert.Equal((ExitCode.Unreachable, ""), (run.ExitCode, run.Output));
+        Assert.StartsWith("clarion: cannot list services: services is forbidden", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("explain a/b/c", "'a/b/c' is not a Service (NAME, NAMESPACE/NAME or svc/NAME), KIND/NAME or an IP")]
+    [InlineData("explain 192.0.2", "'192.0.2' is not a Service (NAME, NAMESPACE/NAME or svc/NAME), KIND/NAME or an IP")]
+    [InlineData("services a/", "'a/' is not a Service name; use NAME, NAMESPACE/NAME or svc/NAME")]
+    public async Task A_wrong_subject_is_wrong_usage(string line, string reason)
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        var run = await ReadingRun.OfAsync(api, line);
+        Assert.Equal(ExitCode.WrongUsage, run.ExitCode);
+        Assert.Contains(reason, run.Error, StringComparison.Ordinal);
+        Assert.Empty(api.Requests);
+    }
+
+    [Fact]
+    public async Task A_Service_that_does_not_exist_is_a_problem()
+    {
+        await using var api = await RecordedApi.StartAsync("fine");
+        var run = await ReadingRun.OfAsync(api, "explain shop/nobody");
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Equal(
+            "clarion: Service shop/nobody does not exist; list the Services with kubectl get services -n shop\n",
+            run.Error);
+    }
+}

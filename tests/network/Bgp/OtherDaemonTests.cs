@@ -1,0 +1,75 @@
+using System.Text.RegularExpressions;
+using Clarion.Testing.Routers;
+using Clarion.Tests.Network.Topology;
+
+namespace Clarion.Tests.Network.Bgp;
+
+/// <summary>A node on which BIRD has a session with the router, from the node's own address.</summary>
+public sealed class OtherDaemonTests
+{
+    private const string Bird = """
+        router id 10.9.0.2;
+        protocol device {}
+        protocol kernel { ipv4 { export where proto != "clarion"; }; }
+        protocol static { ipv4; route 198.51.100.0/24 blackhole; }
+        protocol bgp upstream {
+          local 10.9.0.2 as 64500;
+          neighbor 10.9.0.1 as 64501;
+          connect delay time 1;
+          ipv4 { import all; export all; next hop self; };
+        }
+        protocol bgp clarion {
+          local 127.0.0.1 as 64500;
+          neighbor 127.0.0.1 as 64600;
+          multihop; passive;
+          ipv4 { import all; export none; };
+        }
+        """;
+
+    [Theory]
+    [InlineData("""
+        , "sourceAddress": "10.9.0.3"
+        """, "10.9.0.3")]
+    [InlineData("""
+        , "myASN": 64600, "peerASN": 64500, "peerAddress": "127.0.0.1"
+        """, "10.9.0.2")]
+    public async Task The_speaker_uses_another_address_or_has_BIRD_pass_its_routes_on(string spec, string nextHop)
+    {
+        await using var node = await RoutedNode.StartAsync("frr", [], spec);
+        await node.Node.ShellAsync("ip link set lo up; ip address add 10.9.0.3/24 dev eth0");
+        await using var bird = new DaemonRouter(node.Node.Name, BgpDaemon.Bird);
+        await bird.StartAsync(Bird, TestContext.Current.CancellationToken);
+        await node.Speaker.SayAsync("routes 203.0.113.1/32");
+        await node.IsAsync("Established 1");
+        var shown = "";
+        await Wait.UntilAsync(
+            async () =>
+            {
+                shown = await node.RouterNode.IpAsync("route");
+                return Regex.IsMatch(shown, $"203.0.113.1 .*via {nextHop} ")
+                    && Regex.IsMatch(shown, "198.51.100.0/24 .*via 10.9.0.2 ");
+            },
+            () => Task.FromResult(shown));
+        Assert.DoesNotContain("203.0.113.1", await node.Node.IpAsync("route"), StringComparison.Ordinal);
+    }
+
+    /// <summary>The router would watch BIRD too, and goes on looking for it.</summary>
+    [Fact]
+    public async Task BFD_that_is_for_another_daemon_of_the_node_does_not_end_the_speakers_session()
+    {
+        await using var node = await RoutedNode.StartAsync(
+            "frr", ["bfd"], """, "sourceAddress": "10.9.0.3", "bfdProfile": "usual" """);
+        await node.Node.ShellAsync("ip link set lo up; ip address add 10.9.0.3/24 dev eth0");
+        await node.IsAsync("Established 0 Up");
+        await using var bird = new DaemonRouter(node.Node.Name, BgpDaemon.Bird);
+        await bird.StartAsync(Bird, TestContext.Current.CancellationToken);
+        await Wait.UntilAsync(
+            async () => (await node.Router.ShowRoutesAsync(TestContext.Current.CancellationToken))
+                .Contains("198.51.100.0", StringComparison.Ordinal),
+            () => Task.FromResult("the router does not know BIRD's route"));
+        // A packet a second is for BIRD.
+        await Task.Delay(TimeSpan.FromSeconds(4), TimeProvider.System, TestContext.Current.CancellationToken);
+        await node.IsAsync("Established 0 Up");
+        Assert.DoesNotContain(node.Speaker.Rest(), line => line.Contains("lost", StringComparison.Ordinal));
+    }
+}

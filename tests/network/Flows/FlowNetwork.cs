@@ -1,0 +1,120 @@
+using System.Net;
+using System.Net.Sockets;
+using Clarion.Flows.Planning;
+using Clarion.Lab.Networks;
+using Clarion.Linux.Calls;
+using Clarion.Linux.Links;
+using Clarion.Linux.Netfilter;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Network.Flows;
+
+/// <summary>Three nodes behind a router, with the rules of stable flows and neither speakers nor kube-proxy.</summary>
+internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncDisposable
+{
+    public const ushort PodPort = 8080;
+
+    private static readonly int[] Numbers = [1, 2, 3];
+
+    private readonly List<Socket> sockets = [];
+    private bool isSplit;
+
+    public LabNetwork Network => network;
+
+    public IpAddress Address => Pick("192.168.10.1", "2001:db8:10::1");
+
+    /// <summary>TCP port 80 and UDP port 53 of an address.</summary>
+    /// <param name="pods">A letter for each node: its pod is <c>r</c>eady or <c>t</c>erminating, or not there.</param>
+    public FlowService Service(string pods, int addressOffset = 0)
+    {
+        var address = Address with { Value = Address.Value + (uint)addressOffset };
+        var endpoints = Numbers.Where(number => pods[number - 1] != '-')
+            .Select(number => new FlowEndpoint(NameOf(number), PodOf(number), PodPort, pods[number - 1] == 'r'))
+            .ToList();
+        return new(
+            "a", "b", [new(address, IpProtocol.Tcp, 80, endpoints), new(address, IpProtocol.Udp, 53, endpoints)]);
+    }
+
+    public Task ApplyAsync(params FlowService[] services) =>
+        Task.WhenAll(Numbers.Select(number => ApplyAsync(number, services)));
+
+    public async Task ApplyAsync(int number, params FlowService[] services)
+    {
+        var nodes = Numbers.Select(each => new FlowNode(NameOf(each), [NodeOf(each)], new(FlowReason.Stable))).ToList();
+        var plans = services.Select(service => FlowPlan.Of(service, nodes)).ToList();
+        var subnet = Prefix.Of(NodeOf(number), Address.BitCount - 8);
+        var errno = await network.Nodes[number - 1].RunAsync(() => FlowDataPlane.Apply(
+            new(NameOf(number), NodeOf(number), subnet, [.. Numbers.Select(NodeOf)],
+                [InterfaceIndexes.Find("br0") ?? InterfaceIndexes.Find("eth0")!.Value])
+            {
+                Bridge = InterfaceIndexes.Find("br0") is { } index ? new(index, LabAddresses.NodeMac(number)) : null,
+            },
+            plans, 0));
+        if (errno != Errno.None)
+            throw new IOException($"node {number} refused the rules: {errno}");
+    }
+
+    /// <summary>Moves node 2 to a link of its own at the router, and makes all nodes check reverse paths.</summary>
+    public async Task SplitAsync()
+    {
+        isSplit = true;
+        var (node, gateway, bits) = (network.Nodes[1], Pick("10.2.0.1", "fd00:2::1"), Address.BitCount - 8);
+        await node.IpAsync("link delete eth0");
+        await network.Router.IpBatchAsync([
+            $"link add eth2 up type veth peer name eth0 netns {node.NamespaceName}",
+            $"address add {gateway}/{bits} dev eth2",
+        ]);
+        await node.IpBatchAsync(
+            ["link set eth0 up", $"address add {NodeOf(2)}/{bits} dev eth0", $"route add default via {gateway}"]);
+        await Task.WhenAll(network.Nodes.Select(each => each.SetAsync(("ipv4/conf/all/rp_filter", "1"))));
+    }
+
+    /// <summary>Moves the address of node 3 to a bridge, whose frames pass netfilter as Kubernetes wants it.</summary>
+    public Task BridgeAsync() => network.Nodes[2].IpBatchAsync([
+        $"link add br0 address {LabAddresses.NodeMac(3)} up type bridge nf_call_iptables 1 nf_call_ip6tables 1",
+        "address flush eth0", "link set eth0 master br0", $"address add {NodeOf(3)}/{Address.BitCount - 8} dev br0",
+        $"route replace default via {Pick(LabAddresses.Router, LabAddresses.Router6)}",
+    ]);
+
+    /// <summary>The router sends everything for the address to this node.</summary>
+    public Task EnterAtAsync(int number) => network.Router.IpAsync($"route replace {Address} via {NodeOf(number)}");
+
+    public async Task<long> CountAsync(string counter) => (await Task.WhenAll(
+        network.Nodes.Select(node => node.RunAsync(() => NfTables.ReadCounter(family, counter))))).Sum();
+
+    public async Task<Socket> PodSocketAsync(int number, SocketType type)
+    {
+        var socket = await OpenAsync(network.Nodes[number - 1], type);
+        socket.Bind(new IPEndPoint(PodOf(number).ToIPAddress(), PodPort));
+        return socket;
+    }
+
+    /// <summary>From behind the router.</summary>
+    public async Task<Socket> ConnectAsync(SocketType type, CancellationToken cancellation)
+    {
+        var socket = await OpenAsync(network.Far, type);
+        await socket.ConnectAsync(Address.ToIPAddress(), type == SocketType.Stream ? 80 : 53, cancellation);
+        return socket;
+    }
+
+    public IpAddress Pick(string v4, string v6) => IpAddress.ParseOrThrow(family == IpFamily.IPv4 ? v4 : v6);
+
+    public ValueTask DisposeAsync()
+    {
+        sockets.ForEach(socket => socket.Dispose());
+        return network.DisposeAsync();
+    }
+
+    private async Task<Socket> OpenAsync(Machine machine, SocketType type)
+    {
+        sockets.Add(await machine.SocketAsync(Address.ToIPAddress().AddressFamily, type, ProtocolType.Unspecified));
+        return sockets[^1];
+    }
+
+    private static NodeName NameOf(int number) => new(LabNetwork.NodeName(number));
+
+    public IpAddress NodeOf(int number) => isSplit && number == 2
+        ? Pick("10.2.0.2", "fd00:2::2") : Pick(LabAddresses.Node(number), LabAddresses.Node6(number));
+
+    private IpAddress PodOf(int number) => Pick(LabAddresses.Pod(number), LabAddresses.Pod6(number));
+}

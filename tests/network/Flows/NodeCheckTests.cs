@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using Clarion.Flows.Planning;
+using Clarion.Lab.Networks;
+using Clarion.Primitives;
+using Clarion.Speaker.Flows;
+
+namespace Clarion.Tests.Network.Flows;
+
+public sealed class NodeCheckTests() : FlowTest(IpFamily.IPv4)
+{
+    private const int CapabilityVersion3 = 0x20080522;
+    private const int NetAdmin = 1 << 12;
+
+    private Machine Node => Lab.Network.Nodes[0];
+
+    [Theory]
+    [InlineData("nft 'table ip wall { chain in { type filter hook input priority 0; policy drop; }; }'", "Stable ")]
+    [InlineData(
+        "nft 'table inet wall { chain out { type filter hook output priority 0; policy drop; }; }'",
+        "ForeignRules chain out of table wall")]
+    [InlineData("sysctl net.netfilter.nf_conntrack_tcp_loose=0", "StrictConntrack ")]
+    [InlineData("ip link add cilium_host type veth", "ForeignDataPlane ")]
+    [InlineData("sysctl net.ipv4.conf.all.rp_filter=1; ip route del default", "StrictReversePath eth0")]
+    [InlineData("ip address flush eth0", "NoNodeAddress ")]
+    public async Task A_node_says_what_is_in_the_way(string command, string expected)
+    {
+        await Tool.RunAsync(Node.Words("sh", "-c", command));
+
+        var report = await Node.RunAsync(Check);
+
+        Assert.Equal(expected, $"{report.Reason} {report.Detail}");
+    }
+
+    [Fact]
+    public async Task A_speaker_without_the_capability_says_so()
+    {
+        // The capability is back before this thread can start others, which would inherit the lack.
+        var report = await Node.RunAsync(() =>
+        {
+            int[] thisThread = [CapabilityVersion3, 0], sets = new int[6];
+            Assert.Equal(0, GetCapabilities(thisThread, sets));
+            Assert.Equal(0, SetCapabilities(thisThread, [sets[0] & ~NetAdmin, .. sets[1..]]));
+            var without = Check();
+            Assert.Equal(0, SetCapabilities(thisThread, sets));
+            return without;
+        });
+
+        Assert.Equal(FlowReason.NoNetAdmin, report.Reason);
+    }
+
+    private static NodeReport Check() => NodeCheck.Run([IpAddress.ParseOrThrow(LabAddresses.Node(1))]).Report;
+
+    [DllImport("libc", EntryPoint = "capget")]
+    private static extern int GetCapabilities(int[] header, [Out] int[] sets);
+
+    [DllImport("libc", EntryPoint = "capset")]
+    private static extern int SetCapabilities(int[] header, int[] sets);
+}

@@ -1,0 +1,111 @@
+using System.Text.RegularExpressions;
+using Clarion.Testing.Waiting;
+
+namespace Clarion.Tests.Network.Lab;
+
+[Collection(nameof(WholeLabs))]
+public sealed partial class TourTests
+{
+    private const string Golden = """
+        clarion lab 'NAME'
+          far client N.N.N.N, fdN:N::N
+               |
+             router N.N.N.N, fdN:N::N
+               |
+          -----+------ LAN N.N.N.N/N, fdN:N::/N -------------
+               |                     |                    |
+          control N.N.N.N     nN to nN             client N.N.N.N
+          hub, controller      each: speaker, web server, kube-proxy stand-in
+
+          ok    first answer: after N ms, from nN (target: N ms)
+                  the address is N.N.N.N and fdN:N::N:N, announced by nN
+          ok    client behind the router: IPvN from nN after N ms, IPvN from nN after N ms (target: N ms each)
+          ok    two sites behind a Gateway: N requests to N.N.N.N (target: each by its host name and weights)
+                  shop.example, split N to N: N to nN, N to nN
+                  blog.example: N to nN
+          ok    node unplugged, with BGP: all new connections answered after N ms (target: N ms)
+                  N connections to N.N.N.N through FRR: N to nN, N to nN, N to nN
+                  nN unplugged: N to nN, N to nN
+                  nN back in use: N to nN, N to nN, N to nN
+          ok    router rehashes, with stable flows: N of N busy connections broken (target: none)
+                  without the annotation: N of N
+          ok    one address on all nodes: N clients, IPvN N + N + N, IPvN N + N + N (target: even shares)
+                  nN unplugged: IPvN N + N, IPvN N + N
+          ok    owner powered off: gap N ms, nN to nN (target: N ms)
+                  nN back in use: gap N ms, announced by nN
+          ok    owner's cable unplugged: gap N ms, nN to nN (target: N ms)
+                  nN back in use: gap N ms, announced by nN
+          ok    owner drained: gap N ms, nN to nN (target: N ms)
+                  nN back in use: gap N ms, announced by nN
+          ok    every speaker killed and restarted: N of N busy connections broken (target: none)
+                  longest gap for new connections: N ms
+          ok    API server down for N.N s: no disruption (target: no gap over N ms, no broken connections, same owner)
+                  longest gap N ms, N of N busy connections broken, announced by nN before and nN after
+                  API server back: a new Service got its address after N ms
+          ok    scale to N Services: in N.N s (target: N.N s)
+                  created in N.N s, all with addresses in N.N s, announced by N nodes
+                  longest gap for the first Service meanwhile: N ms
+          ok    cleanup complete: no namespaces, processes or files left
+
+        """;
+
+    [Fact]
+    public async Task The_tour_meets_every_bar_and_leaves_nothing_but_its_record()
+    {
+        var name = await LabProgram.NewNameAsync();
+        var record = Directory.CreateTempSubdirectory("clarion-lab-record");
+        try
+        {
+            var result = await LabProgram.RunAsync(name, "--once", "--record", record.FullName);
+
+            Assert.Equal(Golden, Masked(result.Output, name));
+            Assert.Equal(0, result.ExitCode);
+            Assert.Equal("", await LabProgram.TracesAsync(name));
+            Assert.Equal(
+                [
+                    "bfdd.log", "bgpd.log", "controller.log", "events.jsonl", "gateway-proxy.log", "hub.log",
+                    "speaker-n1.log", "speaker-n2.log", "speaker-n3.log", "web-n1.log", "web-n2.log", "web-n3.log",
+                    "zebra.log",
+                ],
+                record.EnumerateFiles().Select(file => file.Name).Order());
+        }
+        finally
+        {
+            record.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
+    public async Task Where_FRR_is_not_installed_a_stand_in_takes_the_routes()
+    {
+        var name = await LabProgram.NewNameAsync();
+        var command = LabProgram.Command(name, "--once");
+        const string Hidden = "[ ! -d /usr/lib/frr ] || mount -t tmpfs none /usr/lib/frr; exec \"$@\"";
+        await using var lab = (command with
+        {
+            Program = "unshare",
+            Arguments = ["--mount", "sh", "-c", Hidden, "sh", command.Program, .. command.Arguments],
+        }).Start();
+        await Eventually.HoldsAsync(
+            "the step with BGP is over", LabProgram.Patience,
+            _ => Task.FromResult(lab.HasExited || lab.Output.Contains("back in use", StringComparison.Ordinal)),
+            TestContext.Current.CancellationToken);
+
+        await LabProgram.RunAsync(name, "down");
+        var ended = await lab.WaitAsync(TestContext.Current.CancellationToken);
+
+        Assert.Contains(
+            """
+              ok    node unplugged, with BGP: all new connections answered after N ms (target: N ms)
+                      N connections to N.N.N.N through a stand-in for FRR: N to nN, N to nN, N to nN
+            """,
+            Masked(ended.Output, name), StringComparison.Ordinal);
+        Assert.Equal("", await LabProgram.TracesAsync(name));
+    }
+
+    private static string Masked(string output, string name) =>
+        Digits().Replace(output.Replace($"'{name}'", "'NAME'", StringComparison.Ordinal), "N");
+
+    [GeneratedRegex(@"[0-9]+")]
+    private static partial Regex Digits();
+}

@@ -1,0 +1,44 @@
+using Clarion.Tests.Network.Topology;
+
+namespace Clarion.Tests.Network.Layer2;
+
+/// <summary>keepalived (VRRP) on a machine, where it takes 10.9.0.200 after half a second.</summary>
+internal sealed class Keepalived : IAsyncDisposable
+{
+    private readonly DirectoryInfo folder;
+    private readonly LabHost process;
+
+    private Keepalived(DirectoryInfo folder, LabHost process) => (this.folder, this.process) = (folder, process);
+
+    public static async Task<Keepalived> StartAsync(LabNode machine)
+    {
+        var folder = Directory.CreateTempSubdirectory("clarion-keepalived-");
+        await File.WriteAllTextAsync($"{folder}/conf", """
+            global_defs {
+              vrrp_version 3
+            }
+            vrrp_instance rival {
+              interface eth0
+              virtual_router_id 7
+              priority 200
+              advert_int 0.1
+              garp_master_delay 1
+              virtual_ipaddress {
+                10.9.0.200/24
+              }
+            }
+            """);
+        return new(folder, machine.Start(
+            $"keepalived --dont-fork --log-console --vrrp --use-file {folder}/conf --pid {folder}/pid "
+            + $"--vrrp_pid {folder}/vrrp.pid"));
+    }
+
+    /// <summary>Stops it; it gives its address up.</summary>
+    public Task EndAsync() => process.TerminateAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await process.DisposeAsync();
+        folder.Delete(recursive: true);
+    }
+}

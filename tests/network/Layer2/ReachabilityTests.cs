@@ -1,0 +1,64 @@
+using Clarion.Primitives;
+using Clarion.Tests.Network.Topology;
+
+namespace Clarion.Tests.Network.Layer2;
+
+/// <summary>A kernel's neighbor entry on its way through all states (RFC 4861 section 7.3.2).</summary>
+public sealed class ReachabilityTests
+{
+    private static readonly MacAddress Node = new(0x0200_0000_0001);
+
+    [Fact]
+    public async Task An_IPv4_entry_that_grows_old_is_confirmed_by_unicast_and_never_lost()
+    {
+        await using var lan = await StartAsync("ipv4");
+        await using var speaker = await Speaker.StartAsync(lan.Node, "10.9.0.200");
+        await using var listener = await Listener.StartAsync(lan.Node, "arp");
+
+        await GrowOldAsync(lan, "10.9.0.200");
+
+        Assert.Equal(MacAddress.Broadcast, (await listener.HearArpAsync("10.9.0.2")).Frame.Destination);
+        Assert.Equal(Node, (await listener.HearArpAsync("10.9.0.2")).Frame.Destination);
+        Assert.Equal(0, listener.CountArp("10.9.0.2"));
+    }
+
+    [Fact]
+    public async Task An_IPv6_entry_that_grows_old_is_confirmed_by_unicast_and_never_lost()
+    {
+        await using var lan = await StartAsync("ipv6");
+        await using var speaker = await Speaker.StartAsync(lan.Node, "2001:db8::200");
+        await using var listener = await Listener.StartAsync(lan.Node, "ndp");
+
+        await GrowOldAsync(lan, "2001:db8::200");
+
+        Assert.True((await listener.HearSolicitationAsync("2001:db8::200")).EthernetDestination.IsGroup);
+        Assert.Equal(Node, (await listener.HearSolicitationAsync("2001:db8::200")).EthernetDestination);
+        Assert.Equal(0, listener.CountSolicitations("2001:db8::200"));
+    }
+
+    /// <summary>
+    /// Entries grow old in 1.5 to 4.5 s instead of 15 to 45, and are checked one second after their next use instead of
+    /// five. One that was used in its last such second would not rest.
+    /// </summary>
+    private static async Task<LabLan> StartAsync(string family)
+    {
+        var lan = await LabLan.CreateAsync();
+        var settings = $"/proc/sys/net/{family}/neigh/eth0";
+        await lan.Client.ShellAsync($"echo 3000 > {settings}/base_reachable_time_ms; "
+            + $"echo 1 > {settings}/delay_first_probe_time");
+        return lan;
+    }
+
+    /// <summary>The entry is used, rests, and is used again.</summary>
+    private static async Task GrowOldAsync(LabLan lan, string address)
+    {
+        var known = $"lladdr {LabLan.NodeMac} ";
+        await lan.Client.TouchAsync(address);
+        await lan.Client.AwaitNeighborAsync(address, known + "REACHABLE");
+        await lan.Client.AwaitNeighborAsync(address, known + "STALE");
+        await lan.Client.TouchAsync(address);
+        // For a second it is used as it is, in the hope that an answer to the datagram confirms it.
+        Assert.Contains(known + "DELAY", await lan.Client.NeighborAsync(address), StringComparison.Ordinal);
+        await lan.Client.AwaitNeighborAsync(address, known + "REACHABLE");
+    }
+}

@@ -1,0 +1,88 @@
+using Clarion.Neighbors.Conflicts;
+using Clarion.Primitives;
+using Clarion.Tests.Network.Topology;
+
+namespace Clarion.Tests.Network.Layer2;
+
+/// <summary>Another host begins to use an address that the speaker has announced for a while.</summary>
+public sealed class RivalTests
+{
+    private const string RouterMac = "02:00:00:00:00:03";
+
+    private static readonly MacAddress Node = new(0x0200_0000_0001);
+
+    [Fact]
+    public async Task Keepalived_that_takes_the_address_is_contradicted_until_it_ends_and_then_all_is_as_before()
+    {
+        await using var lan = await LabLan.CreateEmptyAsync();
+        var router = await ConnectThreeAsync(lan);
+        await using var listener = await Listener.StartAsync(lan.Client, "arp");
+        await using var speaker = await Speaker.StartAsync(lan.Node, "10.9.0.200");
+        for (var i = 0; i < 12; i++)
+            await HearAnnouncementAsync(listener);
+        await lan.Client.TouchAsync("10.9.0.200");
+        await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
+
+        await using var rival = await Keepalived.StartAsync(router);
+        await speaker.AwaitOutcomeAsync($"10.9.0.200@eth0~eth0:{RouterMac}+");
+        await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
+
+        // It announces the address five times and, after a second, again. Two hosts that contradict each such frame
+        // would never end.
+        var heard = new List<(long Millis, MacAddress Mac)>();
+        while (heard.Count(each => each.Mac != Node) < 10)
+            heard.Add(await HearAnnouncementAsync(listener));
+        var first = Assert.Single(heard.Where(each => each.Mac == Node).Chunk(2))[0];
+
+        await rival.EndAsync();
+        var last = await HearAnnouncementAsync(listener);
+        Assert.Equal(Node, last.Mac);
+        Assert.InRange(last.Millis - first.Millis, 9_000, 60_000);
+        await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
+        await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
+        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+    }
+
+    [Theory]
+    [InlineData("10.9.0.200", "24", "arping -c 1 -w 1 -I eth0 -s 10.9.0.200 10.9.0.99")]
+    [InlineData("2001:db8::200", "64", "ndisc6 -1 -r 1 -w 100 -s 2001:db8::200 2001:db8::99 eth0")]
+    public async Task A_host_that_announces_nothing_is_found_by_what_it_asks(
+        string address, string prefix, string question)
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await using var speaker = await Speaker.StartAsync(lan.Node, address);
+        // From then on no answer to the speaker's own first questions can still be on its way.
+        await Task.Delay(ConflictDetector.AnswerTimeMax, TimeProvider.System, TestContext.Current.CancellationToken);
+
+        await lan.Client.IpAsync($"address add {address}/{prefix} dev eth0{(prefix == "64" ? " nodad" : "")}");
+        await lan.Client.RunAsync(question);
+
+        await speaker.AwaitOutcomeAsync($"{address}@eth0~eth0:{LabLan.ClientMac}+");
+    }
+
+    /// <summary>The next frame by which anybody tells all that it has the address.</summary>
+    private static async Task<(long Millis, MacAddress Mac)> HearAnnouncementAsync(Listener listener)
+    {
+        while (true)
+        {
+            var (millis, frame) = await listener.HearArpAsync("10.9.0.200");
+            if (frame.Destination == MacAddress.Broadcast)
+                return (millis, frame.SenderMac);
+        }
+    }
+
+    private static async Task<LabNode> ConnectThreeAsync(LabLan lan)
+    {
+        var bridge = await lan.AddAsync("switch");
+        var router = await lan.AddAsync("router");
+        await bridge.ShellAsync("ip link add br0 type bridge; ip link set br0 up");
+        await lan.Node.ConnectAsync("eth0", LabLan.NodeMac, bridge, "p1", "02:00:00:00:00:11");
+        await lan.Client.ConnectAsync("eth0", LabLan.ClientMac, bridge, "p2", "02:00:00:00:00:12");
+        await router.ConnectAsync("eth0", RouterMac, bridge, "p3", "02:00:00:00:00:13");
+        await bridge.ShellAsync("for i in 1 2 3; do ip link set p$i master br0; done");
+        await lan.Node.AddressAsync(1);
+        await lan.Client.AddressAsync(2);
+        await router.AddressAsync(3);
+        return router;
+    }
+}

@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using Clarion.Model.Advertisements;
+using Clarion.Model.Peers;
+using Clarion.Model.Services;
+using Clarion.Placement.Bgp;
+using Clarion.Placement.Cluster;
+using Clarion.Primitives;
+using static Clarion.Tests.Unit.Placement.Facts;
+
+namespace Clarion.Tests.Simulation.Bgp;
+
+/// <summary>
+/// Every node decides for itself which Services it announces. Pods of one with externalTrafficPolicy Local come and end
+/// by lot: a client must always be sent to a node that has one.
+/// </summary>
+public sealed class MovingPodsTests
+{
+    private const int Seeds = 150;
+    private const int NodeCount = 5;
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+
+    [Fact]
+    public void Whatever_moves_some_node_with_a_serving_pod_announces_the_Service()
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var run = new Run(new Random(seed));
+            for (var step = 0; step < 400; step++)
+            {
+                run.Go(changes: step < 340);
+                Assert.True(run.Serving.Overlaps(run.Announcing), $"seed {seed}, step {step}: {run}");
+            }
+
+            Assert.True(run.Announcing.SetEquals(run.Ready), $"seed {seed}, in the end: {run}");
+        }
+    }
+
+    private sealed class Run
+    {
+        private readonly ClusterTracker tracker = new(TimeSpan.Zero);
+        private readonly List<(NodeName Node, Instant? EndsAt)> pods = [];
+        private readonly ImmutableArray<NodeName> nodes;
+        private readonly ImmutableArray<RoutePlanner> planners;
+        private readonly Random random;
+        private Instant now = Instant.Zero + TimeSpan.FromHours(1);
+
+        public Run(Random random)
+        {
+            this.random = random;
+            nodes = [.. Enumerable.Range(0, NodeCount).Select(number => new NodeName($"n{number}"))];
+            planners =
+            [
+                .. nodes.Select(node => new RoutePlanner(node, TimeSpan.Zero, RoutePlanner.DefaultDrainDelay)),
+            ];
+            pods.Add((nodes[0], null));
+            Tell(
+            [
+                .. nodes.Select(node => Seen(Node(node.Value))), .. nodes.Select(node => ReadyPod(node.Value)),
+                Seen(Everything with
+                {
+                    L2Rules = [], BgpRules = [new BgpRule("all")],
+                    Peers = [new Peer("tor", new(64500)) { Address = IpAddress.ParseOrThrow("192.0.2.1") }],
+                }),
+                Seen(Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
+            ]);
+        }
+
+        public HashSet<NodeName> Ready => [.. pods.Where(pod => pod.EndsAt is null).Select(pod => pod.Node)];
+
+        /// <summary>kube-proxy sends to pods that are ending where a node has no others.</summary>
+        public HashSet<NodeName> Serving => [.. pods.Select(pod => pod.Node)];
+
+        public HashSet<NodeName> Announcing { get; private set; } = [];
+
+        public void Go(bool changes)
+        {
+            now += Step;
+            pods.RemoveAll(pod => pod.EndsAt <= now);
+            if (changes && random.Next(6) == 0)
+                pods.Add((nodes[random.Next(NodeCount)], null));
+            // The last one ends only as a deleted pod does: another one is soon there.
+            if (changes && random.Next(6) == 0 && pods.FindIndex(pod => pod.EndsAt is null) is var ending and >= 0)
+                pods[ending] = (pods[ending].Node, now + TimeSpan.FromSeconds(random.Next(1, 30)));
+            if (pods.TrueForAll(pod => pod.EndsAt <= now + (2 * Step)) || (!changes && Ready.Count == 0))
+                pods.Add((nodes[random.Next(NodeCount)], null));
+            Tell([]);
+            Announcing = [.. planners.Where(planner => planner.Decide(tracker.ClusterState, now).Services.Count > 0)
+                .Select(planner => nodes[planners.IndexOf(planner)])];
+        }
+
+        public override string ToString() =>
+            $"pods [{string.Join(' ', pods)}], announced by [{string.Join(' ', Announcing)}]";
+
+        private void Tell(IEnumerable<PlacementInput> inputs)
+        {
+            var hosts = Serving.Order().ToList();
+            tracker.Handle(
+                [
+                    .. inputs, new PlacementInput.EndpointsSeen(new(Name("web"), "web-1", true, [.. hosts])
+                    {
+                        ReadyCounts = [.. hosts.Select(host => pods.Count(pod => pod == (host, null)))],
+                    }),
+                ],
+                [.. nodes], now);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using Clarion.Membership;
+using Clarion.Membership.Wire;
+
+namespace Clarion.Tests.Simulation;
+
+/// <summary>
+/// Somebody on the link has recorded what speakers said while nodes died, left and came back, and says it again. The
+/// datagrams are encrypted well, so only their sense can tell.
+/// </summary>
+public sealed class ReplayTests
+{
+    private readonly VirtualCluster cluster = new(seed: 5, nodeCount: 11, addressCount: 12);
+    private readonly List<(VirtualNode From, VirtualNode To, GossipMessage Message)> recorded = [];
+
+    [Fact]
+    public void Whatever_is_played_back_moves_nothing()
+    {
+        Record();
+        var begin = cluster.Now;
+        var states = cluster.Nodes.Select(node => node.Membership).ToArray();
+        PlayBack(seconds: 20);
+
+        Assert.True(cluster.Ledger.MoveCount(begin) == 0, cluster.Ledger.Describe(begin));
+        Assert.Equal(TimeSpan.Zero, cluster.Ledger.LongestGap(begin, cluster.Now));
+        Assert.Equal(states, cluster.Nodes.Select(node => node.Membership));
+    }
+
+    [Fact]
+    public void What_the_dead_have_said_does_not_bring_them_back()
+    {
+        Record();
+        var dead = cluster.Nodes[0];
+        dead.PowerOff();
+        cluster.Run(5);
+        var seen = new HashSet<MemberStatus>();
+        for (var i = 0; i < 100; i++)
+        {
+            PlayBack(seconds: 0.1);
+            seen.UnionWith(cluster.Nodes.Skip(1).Select(node => node.Membership!.Members[dead.Name]));
+        }
+
+        Assert.Equal([MemberStatus.Gone], seen);
+    }
+
+    [Fact]
+    public void What_a_node_has_said_does_not_hide_its_death()
+    {
+        Record();
+        var dead = cluster.OwnerOf(cluster.Addresses[0]);
+        recorded.RemoveAll(each => each.From != dead || each.Message is not GossipMessage.Digest);
+        PlayBack(seconds: 1);
+        var begin = cluster.Now;
+        dead.PowerOff();
+        PlayBack(seconds: 5);
+        Assert.InRange(cluster.Ledger.LongestGap(begin, cluster.Now).TotalSeconds, 0.3, 0.6);
+    }
+
+    private void Record()
+    {
+        cluster.Listener = (from, to, message) => recorded.Add((from, to, message));
+        cluster.Start();
+        foreach (var node in cluster.Nodes.Take(4))
+        {
+            node.Leave();
+            cluster.Run(1);
+            node.PowerOff();
+            cluster.Run(2);
+            node.Start();
+            cluster.Run(5);
+        }
+
+        cluster.Listener = null;
+        Assert.Equal(7, recorded.Select(each => each.Message.GetType()).Distinct().Count());
+    }
+
+    /// <summary>Everything several times, each time in another order.</summary>
+    private void PlayBack(double seconds)
+    {
+        var end = cluster.Now + TimeSpan.FromSeconds(seconds);
+        while (cluster.Now < end)
+        {
+            foreach (var (from, to, message) in cluster.Random.GetItems(recorded.ToArray(), 50))
+                to.Handle(new MembershipInput.Received(message, new(from.Address, 7946)));
+            cluster.Run(0.01);
+        }
+    }
+}

@@ -1,0 +1,262 @@
+using System.Collections.Immutable;
+using Clarion.Membership;
+using Clarion.Neighbors.Conflicts;
+using Clarion.Placement.Cluster;
+using Clarion.Placement.Layer2;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Simulation;
+
+/// <summary>
+/// A node with a kernel, which answers pings while it has power, and a speaker, which may be stopped, started and late.
+/// </summary>
+internal sealed class VirtualNode(VirtualCluster cluster, int number)
+{
+    private static readonly InterfaceIndex Link = new(2);
+
+    /// <summary>Clocks gain or lose 1 %.</summary>
+    private readonly double clockRate = 1 + (((number % 3) - 1) * 0.01);
+
+    private readonly List<PlacementInput> pending = [];
+    private readonly Outbox<AddressQuestion> questions = new();
+    private readonly Outbox<Transmission> outbox = new();
+    private readonly Outbox<ServicePlacement> placements = new();
+    private readonly Queue<Action<Instant>> inbox = new();
+    private MembershipProtocol? protocol;
+    private MembershipState? state;
+    private Planner? planner;
+    private ConflictDetector conflicts = new(new());
+    private ImmutableArray<IpAddress> wanted = [];
+    private ImmutableHashSet<IpAddress> held = [];
+    private bool isPlanned;
+    private bool isSilent;
+    private Instant stalledUntil;
+    private Instant? wakesAt;
+
+    public NodeName Name { get; } = new($"n{number:0000}");
+
+    public IpAddress Address { get; } =
+        IpAddress.FromBytes([192, 168, (byte)(number / 250), (byte)((number % 250) + 1)]);
+
+    public MacAddress Mac { get; } = new((ulong)(0x0200_0000_0000 + number));
+
+    public bool HasPower { get; private set; } = true;
+
+    /// <summary>Whether its firewall drops echo requests.</summary>
+    public bool DropsPings { get; set; }
+
+    /// <summary>Whether another program has the speakers' port, as MetalLB's speaker during a change-over.</summary>
+    public bool HasPortTaken { get; set; }
+
+    public bool IsRunning => HasPower && protocol is not null;
+
+    public MembershipState? Membership => protocol?.State;
+
+    public ImmutableDictionary<IpAddress, NodeName> Owners => protocol!.Owners;
+
+    /// <summary>Addresses that it had to announce again, since another node had answered for them.</summary>
+    public IEnumerable<IpAddress> Disputed => protocol!.Disputed.Items.ToArray();
+
+    /// <summary>How the node at the other end answered.</summary>
+    public PingStatistics PingsOf(VirtualNode other) => protocol!.Pings[other.Name];
+
+    /// <summary>What the speaker answers ARP for.</summary>
+    public IReadOnlyCollection<IpAddress> Answered { get; private set; } = [];
+
+    /// <summary>Clocks are wrong by decades: one is in 1957, one in 2027 and one in 2097.</summary>
+    private long UnixMillis => 1_800_000_000_000 + (((number % 3) - 1) * 2_209_000_000_000);
+
+    /// <summary>The speaker's process begins without any memory.</summary>
+    public void Start()
+    {
+        HasPower = true;
+        inbox.Clear();
+        pending.Clear();
+        protocol = new(Name, new(), (ulong)cluster.Random.NextInt64(), UnixMillis);
+        (state, wakesAt) = (null, null);
+        (conflicts, wanted) = (new(new()), []);
+        planner = new(TimeSpan.FromSeconds(10), Name, cluster.Rebalances);
+        Hear(now => protocol.Handle(new MembershipInput.MembersSeen(
+            [
+                .. cluster.Nodes.Where(node => node != this)
+                    .Select(node => new Member(node.Name, new(node.Address, 7946))),
+            ]),
+            now, outbox));
+    }
+
+    /// <summary>The node is shut down in order: its speaker waits until others have taken over.</summary>
+    public void Leave() => Handle(new MembershipInput.Leaving());
+
+    /// <summary>The speaker's process is killed; the kernel goes on.</summary>
+    public void Kill()
+    {
+        (protocol, planner) = (null, null);
+        // The API server knows what it announced.
+        (held, Answered) = ([.. Answered], []);
+        cluster.Look(this);
+    }
+
+    public void PowerOff()
+    {
+        HasPower = false;
+        Kill();
+    }
+
+    /// <summary>The process does not run for a while; what comes waits in its sockets.</summary>
+    public void Stall(TimeSpan time)
+    {
+        (stalledUntil, wakesAt) = (cluster.Now + time, null);
+        Schedule(stalledUntil);
+    }
+
+    /// <summary>Something comes in.</summary>
+    public void Hear(Action<Instant> input)
+    {
+        inbox.Enqueue(input);
+        Schedule(cluster.Now);
+    }
+
+    /// <summary>Its kernel keeps the answer to a ping until the speaker does something else.</summary>
+    public void Handle(IpAddress from, ushort sequence)
+    {
+        var received = cluster.Now;
+        inbox.Enqueue(now => protocol?.Handle(new EchoReply(from, sequence, cluster.Now - received), now, outbox));
+    }
+
+    public void Handle(MembershipInput input) => Hear(now => protocol?.Handle(input, now, outbox));
+
+    public void Handle(PlacementInput input) => Hear(now =>
+    {
+        pending.Add(input);
+        Plan(now);
+    });
+
+    /// <summary>Somebody asks the link for an address. The kernel answers for the node's own at once.</summary>
+    public void Hear(IpAddress asked, Action answer)
+    {
+        if (asked == Address && HasPower)
+            answer();
+        else if (Answered.Contains(asked))
+            Hear(_ => AnswerIfOwn(asked, answer));
+    }
+
+    /// <summary>Somebody has an address that this node asked for.</summary>
+    public void Handle(IpAddress address, MacAddress owner) =>
+        Hear(now => conflicts.Handle(new ConflictInput.Answered(Link, address, owner), now, questions));
+
+    private void AnswerIfOwn(IpAddress asked, Action answer)
+    {
+        if (Answered.Contains(asked))
+            answer();
+    }
+
+    private void Schedule(Instant at)
+    {
+        var due = at < stalledUntil ? stalledUntil : at;
+        if (wakesAt <= due)
+            return;
+        wakesAt = due;
+        cluster.At(due, () =>
+        {
+            if (wakesAt == due)
+                Turn();
+        });
+    }
+
+    /// <summary>As the speaker's thread does it: all that has come is heard before anything is judged.</summary>
+    private void Turn()
+    {
+        wakesAt = null;
+        if (protocol is null)
+            return;
+        var now = new Instant((long)(cluster.Now.Nanoseconds * clockRate));
+        while (inbox.TryDequeue(out var input))
+            input(now);
+        protocol.OnDeadline(now, outbox);
+        Plan(now);
+        Serve(now);
+        foreach (var transmission in outbox.Items)
+            cluster.Send(this, transmission);
+        outbox.Clear();
+        var next = Instant.Earlier(protocol.NextDeadline, conflicts.NextDeadline)!.Value;
+        Schedule(new((long)Math.Ceiling(next.Nanoseconds / clockRate)));
+    }
+
+    /// <summary>As the announcer does it: it answers for nothing before it has asked who has it.</summary>
+    private void Serve(Instant now)
+    {
+        var hasNews = isPlanned || isSilent != protocol!.State.MustBeSilent;
+        if (hasNews)
+        {
+            (isPlanned, isSilent) = (false, protocol!.State.MustBeSilent);
+            wanted = isSilent ? [] :
+            [
+                .. planner!.Placements.Values.Where(placement => placement.Owner == Name)
+                    .SelectMany(placement => placement.Addresses),
+            ];
+            conflicts.Handle(new ConflictInput.Wanted(Link, wanted, held), now, questions);
+            if (wanted.Length > 0)
+                held = [];
+        }
+
+        conflicts.OnDeadline(now, questions);
+        if (conflicts.WithUnknownStations.Any())
+        {
+            ImmutableArray<IpAddress> others = [.. cluster.Nodes.Except([this]).Select(node => node.Address)];
+            conflicts.Handle(
+                new ConflictInput.NodesKnown(Link, others, ImmutableHashSet<IpAddress>.Empty), now, questions);
+        }
+
+        foreach (var question in questions.Items)
+            cluster.Ask(this, question.Address);
+        questions.Clear();
+        if (!(conflicts.TryTakeChanges() | hasNews))
+            return;
+        Answered = [.. wanted.Where(address => conflicts.VerdictOf(Link, address).IsAllowed)];
+        cluster.Look(this);
+    }
+
+    private bool IsTakenOver(IpAddress address) =>
+        protocol!.Owners.TryGetValue(address, out var owner) && owner != Name;
+
+    private void Plan(Instant now)
+    {
+        if (!ReferenceEquals(state, protocol!.State))
+        {
+            pending.Add(new PlacementInput.MembersHeard(protocol.State.Members)
+            {
+                HearsSpeakers = protocol.State.KnowsSpeakers,
+                HearsClaims = protocol.State.HearsClaims,
+            });
+        }
+
+        if (state is null)
+        {
+            pending.InsertRange(0, cluster.Facts);
+            if (!cluster.HasApiServer)
+                pending.Add(new PlacementInput.ContactLost());
+        }
+
+        state = protocol.State;
+        if (!ReferenceEquals(planner!.ClusterState.Owners, protocol.Owners))
+            pending.Add(new PlacementInput.OwnersHeard(protocol.Owners));
+        if (state.MustBeSilent || (pending.Count == 0 && !(planner.NextDeadline <= now)))
+            return;
+        isPlanned = true;
+        planner.Handle(pending, now, placements);
+        pending.Clear();
+        placements.Clear();
+        held = held.Union(planner.Unclaimed.Items.ToArray().Where(IsTakenOver));
+        if (planner.Unclaimed.Count > 0)
+            protocol.Handle(new MembershipInput.Claiming([.. planner.Unclaimed.Items]), now, outbox);
+        planner.Unclaimed.Clear();
+        if (planner.Released.Count > 0)
+            protocol.Handle(new MembershipInput.Releasing([.. planner.Released.Items]), now, outbox);
+        planner.Released.Clear();
+        foreach (var same in planner.Transfers.Items.ToArray().GroupBy(one => one.To, one => one.Address))
+            protocol.Handle(new MembershipInput.Transferring([.. same], same.Key), now, outbox);
+        planner.Transfers.Clear();
+        if (!ReferenceEquals(planner.ClusterState.Owners, protocol.Owners))
+            Plan(now);
+    }
+}

@@ -1,0 +1,164 @@
+using Clarion.Bfd;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Unit.Bfd;
+
+/// <summary>Two sessions that send each other packets in virtual time, 1 ms each way.</summary>
+public sealed class BfdSessionTests
+{
+    private static readonly BfdSettings Fast = new()
+    {
+        TransmitInterval = TimeSpan.FromMilliseconds(50),
+        ReceiveInterval = TimeSpan.FromMilliseconds(50),
+    };
+
+    private readonly PriorityQueue<Action, Instant> events = new();
+    private readonly Outbox<BfdPacket> outbox = new();
+    private readonly Random random = new(1);
+    private readonly List<(Instant At, bool IsLeft, BfdPacket Packet)> sent = [];
+    private BfdSession left = new(new(), 1, 1, Instant.Zero);
+    private BfdSession right = new(new(), 2, 2, Instant.Zero);
+    private Instant now = Instant.Zero;
+    private double loss;
+
+    [Fact]
+    public void Both_are_up_within_a_second_and_agree_on_the_intervals()
+    {
+        (left, right) = (new(Fast, 1, 1, now), new(Fast, 2, 2, now));
+        Run(1);
+        Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
+        Assert.Equal((150, 150), (left.DetectionTime.TotalMilliseconds, right.DetectionTime.TotalMilliseconds));
+
+        sent.Clear();
+        Run(60);
+        // Every 37.5 to 50 ms; no poll is left open.
+        var times = sent.Where(each => each.IsLeft).Select(each => each.At).ToList();
+        var gaps = times.Zip(times.Skip(1), (first, second) => (second - first).TotalMilliseconds).ToList();
+        Assert.InRange(gaps.Min(), 37.4, 40);
+        Assert.InRange(gaps.Max(), 47, 50.1);
+        Assert.DoesNotContain(sent, each => each.Packet.IsPoll);
+    }
+
+    [Fact]
+    public void A_silent_side_is_called_down_after_the_detection_time()
+    {
+        Run(5);
+        var last = now;
+        loss = 1;
+        Run(0.6);
+        Assert.Equal(BfdState.Up, left.State);
+        Run(0.4);
+        Assert.Equal((BfdState.Down, BfdDiagnostic.DetectionTimeExpired), (left.State, left.Diagnostic));
+        Assert.Null(left.PeerState);
+        Assert.InRange((now - last).TotalMilliseconds, 900, 1_001);
+        // Section 6.8.3: slowly, until it is heard again.
+        sent.Clear();
+        Run(10);
+        Assert.InRange(sent.Count, 20, 28);
+        loss = 0;
+        Run(2);
+        Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
+    }
+
+    [Fact]
+    public void Single_losses_do_no_harm()
+    {
+        (left, right) = (new(Fast, 1, 1, now), new(Fast, 2, 2, now));
+        Run(5);
+        loss = 0.01;
+        Run(600);
+        Assert.Equal((BfdState.Up, BfdDiagnostic.None), (left.State, left.Diagnostic));
+    }
+
+    [Fact]
+    public void Who_is_down_by_order_says_so_and_comes_back()
+    {
+        Run(5);
+        left.Enable(false, now);
+        Run(0.1);
+        Assert.Equal((BfdState.Down, BfdDiagnostic.NeighborSignaledDown), (right.State, right.Diagnostic));
+        Assert.Equal((BfdDiagnostic.AdministrativelyDown, BfdState.AdminDown), (left.Diagnostic, right.PeerState));
+        Run(10);
+        Assert.Equal(BfdState.AdminDown, left.State);
+        left.Enable(true, now);
+        Run(3);
+        Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
+    }
+
+    [Fact]
+    public void A_passive_side_waits_for_the_other_one()
+    {
+        left = new(new() { IsPassive = true }, 1, 1, now);
+        loss = 1;
+        Run(10);
+        Assert.DoesNotContain(sent, each => each.IsLeft);
+        loss = 0;
+        Run(3);
+        Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
+    }
+
+    [Fact]
+    public void A_poll_is_answered_at_once_and_nothing_is_allocated()
+    {
+        Run(5);
+        sent.Clear();
+        var poll = new BfdPacket
+        {
+            State = BfdState.Up,
+            IsPoll = true,
+            DetectMultiplier = 3,
+            MyDiscriminator = 2,
+            YourDiscriminator = 1,
+            DesiredMinTx = TimeSpan.FromMilliseconds(10),
+            RequiredMinRx = TimeSpan.FromMilliseconds(10),
+        };
+        left.Handle(poll, now);
+        outbox.Clear();
+        left.OnDeadline(now, outbox);
+        Assert.True(outbox.Items[0].IsFinal);
+
+        outbox.Clear();
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        left.Handle(poll, now);
+        left.OnDeadline(now, outbox);
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+    }
+
+    private void Run(double seconds)
+    {
+        var end = now + TimeSpan.FromSeconds(seconds);
+        while (true)
+        {
+            var due = Instant.Earlier(left.NextDeadline, right.NextDeadline) ?? end + TimeSpan.FromSeconds(1);
+            if (events.TryPeek(out var action, out var at) && at <= due && at <= end)
+            {
+                events.Dequeue();
+                now = at;
+                action();
+                continue;
+            }
+
+            if (due > end)
+                break;
+            now = due > now ? due : now;
+            Turn(left, right);
+            Turn(right, left);
+        }
+
+        now = end;
+    }
+
+    private void Turn(BfdSession from, BfdSession to)
+    {
+        if (!(from.NextDeadline <= now))
+            return;
+        outbox.Clear();
+        from.OnDeadline(now, outbox);
+        foreach (var packet in outbox.Items.ToArray())
+        {
+            sent.Add((now, from == left, packet));
+            if (random.NextDouble() >= loss)
+                events.Enqueue(() => to.Handle(packet, now), now + TimeSpan.FromMilliseconds(1));
+        }
+    }
+}

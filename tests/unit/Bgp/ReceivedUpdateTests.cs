@@ -1,0 +1,184 @@
+using Clarion.Bgp.Messages;
+using Clarion.Bgp.Update;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Unit.Bgp;
+
+/// <summary>The table of RFC 7606, and what has ended sessions of other speakers.</summary>
+public sealed class ReceivedUpdateTests
+{
+    private const string Origin = "400101 00 ";
+    private const string AsPath = "400206 0201 0000fde9 ";
+    private const string NextHop = "400304 0a000001 ";
+    private const string Good = Origin + AsPath + NextHop;
+
+    /// <summary>10.0.0.0/24.</summary>
+    private const string Route = "18 0a0000";
+
+    /// <summary>IPv6 unicast by way of 2001:db8::1, without its prefixes.</summary>
+    private const string Reach = "0002 01 10 20010db8000000000000000000000001 00";
+
+    [Theory]
+    [InlineData(Good, ErrorHandling.Fine)]
+    [InlineData(Good + "c00804 fde80001", ErrorHandling.Fine)]
+    // 3, c: flags.
+    [InlineData("800101 00 " + AsPath + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "400404 00000000", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "800804 fde80001", ErrorHandling.TreatAsWithdraw)]
+    // 3, d: what is missing.
+    [InlineData("", ErrorHandling.TreatAsWithdraw)]
+    [InlineData("800f03 000201", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(AsPath + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + AsPath, ErrorHandling.TreatAsWithdraw)]
+    // 3, g: what comes twice counts once, but for the routes.
+    [InlineData(Good + "400101 07", ErrorHandling.Fine)]
+    [InlineData(Good + "c02304 0000fde9 c02303 000000", ErrorHandling.Fine)]
+    [InlineData(Good + "800f03 000201 800f03 000201", ErrorHandling.SessionReset)]
+    // 3, h: the gravest counts.
+    [InlineData(Good + "400601 00 800403 000000 400601 00", ErrorHandling.TreatAsWithdraw)]
+    // 4: an attribute that is longer than all of them, one that has no length, and one that has no value.
+    [InlineData(Good + "c008ff fde80001", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "c008", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "d00800", ErrorHandling.TreatAsWithdraw)]
+    [InlineData("400100 " + AsPath + NextHop, ErrorHandling.TreatAsWithdraw)]
+    // 5.3: flags of those with the routes.
+    [InlineData(Good + "c00f03 000201", ErrorHandling.SessionReset)]
+    [InlineData(Good + "400e15" + Reach, ErrorHandling.SessionReset)]
+    public void A_fault_has_the_consequence_that_the_RFC_names(string attributes, ErrorHandling expected) =>
+        Check(attributes, expected);
+
+    [Theory]
+    // 7.1 to 7.4, RFC 7607 and RFC 9774.
+    [InlineData("400101 03 " + AsPath + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData("400102 0000 " + AsPath + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + "400200 " + NextHop, ErrorHandling.Fine)]
+    [InlineData(Origin + "400206 0202 0000fde9 " + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + "400206 0501 0000fde9 " + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + "400207 0201 0000fde9 02" + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + "400202 0200 " + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + "400206 0201 00000000 " + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + "400206 0101 0000fde9 " + NextHop, ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + AsPath + "400300 ", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + AsPath + "400303 0a0000 ", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Origin + AsPath + "400305 0a00000100 ", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "800403 000000", ErrorHandling.TreatAsWithdraw)]
+    // 7.5, 7.9, 7.10: nonsense from another AS.
+    [InlineData(Good + "400504 00000064", ErrorHandling.AttributeDiscard)]
+    [InlineData(Good + "800904 0a000001", ErrorHandling.AttributeDiscard)]
+    [InlineData(Good + "800a04 0a000001", ErrorHandling.AttributeDiscard)]
+    // 7.6 and 7.7.
+    [InlineData(Good + "400601 00", ErrorHandling.AttributeDiscard)]
+    [InlineData(Good + "c00706 fde90a000001", ErrorHandling.AttributeDiscard)]
+    // 7.8, 7.14, 7.15, RFC 8092, RFC 9234 (the incident of October 2025).
+    [InlineData(Good + "c00803 fde800", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "c00800", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "c01004 00000000", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "c01908 0000000000000000", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "c0200b 0000000000000000000000", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "c02303 000000", ErrorHandling.TreatAsWithdraw)]
+    // An attribute that nobody here knows, as those that reset sessions from far away in 2023.
+    [InlineData(Good + "e01703 ffffff", ErrorHandling.Fine)]
+    [InlineData(Good + "c01c00", ErrorHandling.Fine)]
+    [InlineData(Good + "c02803 010000 c08001 00", ErrorHandling.Fine)]
+    // Flow specifications and labeled routes without a length, which nobody asked for.
+    [InlineData(Good + "800e06 0001 85 00 00 00", ErrorHandling.Fine)]
+    [InlineData(Good + "800f04 0001 04 00", ErrorHandling.Fine)]
+    // 7.11 and 7.12: where the next hop ends is not known.
+    [InlineData("800e05 0002 01 ff 00" + Good, ErrorHandling.SessionReset)]
+    [InlineData("800e09 0002 01 04 0a000001 00" + Good, ErrorHandling.SessionReset)]
+    [InlineData("800e0a 0001 01 05 0a00000100 00" + Good, ErrorHandling.SessionReset)]
+    [InlineData("800e03 000201" + Good, ErrorHandling.SessionReset)]
+    [InlineData("800f02 0002" + Good, ErrorHandling.SessionReset)]
+    [InlineData("800e16" + Reach + "81" + Good, ErrorHandling.SessionReset)]
+    // RFC 4271 section 6.3.
+    [InlineData(Good + "400a00", ErrorHandling.TreatAsWithdraw)]
+    [InlineData(Good + "407f00", ErrorHandling.SessionReset)]
+    public void A_wrong_attribute_has_the_consequence_that_its_RFC_names(string attributes, ErrorHandling expected) =>
+        Check(attributes, expected);
+
+    [Theory]
+    [InlineData("400504 00000064", ErrorHandling.Fine)]
+    [InlineData("", ErrorHandling.TreatAsWithdraw)]
+    // 7.5, 7.9 and 7.10.
+    [InlineData("400503 000064", ErrorHandling.TreatAsWithdraw)]
+    [InlineData("400504 00000064 800904 0a000001 800a08 0a0000010a000002", ErrorHandling.Fine)]
+    [InlineData("400504 00000064 800905 0a00000100", ErrorHandling.TreatAsWithdraw)]
+    [InlineData("400504 00000064 800a06 0a0000010000", ErrorHandling.TreatAsWithdraw)]
+    [InlineData("400504 00000064 800a00", ErrorHandling.TreatAsWithdraw)]
+    public void Within_an_AS_more_attributes_count(string attributes, ErrorHandling expected) => Assert.Equal(
+        expected, ReceivedUpdate.Read(Messages.Update("", Good + attributes, Route), true, true).Handling);
+
+    [Theory]
+    [InlineData("400601 00", ErrorHandling.AttributeDiscard)]
+    [InlineData("400101 07", ErrorHandling.SessionReset)]
+    [InlineData("800e15" + Reach, ErrorHandling.SessionReset)]
+    public void A_fault_where_no_routes_are_found_may_hide_them(string attributes, ErrorHandling expected) =>
+        // RFC 7606 section 5.2.
+        Assert.Equal(expected, ReceivedUpdate.Read(Messages.Update(Route, attributes, ""), false, true).Handling);
+
+    [Fact]
+    public void The_order_of_attributes_does_not_matter()
+    {
+        string[] attributes = [Origin, AsPath.Replace("06 0201 0000", "04 0201 "), NextHop, "c01106 0201 0000fde9"];
+        for (var i = 0; i < 100; i++)
+        {
+            new Random(i).Shuffle(attributes);
+            var update = ReceivedUpdate.Read(Messages.Update("", string.Concat(attributes), Route), false, false);
+            Assert.Equal((ErrorHandling.Fine, 1), (update.Handling, update.AnnouncedCount));
+        }
+    }
+
+    [Fact]
+    public void A_path_may_be_as_long_as_a_message()
+    {
+        var path = string.Concat(Enumerable.Repeat($"02ff{string.Concat(Enumerable.Repeat("0000fde9", 255))}", 64));
+        var body = Messages.Update("", $"{Origin}{NextHop}5002 {path.Length / 2:x4} {path}", Route);
+        Assert.Equal(1, ReceivedUpdate.Read(body, false, true).AnnouncedCount);
+    }
+
+    [Fact]
+    public void The_peer_is_shown_the_attribute_that_ended_the_session() => Assert.Equal(
+        Messages.Hex("407f02 0102"),
+        ReceivedUpdate.Read(Messages.Update("", Good + "407f02 0102" + Origin, Route), false, true).Fault!.Data);
+
+    [Theory]
+    // Lengths beyond the message, and prefixes beyond an address.
+    [InlineData("ffff 0000", NotificationCode.MalformedAttributeList)]
+    [InlineData("0000 ffff", NotificationCode.MalformedAttributeList)]
+    [InlineData("0002 21 0a 0000", NotificationCode.InvalidNetworkField)]
+    [InlineData("0000 0000 21 0a000000 00", NotificationCode.InvalidNetworkField)]
+    [InlineData("0000 0000 18 0a00", NotificationCode.InvalidNetworkField)]
+    public void Where_routes_cannot_be_found_the_session_ends(string body, NotificationCode expected) =>
+        Assert.Equal(expected, ReceivedUpdate.Read(Messages.Hex(body), false, true).Fault?.Code);
+
+    [Theory]
+    [InlineData("0000 0000", IpFamily.IPv4)]
+    [InlineData("0000 0006 800f03 000201", IpFamily.IPv6)]
+    [InlineData("0000 0007 900f0003 000101", IpFamily.IPv4)]
+    [InlineData("0000 0006 800f03 001901", null)]
+    [InlineData("0004 18 0a0000 0000", null)]
+    public void The_end_of_all_routes_is_recognized(string body, IpFamily? expected) =>
+        Assert.Equal(expected, ReceivedUpdate.Read(Messages.Hex(body), false, true).EndOfRib);
+
+    [Fact]
+    public void Reading_allocates_nothing()
+    {
+        var routes = string.Concat(Enumerable.Range(0, 500).Select(i => $"20 0a00{i >> 8:x2}{i & 255:x2}"));
+        var body = Messages.Update("", Good, routes);
+        var count = ReceivedUpdate.Read(body, false, true).AnnouncedCount;
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        count += ReceivedUpdate.Read(body, false, true).AnnouncedCount;
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        Assert.Equal(1_000, count);
+    }
+
+    private static void Check(string attributes, ErrorHandling expected)
+    {
+        var update = ReceivedUpdate.Read(Messages.Update("", attributes, Route), false, true);
+
+        Assert.Equal(expected, update.Handling);
+        Assert.Equal(expected == ErrorHandling.SessionReset, update.Fault is not null);
+        Assert.Equal(expected < ErrorHandling.TreatAsWithdraw ? 1 : 0, update.AnnouncedCount);
+    }
+}

@@ -1,0 +1,91 @@
+using Clarion.Flows.Planning;
+using Clarion.Flows.Rules;
+using static Clarion.Flows.Rules.Statement;
+
+namespace Clarion.Tests.Unit.Flows;
+
+/// <summary>Does with a packet what a node's kernel would.</summary>
+internal sealed class RuleInterpreter
+{
+    private readonly Dictionary<string, Chain> chains;
+    private readonly Dictionary<string, Dictionary<UInt128, string?>> sets;
+
+    public RuleInterpreter(FlowPlan plan, int node)
+    {
+        var (name, addresses, _) = Plans.Node(node);
+        var table = FlowRules.Of(new(name, addresses[0], default, [], [new(1)]), [plan], 0);
+        chains = table.Chains.ToDictionary(chain => chain.Name);
+        sets = table.Sets.ToDictionary(
+            set => set.Name, set => (set.Elements ?? []).ToDictionary(each => Join(each.Values), each => each.Chain));
+    }
+
+    /// <returns>Whether it goes on in this node, and the copies that were sent to others.</returns>
+    public (bool IsAccepted, List<(int Node, Packet Packet)> Sent) Receive(Packet packet)
+    {
+        var sent = new List<(int, Packet)>();
+        return (chains.Count == 0 || Run("steer", packet, sent), sent);
+    }
+
+    private bool Run(string chain, Packet packet, List<(int, Packet)> sent)
+    {
+        foreach (var statement in chains[chain].Rules.SelectMany(rule => rule.TakeWhile(each => Holds(each, packet))))
+        {
+            switch (statement)
+            {
+                case SetTtl ttl:
+                    packet = packet with { Ttl = ttl.Value };
+                    break;
+                case Duplicate copy:
+                    // It lowers the TTL before routing only.
+                    Assert.True(chains["steer"].Hook!.Point == HookPoint.Prerouting);
+                    // The kernel does not check: 0 becomes 255.
+                    sent.Add(((int)copy.Neighbor.Value, packet with { Ttl = (packet.Ttl - 1) & 0xff }));
+                    break;
+                case Dispatch map:
+                    return Run(sets[map.Map.Name][Read(map.Key, packet)]!, packet, sent);
+                case GotoChain next:
+                    return Run(next.Chain, packet, sent);
+                case Accept or Drop:
+                    return statement is Accept;
+            }
+        }
+
+        return true;
+    }
+
+    private bool Holds(Statement statement, Packet packet) => statement switch
+    {
+        Match match => (match.Relation, (Read(match.Key, packet) & (match.Mask == 0 ? UInt128.MaxValue : match.Mask))
+                .CompareTo(match.Value))
+            is (Relation.Equal, 0) or (Relation.NotEqual, not 0) or (Relation.AtMost, <= 0) or (Relation.Above, > 0),
+        InSet each => sets[each.Set.Name].ContainsKey(Read(each.Key, packet)) != each.IsInverted,
+        Dispatch each => sets[each.Map.Name].ContainsKey(Read(each.Key, packet)),
+        _ => true,
+    };
+
+    private static UInt128 Read(Key key, Packet packet) => key.Modulus > 0 ? (uint)packet.Slot
+        : Join(key.Fields.Select(field => field switch
+        {
+            Field.Destination => Plans.Address.Value,
+            Field.Protocol => (uint)packet.Protocol,
+            Field.PacketType => packet.IsBroadcast ? 1u : 0u,
+            Field.Ttl => (uint)packet.Ttl,
+            Field.TcpFlags or Field.IcmpType => packet.FlagsOrType,
+            Field.ConntrackState => packet.IsInvalid ? 1u : 8u,
+            Field.ConntrackStatus => packet.IsTracked ? 8u : 0u,
+            _ => UInt128.One,
+        }));
+
+    private static UInt128 Join(IEnumerable<UInt128> values) => values.Aggregate((all, value) => (all << 32) | value);
+}
+
+internal sealed record Packet(IpProtocol Protocol, uint FlagsOrType = 0, bool IsInvalid = false)
+{
+    public int Slot { get; init; }
+
+    public int Ttl { get; init; } = 64;
+
+    public bool IsBroadcast { get; init; }
+
+    public bool IsTracked { get; init; }
+}

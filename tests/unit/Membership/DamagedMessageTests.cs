@@ -1,0 +1,67 @@
+using Clarion.Membership;
+using Clarion.Membership.Claims;
+using Clarion.Membership.Wire;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Unit.Membership;
+
+/// <summary>A speaker that has the key and says nonsense: a bug of another version, or a bad memory module.</summary>
+public sealed class DamagedMessageTests
+{
+    private static readonly NodeName[] Names = [new("a"), new("b"), new("c")];
+
+    private readonly System.Random random = new(11);
+    private readonly Outbox<Transmission> outbox = new();
+    private readonly MembershipProtocol protocol = new(Names[0], new(), seed: 1, unixMillisAtZero: 0);
+
+    [Fact]
+    public void Nothing_that_is_read_makes_the_protocol_throw_or_answer_with_more_than_a_few_datagrams()
+    {
+        var members = Names.Skip(1).Select((name, i) =>
+            new Member(name, new(IpAddress.FromBytes([10, 0, 0, (byte)(i + 1)]), 7946)));
+        var now = Instant.Zero;
+        protocol.Handle(new MembershipInput.MembersSeen([.. members]), now, outbox);
+        var (read, mostSent) = (0, 0);
+        for (var i = 0; i < 100_000; i++)
+        {
+            now += TimeSpan.FromMilliseconds(1);
+            protocol.OnDeadline(now, outbox);
+            outbox.Clear();
+            if (!GossipReader.TryRead(Damaged(), out var message, out _))
+                continue;
+            read++;
+            var from = new GossipEndpoint(IpAddress.FromBytes([10, 0, 0, (byte)random.Next(5)]), 7946);
+            protocol.Handle(new MembershipInput.Received(message!, from), now, outbox);
+            mostSent = Math.Max(mostSent, outbox.Count);
+            outbox.Clear();
+        }
+
+        Assert.InRange(read, 10_000, 100_000);
+        Assert.InRange(mostSent, 1, 50);
+        Assert.Equal(Names, protocol.State.Members.Keys);
+    }
+
+    private byte[] Damaged()
+    {
+        var (sender, node, nonce) = (Any(), Any(), (ulong)random.Next(20));
+        GossipMessage message = random.Next(7) switch
+        {
+            0 => new GossipMessage.Question(sender, nonce, node, (GossipSubject)random.Next(3)),
+            1 => new GossipMessage.Objection(sender, nonce),
+            2 => new GossipMessage.Gone(sender, node, (GossipSubject)random.Next(3)),
+            3 => new GossipMessage.Digest(sender, nonce),
+            4 => new GossipMessage.Pull(sender, nonce),
+            5 => new GossipMessage.Leaving(sender, nonce),
+            _ => new GossipMessage.Claimed(
+                sender, nonce, random.Next(3), random.Next(4),
+                [new Claim(new(IpFamily.IPv4, nonce), node, (long)nonce)]),
+        };
+        var buffer = new byte[GossipWriter.LengthMax];
+        var datagram = buffer[..GossipWriter.Write(message, buffer)];
+        for (var flips = random.Next(3); flips > 0; flips--)
+            datagram[random.Next(datagram.Length)] = (byte)random.Next(256);
+        return datagram;
+    }
+
+    private NodeName Any() => Names[random.Next(Names.Length)];
+}

@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+using Clarion.Membership.Claims;
+using Clarion.Membership.Wire;
+using Clarion.Primitives;
+using FsCheck;
+using FsCheck.Fluent;
+
+namespace Clarion.Tests.Unit.Membership;
+
+/// <summary>What speakers write, speakers read; and nothing else does any harm.</summary>
+public sealed class GossipCodecTests
+{
+    private static readonly NodeName Sender = new("node-a");
+
+    public static TheoryData<GossipMessage> Messages =>
+    [
+        new GossipMessage.Question(Sender, 7, new("node-b"), GossipSubject.Speaker),
+        new GossipMessage.Objection(Sender, ulong.MaxValue),
+        new GossipMessage.Gone(Sender, new("b"), GossipSubject.Node),
+        new GossipMessage.Leaving(Sender, 3),
+        new GossipMessage.Digest(Sender, 0x0102030405060708),
+        new GossipMessage.Pull(new(new string('n', 253)), 1),
+    ];
+
+    [Theory]
+    [MemberData(nameof(Messages))]
+    public void A_message_is_read_as_it_was_written(GossipMessage message)
+    {
+        Assert.True(GossipReader.TryRead(Write(message), out var read, out var fault));
+        Assert.Equal((message, GossipFault.None), (read, fault));
+    }
+
+    [Fact]
+    public void Every_kind_is_in_these_tests() => Assert.Equal(
+        Enum.GetValues<GossipKind>().Except([GossipKind.Claimed]), Messages.Select(row => row.Data.Kind).Order());
+
+    [Fact]
+    public void Claims_are_split_into_datagrams_that_fit_and_none_is_lost()
+    {
+        var names = Gen.Elements("a", "node-b", new string('c', 253));
+        var claims = from owner in names
+                     from epoch in Gen.Choose(1, 3)
+                     from address in Gen.Choose(0, int.MaxValue)
+                     from isV6 in Gen.Elements(true, false)
+                     select new Claim(
+                         new(isV6 ? IpFamily.IPv6 : IpFamily.IPv4, (UInt128)address), new(owner), epoch);
+        Prop.ForAll(claims.ListOf().ToArbitrary(), list =>
+        {
+            var parts = GossipWriter.Split(list);
+            var read = new List<Claim>();
+            for (var i = 0; i < parts.Length; i++)
+            {
+                var datagram = Write(new GossipMessage.Claimed(Sender, 9, i, parts.Length, parts[i]));
+                Assert.True(GossipReader.TryRead(datagram, out var message, out _));
+                var claimed = Assert.IsType<GossipMessage.Claimed>(message);
+                Assert.Equal((9UL, i, parts.Length), (claimed.Nonce, claimed.Part, claimed.PartCount));
+                read.AddRange(claimed.Items);
+            }
+
+            Assert.Equal(list.OrderBy(Key), read.OrderBy(Key));
+        }).QuickCheckThrowOnFailure();
+
+        static (string, long, UInt128, IpFamily) Key(Claim claim) =>
+            (claim.Owner.Value, claim.Epoch, claim.Address.Value, claim.Address.Family);
+    }
+
+    [Fact]
+    public void A_takeover_of_2500_addresses_is_told_in_15_datagrams()
+    {
+        var claims = Enumerable.Range(0, 2_500)
+            .Select(number => new Claim(new(IpFamily.IPv4, (UInt128)number), Sender, 5)).ToImmutableArray();
+
+        Assert.Equal(15, GossipWriter.Split(claims).Length);
+    }
+
+    [Fact]
+    public void No_cut_or_damaged_message_throws()
+    {
+        var random = new System.Random(5);
+        foreach (var row in Messages)
+        {
+            var datagram = Write(row.Data);
+            for (var length = 0; length < datagram.Length; length++)
+                Assert.False(GossipReader.TryRead(datagram.AsSpan(0, length), out _, out _));
+        }
+
+        var claims = GossipWriter.Split(Enumerable.Range(0, 50)
+            .Select(number => new Claim(new(IpFamily.IPv6, (UInt128)number), Sender, number)));
+        var whole = Write(new GossipMessage.Claimed(Sender, 9, 0, 1, claims[0]));
+        for (var i = 0; i < 20_000; i++)
+        {
+            var damaged = whole.ToArray();
+            for (var flips = random.Next(1, 5); flips > 0; flips--)
+                damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
+            _ = GossipReader.TryRead(damaged, out _, out _);
+        }
+    }
+
+    private static byte[] Write(GossipMessage message)
+    {
+        var buffer = new byte[GossipWriter.LengthMax];
+        return buffer[..GossipWriter.Write(message, buffer)];
+    }
+}

@@ -1,0 +1,35 @@
+using Clarion.Neighbors.Interfaces;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Unit.Neighbors.Interfaces;
+
+public sealed class HostSettingsTests
+{
+    private static readonly IpAddress Announced = Stations.Ip("10.9.0.200");
+
+    [Theory]
+    [InlineData("eth0 1 2 2", "kube-ipvs0 10.9.0.200", "")]
+    [InlineData("eth0 0 2 2", "kube-ipvs0 10.9.0.200", "StrictArpOff eth0 has arp_ignore=0 and arp_announce=2")]
+    [InlineData("eth0 1 0 2", "kube-ipvs0 10.9.0.201", "StrictArpOff eth0 has arp_ignore=1 and arp_announce=0")]
+    [InlineData("eth0 0 0 2", "eth0 10.9.0.1", "")]
+    [InlineData("eth0 0 0 1", "eth0 10.9.0.1", "")]
+    [InlineData("eth0 0 0 1;eth1 0 0 2", "eth0 10.9.0.1", "ReversePathStrict rp_filter=1 on eth0")]
+    [InlineData("eth0 0 0 0;eth1 0 0 2", "eth0 10.9.0.1", "")]
+    [InlineData("eth0 0 0 2", "eth0 10.9.0.200", "AddressOnInterface 10.9.0.200 is on eth0")]
+    public void Each_setting_that_spoils_layer_2_is_found(string uplinks, string address, string expected)
+    {
+        var words = address.Split(' ');
+        var settings = new HostSettings(
+            [.. uplinks.Split(';').Select(Parse)], [(words[0], Stations.Ip(words[1]))]);
+
+        var found = settings.FindProblems(new HashSet<IpAddress> { Announced });
+
+        Assert.Equal(expected, string.Join(';', found.Select(each => $"{each.Problem} {each.Detail}")));
+    }
+
+    private static UplinkSettings Parse(string text)
+    {
+        var words = text.Split(' ');
+        return new(words[0], int.Parse(words[1], null), int.Parse(words[2], null), int.Parse(words[3], null));
+    }
+}

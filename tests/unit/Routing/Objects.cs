@@ -1,0 +1,187 @@
+using Clarion.Api.Core;
+using Clarion.Api.Discovery;
+using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
+using Clarion.Model.Selectors;
+using Clarion.Routing;
+using Clarion.Routing.Exposure;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Tests.Unit.Routing;
+
+/// <summary>A small cluster with Gateways.</summary>
+internal sealed class Objects
+{
+    private readonly Dictionary<ObjectKey, Service> services = [];
+    private readonly List<EndpointSlice> slices = [];
+
+    public List<GatewayClass> Classes { get; } =
+    [
+        new() { Metadata = new() { Name = "clarion" }, Spec = new(Translator.ControllerName) },
+        new() { Metadata = new() { Name = "other" }, Spec = new("example.com/other") },
+    ];
+
+    public List<Gateway> Gateways { get; } = [];
+
+    public List<HttpRoute> Routes { get; } = [];
+
+    public List<GrpcRoute> GrpcRoutes { get; } = [];
+
+    public List<StreamRoute> TlsRoutes { get; } = [];
+
+    public List<StreamRoute> TcpRoutes { get; } = [];
+
+    public List<StreamRoute> UdpRoutes { get; } = [];
+
+    public List<ListenerSet> ListenerSets { get; } = [];
+
+    public List<BackendTlsPolicy> Policies { get; } = [];
+
+    public List<ReferenceGrant> Grants { get; } = [];
+
+    /// <summary>The ConfigMaps that have some.</summary>
+    public Dictionary<ObjectKey, string> Authorities { get; } = [];
+
+    /// <summary>The Secrets that have one.</summary>
+    public Dictionary<ObjectKey, TlsCertificate> Certificates { get; } = [];
+
+    /// <summary>See <see cref="GatewayObjects.VersionOfBackends"/>.</summary>
+    public object? VersionOfBackends { get; set; }
+
+    /// <param name="translator">Null: one that knows nothing yet.</param>
+    public Translation Translate(Translator? translator = null) => (translator ?? new()).Update(new()
+    {
+        Classes = Classes,
+        Gateways = Gateways,
+        HttpRoutes = Routes,
+        GrpcRoutes = GrpcRoutes,
+        TlsRoutes = TlsRoutes,
+        TcpRoutes = TcpRoutes,
+        UdpRoutes = UdpRoutes,
+        ListenerSets = ListenerSets,
+        BackendTlsPolicies = Policies,
+        Grants = Grants,
+        LabelsOfNamespace = name => LabelSet.Of([new("name", name)]),
+        FindService = key => services.GetValueOrDefault(key),
+        SlicesOfService = key => slices.Where(slice => slice.Metadata.Namespace == key.Namespace
+            && slice.Metadata.Labels![EndpointSlice.ServiceNameLabel] == key.Name),
+        FindCertificate = Certificates.GetValueOrDefault,
+        FindAuthorities = Authorities.GetValueOrDefault,
+        ProxyPortOf = (_, port) => 20_000 + port,
+        VersionOfBackends = VersionOfBackends,
+    });
+
+    /// <summary>A Gateway that has an address, with its listeners as <c>PORT HOSTNAME</c>.</summary>
+    public Objects Gateway(string name, params string[] listeners) => Gateway(name, null, listeners);
+
+    public Objects Gateway(string name, AllowedRoutes? allowed, params string[] listeners)
+    {
+        var gateway = new Gateway
+        {
+            Metadata = new() { Namespace = "a", Name = name, Generation = 3, Uid = $"uid-{name}" },
+            Spec = new()
+            {
+                GatewayClassName = "clarion",
+                Listeners =
+                [
+                    .. listeners.Select((text, number) => new Listener
+                    {
+                        Name = $"l{number}",
+                        Protocol = "HTTP",
+                        Port = int.Parse(text.Split(' ')[0], null),
+                        Hostname = text.Split(' ').ElementAtOrDefault(1),
+                        AllowedRoutes = allowed,
+                    }),
+                ],
+            },
+        };
+        Gateways.Add(gateway);
+        services[GatewayService.KeyOf(gateway)] =
+            GatewayService.Of(gateway, ExposedPort.Of(gateway.Spec.Listeners)) with
+            {
+                Status = new() { LoadBalancer = new([new("192.0.2.1")]) },
+            };
+        return this;
+    }
+
+    /// <summary>Changes the listeners of the last Gateway.</summary>
+    public Objects Listeners(Func<Listener, Listener> change) =>
+        Spec(spec => spec with { Listeners = [.. spec.Listeners.Select(change)] });
+
+    /// <summary>Changes the last Gateway.</summary>
+    public Objects Spec(Func<GatewaySpec, GatewaySpec> change)
+    {
+        Gateways[^1] = Gateways[^1] with { Spec = change(Gateways[^1].Spec) };
+        return this;
+    }
+
+    public void ChangeService(string name, Func<ServiceSpec, ServiceSpec> change) =>
+        services[new("a", name)] = services[new("a", name)] with { Spec = change(services[new("a", name)].Spec) };
+
+    /// <summary>A Service with a pod for each address, on port 80, where they listen on 8080.</summary>
+    public Objects Service(string name, params string[] addresses)
+    {
+        services[new("a", name)] = new()
+        {
+            Metadata = new() { Namespace = "a", Name = name },
+            Spec = new() { Ports = [new("http", "TCP", 80)] },
+        };
+        slices.Add(new()
+        {
+            Metadata = new()
+            {
+                Namespace = "a",
+                Name = $"{name}-1",
+                Labels = new Dictionary<string, string> { [EndpointSlice.ServiceNameLabel] = name },
+            },
+            AddressType = "IPv4",
+            Ports = [new("http", "TCP", 8080)],
+            Endpoints = [.. addresses.Select(address => new Endpoint(Addresses: [address]))],
+        });
+        return this;
+    }
+
+    public void Slice(EndpointSlice slice) => slices.Add(slice);
+
+    /// <summary>Takes away a Service with its pods.</summary>
+    public Objects WithoutService(string name)
+    {
+        services.Remove(new("a", name));
+        slices.RemoveAll(slice => slice.Metadata.Labels![EndpointSlice.ServiceNameLabel] == name);
+        return this;
+    }
+
+    public Objects Route(
+        string name, string gateway, string[] hostnames, HttpRouteRule rule, string space = "a", int age = 0)
+    {
+        Routes.Add(new()
+        {
+            Metadata = new()
+            {
+                Namespace = space,
+                Name = name,
+                Generation = 7,
+                CreationTimestamp = DateTimeOffset.UnixEpoch.AddDays(-age),
+            },
+            Spec = new() { ParentRefs = [new(gateway, Namespace: "a")], Hostnames = hostnames, Rules = [rule] },
+        });
+        return this;
+    }
+
+    public static void Shuffle<T>(Random random, List<T> items)
+    {
+        var shuffled = items.ToArray();
+        random.Shuffle(shuffled);
+        items.Clear();
+        items.AddRange(shuffled);
+    }
+
+    public static string TextOf(Condition condition) => $"{condition.Type} {condition.Status} {condition.Reason}";
+
+    /// <summary>A rule for a path, by default a prefix, with one backend.</summary>
+    public static HttpRouteRule To(string backend, string path = "/", string type = "PathPrefix") => new()
+    {
+        Matches = [new(new(type, path))],
+        BackendRefs = [new(backend, Port: 80)],
+    };
+}
