@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Clarion.Testing.Sources;
 
 /// <summary>The clone of the repository that this program was built from.</summary>
@@ -8,16 +6,15 @@ public static class SourceTree
     /// <summary>What a build for continuous integration writes for the root in the paths of its sources.</summary>
     private const string MappedRoot = "/_/";
 
-    private static readonly Lazy<string> Published = new(Publish);
-
     /// <summary>The root of the clone.</summary>
     public static string Root { get; } = FindRoot();
 
     /// <summary>
-    /// The program as it ships. Who first asks for it makes it, unless it is made from the sources as they are; ./test
-    /// does so before the tests begin.
+    /// The path of the <c>clarion</c> executable under test. The environment variable <c>CLARION_EXECUTABLE</c> selects
+    /// one, such as the Native AOT build. The default is the ordinary build.
     /// </summary>
-    public static string Program => Published.Value;
+    public static string Program =>
+        Environment.GetEnvironmentVariable("CLARION_EXECUTABLE") ?? Built("src/Clarion", "clarion");
 
     /// <summary>A program of this clone, built in the configuration of the program that asks.</summary>
     /// <param name="project">The folder of its project, below the root.</param>
@@ -33,17 +30,6 @@ public static class SourceTree
     public static string FolderOf(string source) => Path.GetDirectoryName(
         source.StartsWith(MappedRoot, StringComparison.Ordinal)
             ? Path.Combine(Root, source[MappedRoot.Length..]) : source)!;
-
-    private static string Publish()
-    {
-        var start = new ProcessStartInfo(Path.Combine(Root, "build/publish")) { RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        var program = process.StandardOutput.ReadToEnd().Trim();
-        process.WaitForExit();
-        return process.ExitCode == 0
-            ? program
-            : throw new InvalidOperationException("build/publish failed; what it wrote says why");
-    }
 
     private static string FindRoot()
     {
