@@ -25,26 +25,19 @@ internal static class Parser
             : throw new FormatException($"is not a whole number from {min} to {max}");
 
     /// <summary>
-    /// A duration as Go writes it in one unit: 500ms, 10s, 1m30s is not needed. At most a year: sums with the present
-    /// stay far from the end of time.
+    /// Parses a Go duration such as 500ms or 1m30s, from 0 to one year. The maximum keeps deadlines from overflowing.
     /// </summary>
+    /// <exception cref="FormatException">The text is not a duration, or the duration is out of range.</exception>
     public static TimeSpan Duration(string text)
     {
-        var (number, unit) = text switch
-        {
-            "0" => ("0", TimeSpan.Zero),
-            [.. var n, 'm', 's'] => (n, TimeSpan.FromMilliseconds(1)),
-            [.. var n, 's'] => (n, TimeSpan.FromSeconds(1)),
-            [.. var n, 'm'] => (n, TimeSpan.FromMinutes(1)),
-            [.. var n, 'h'] => (n, TimeSpan.FromHours(1)),
-            _ => ("", TimeSpan.Zero),
-        };
-        if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count)
-            || !double.IsFinite(count))
+        if (!GoDuration.TryParse(text, out var parsed))
             throw new FormatException("is not a duration; use for example 500ms, 10s or 1m");
-        return count * unit.TotalHours <= LongestHours
-            ? unit * count
-            : throw new FormatException($"is longer than the maximum of {LongestHours}h");
+        if (parsed.Nanoseconds < 0)
+            throw new FormatException("is negative; use 0 or a positive duration");
+        var duration = parsed.ToTimeSpan();
+        if (duration > TimeSpan.FromHours(LongestHours))
+            throw new FormatException($"is longer than the maximum of {LongestHours}h");
+        return duration;
     }
 
     public static Func<string, TimeSpan> DurationBetween(TimeSpan min, TimeSpan max) => text =>

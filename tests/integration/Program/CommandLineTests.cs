@@ -25,8 +25,13 @@ public sealed class CommandLineTests
         "controller --orphan-grace NaNs",
         "--orphan-grace: 'NaNs' is not a duration; use for example 500ms, 10s or 1m")]
     [InlineData(
+        "controller --orphan-grace 8760h1s",
+        "--orphan-grace: '8760h1s' is longer than the maximum of 8760h")]
+    [InlineData(
         "controller --orphan-grace 9999999h",
-        "--orphan-grace: '9999999h' is longer than the maximum of 8760h")]
+        "--orphan-grace: '9999999h' is not a duration; use for example 500ms, 10s or 1m")]
+    [InlineData(
+        "controller --orphan-grace=-1s", "--orphan-grace: '-1s' is negative; use 0 or a positive duration")]
     [InlineData(
         "controller --health-probe-port 70000",
         "--health-probe-port: '70000' is not a whole number from 1 to 65535")]
@@ -62,6 +67,8 @@ public sealed class CommandLineTests
     [InlineData("500ms", 500)]
     [InlineData("1.5s", 1_500)]
     [InlineData("2m", 120_000)]
+    [InlineData("1m30s", 90_000)]
+    [InlineData("2000us", 2)]
     [InlineData("8760h", 31_536_000_000)]
     public void Durations_are_read_as_go_writes_them(string text, long milliseconds) =>
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Parser.Duration(text));
