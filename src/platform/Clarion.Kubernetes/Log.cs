@@ -26,6 +26,10 @@ internal static partial class Log
     [LoggerMessage(1014, LogLevel.Error, "Watching {Resource} failed because of a bug in Clarion; starting over")]
     public static partial void FollowingFailed(this ILogger logger, string resource, Exception exception);
 
+    [LoggerMessage(1015, LogLevel.Information,
+        "Using LIST and WATCH for {Resource} because the streaming list failed: {Problem}")]
+    public static partial void FellBackToList(this ILogger logger, string resource, string problem);
+
     [LoggerMessage(1020, LogLevel.Warning,
         "More than {Limit} Events are queued; dropping new ones until the queue drains")]
     public static partial void EventsAreDropped(this ILogger logger, int limit);

@@ -91,6 +91,12 @@ internal static class ClientLimits
     public static readonly TimeSpan WatchSilenceMaxInitially = TimeSpan.FromSeconds(15);
 
     /// <summary>
+    /// Timeout for a whole streaming list. A server that ignores <c>sendInitialEvents</c> never sends the closing
+    /// bookmark, and its stream is never silent if the objects change often.
+    /// </summary>
+    public static readonly TimeSpan StreamingListTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>
     /// A watch that breaks so soon after its connection's last sign of life goes on where it stopped: an API server
     /// cannot be replaced by another one in less without refusing connections meanwhile.
     /// </summary>

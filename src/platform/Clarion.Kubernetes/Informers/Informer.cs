@@ -21,6 +21,7 @@ public sealed class Informer<T>(
     private string? position;
     private bool refusesWatchList;
     private bool listsNext;
+    private string? streamingProblem;
     private int failures;
     private int absences;
 
@@ -121,29 +122,57 @@ public sealed class Informer<T>(
     {
         if (position is null && listsNext)
         {
+            var cause = streamingProblem;
+            streamingProblem = null;
             if (await ListAsync(cancellationToken) is { } problem)
                 return Failed(problem);
+            if (cause is not null)
+                health.ReportListFallback(cause);
             listsNext = refusesWatchList;
         }
 
         var resumedAt = position;
+        // Set in advance, so that every failure of the streaming list leads to a LIST, even an unforeseen one.
+        if (resumedAt is null)
+            listsNext = true;
         var request = new ApiRequest(ApiOperation.Of("watch", Kind, new(scope.Namespace ?? "", "")))
         {
             Query = QueryFrom(resumedAt),
         };
         var opened = await health.IterateUntilAsync(client.Requester.OpenAsync(request, cancellationToken));
         if (!opened.TryGet(out var watch, out var error))
-        {
-            if (resumedAt is null && error.Reason is ApiErrorReason.Invalid or ApiErrorReason.BadRequest)
-                (refusesWatchList, listsNext) = (true, true);
-            return Failed(error);
-        }
+            return resumedAt is null ? OnStreamingListFailed(error) : Failed(error);
 
-        if (absences > 0)
-            client.KindArrival.Tell();
-        (absences, versionsMissed) = (0, 0);
+        MarkKindServed();
         using (watch)
             return await ReadAsync(watch, request.Operation, resumedAt, cancellationToken);
+    }
+
+    private void MarkKindServed()
+    {
+        if (absences > 0)
+            client.KindArrival.Tell();
+        absences = 0;
+        versionsMissed = 0;
+    }
+
+    /// <summary>
+    /// Handles a streaming list that did not complete. The informer stays healthy and sends the LIST immediately,
+    /// unless the error shows that any request would fail now.
+    /// </summary>
+    /// <param name="error">The server's error, or null if the stream lacked the initial-events-end bookmark.</param>
+    /// <returns>How long to wait before the LIST.</returns>
+    private TimeSpan OnStreamingListFailed(ApiError? error)
+    {
+        // A missing CRD is no failure of streaming: the resource cannot be listed either.
+        if (error?.Reason == ApiErrorReason.KindNotServed)
+            listsNext = false;
+        if (error is { Code: 0 } or { Reason: ApiErrorReason.KindNotServed or ApiErrorReason.TooManyRequests })
+            return Failed(error);
+        if (error?.Reason is ApiErrorReason.Invalid or ApiErrorReason.BadRequest)
+            refusesWatchList = true;
+        streamingProblem = error?.Message ?? "the API server did not send the initial-events-end bookmark";
+        return TimeSpan.Zero;
     }
 
     /// <summary>Reads a complete view by pages, where the API server does not stream one.</summary>
@@ -161,6 +190,7 @@ public sealed class Informer<T>(
                 return error;
             }
 
+            MarkKindServed();
             foreach (var item in page.Items)
             {
                 Cache.Put(item);
@@ -171,8 +201,10 @@ public sealed class Informer<T>(
         }
         while (page.Continue is not null);
         Cache.EndView();
+        // RBAC can allow list and forbid watch. Only a successful watch clears that error.
+        if (health.Error?.Reason != ApiErrorReason.Forbidden)
+            health.Works(Cache.Store.Count);
         Cache.SignalSubscribers();
-        health.Works(Cache.Store.Count);
         position = page.ResourceVersion;
         return null;
     }
@@ -202,7 +234,10 @@ public sealed class Informer<T>(
         var goesOn = await reader.ReadAsync(watch, operation, resumedAt, cancellationToken);
         Cache.AbandonView();
         position = goesOn && reader.IsPastInitial ? reader.ResourceVersion : null;
-        listsNext |= !goesOn && !reader.IsPastInitial && reader.Error is null;
+        if (!reader.IsPastInitial)
+            return OnStreamingListFailed(reader.Error);
+        if (resumedAt is null)
+            listsNext = false;
         if (reader.Error is { Reason: not ApiErrorReason.Expired } error)
             return Failed(error);
         failures = Instant.Now(time) - begin < ClientLimits.WatchShortLife ? failures + 1 : 0;

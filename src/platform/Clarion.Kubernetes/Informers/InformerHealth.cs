@@ -13,6 +13,7 @@ internal sealed class InformerHealth(string resource, TimeProvider time, ILogger
     private readonly HashSet<(ObjectKey Key, string? Version)> told = [];
     private ApiError? problem;
     private bool wasComplete;
+    private bool hasLoggedListFallback;
     private Task? tick;
     private long lastIteration = Instant.Now(time).Nanoseconds;
 
@@ -35,6 +36,14 @@ internal sealed class InformerHealth(string resource, TimeProvider time, ILogger
         if (!wasComplete)
             logger.Synced(resource, count);
         wasComplete = true;
+    }
+
+    /// <summary>Logs, once per informer, that a LIST succeeded after a streaming list had failed.</summary>
+    public void ReportListFallback(string cause)
+    {
+        if (!hasLoggedListFallback)
+            logger.FellBackToList(resource, cause);
+        hasLoggedListFallback = true;
     }
 
     /// <summary>Waits for something until the next tick.</summary>

@@ -30,6 +30,7 @@ internal sealed class WatchReader<T>(ObjectKind<T> kind, Cache<T> cache, Informe
         (ResourceVersion, IsPastInitial) = (resumedAt ?? "", resumedAt is not null);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(watch.Replaced, cancellationToken);
         var lastLine = Instant.Now(time);
+        var initialDeadline = lastLine + ClientLimits.StreamingListTimeout;
         var isSilent = false;
         try
         {
@@ -51,6 +52,8 @@ internal sealed class WatchReader<T>(ObjectKind<T> kind, Cache<T> cache, Informe
                 watch.Reader.AdvanceTo(rest.Start, rest.End);
                 if (read.IsCompleted)
                     return true;
+                if (!IsPastInitial && lastLine > initialDeadline)
+                    return false;
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

@@ -14,6 +14,7 @@ public sealed class InformerOnScriptTests : IAsyncDisposable
     private const int NotFollowing = 1010;
     private const int FollowingAgain = 1011;
     private const int ObjectIsUnreadable = 1013;
+    private const int FellBackToList = 1015;
     private const string WatchList = "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
 
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
@@ -60,6 +61,88 @@ public sealed class InformerOnScriptTests : IAsyncDisposable
         Assert.Equal("GET /api/v1/configmaps?limit=500", server.Requests[1]);
         Assert.Equal("GET /api/v1/configmaps?limit=500&continue=next", server.Requests[2]);
         Assert.EndsWith("&resourceVersion=20", server.Requests[3], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(400)]
+    [InlineData(403)]
+    [InlineData(404)]
+    [InlineData(410)]
+    [InlineData(429)]
+    [InlineData(500)]
+    [InlineData(503)]
+    [InlineData(504)]
+    public async Task Informer_falls_back_to_list_after_an_http_error(int code)
+    {
+        server.Then(code, """{"message":"no streaming"}""");
+        await AssertFallbackAsync();
+    }
+
+    [Theory]
+    [InlineData(500, "InternalError")]
+    [InlineData(410, "Expired")]
+    [InlineData(504, "Timeout")]
+    public async Task Informer_falls_back_to_list_after_an_error_event_and_stays_healthy(int code, string reason)
+    {
+        server.Then(new ScriptedStream().Event("ADDED", "deleted", 4).Error(code, reason));
+        await AssertFallbackAsync();
+        Assert.Empty(log.Texts(NotFollowing));
+        Assert.Contains("no more", Assert.Single(log.Texts(FellBackToList)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ends")]
+    [InlineData("breaks")]
+    [InlineData("has an invalid line")]
+    public async Task Informer_falls_back_to_list_if_the_stream_stops_before_the_end_bookmark(string failure)
+    {
+        var stream = new ScriptedStream().Event("ADDED", "deleted", 4).Bookmark(5);
+        if (failure == "ends")
+            stream.End();
+        else if (failure == "breaks")
+            stream.Break();
+        else
+            stream.Write("<html>\n");
+        server.Then(stream);
+        await AssertFallbackAsync();
+    }
+
+    [Fact]
+    public async Task Informer_falls_back_to_list_if_the_request_is_reset()
+    {
+        server.ThenBreaks();
+        await AssertFallbackAsync();
+    }
+
+    [Fact]
+    public async Task Informer_falls_back_to_list_if_a_busy_server_ignores_the_streaming_parameter()
+    {
+        var stream = new ScriptedStream().Event("ADDED", "0", 1);
+        server.Then(stream).Then(200, Page("a", 5, "", 20));
+        using var feed = new InformerFeed<ConfigMap>(Start());
+        // An event arrives every 10 s for 70 s, so the stream is never idle.
+        for (var count = 1; count <= 7; count++)
+        {
+            await feed.UntilAsync(f => f.View.Count == count, Cancel);
+            Assert.Single(server.Requests);
+            time.Advance(TimeSpan.FromSeconds(10));
+            stream.Event("ADDED", $"{count}", count + 1);
+        }
+
+        await feed.UntilAsync(f => f.IsSynced, Cancel);
+        Assert.Equal("GET /api/v1/configmaps?limit=500", server.Requests[1]);
+    }
+
+    [Fact]
+    public async Task Informer_tries_streaming_again_at_the_next_relist()
+    {
+        server.Then(new ScriptedStream().Error(500, "InternalError"))
+            .Then(200, Page("a", 5, "", 20))
+            .Then(new ScriptedStream().Error(410, "Expired"))
+            .Then(new ScriptedStream().Event("ADDED", "b", 30).InitialEnd(31));
+        using var feed = new InformerFeed<ConfigMap>(Start());
+        await PassingAsync(feed.UntilAsync(f => f.View.ContainsKey(new("t", "b")), Cancel));
+        Assert.EndsWith(WatchList, server.Requests[3], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -169,7 +252,8 @@ public sealed class InformerOnScriptTests : IAsyncDisposable
     [Fact]
     public async Task An_api_server_that_asks_to_wait_for_an_hour_is_asked_again_after_half_a_minute()
     {
-        server.Then(429, """{"reason":"TooManyRequests","code":429}""", retryAfterSeconds: 3600).Then(Synced());
+        server.Then(429, """{"reason":"TooManyRequests","code":429}""", retryAfterSeconds: 3600)
+            .Then(200, Page("a", 5, "", 20));
         using var feed = new InformerFeed<ConfigMap>(Start());
         await server.ArrivedAsync(Cancel);
         await time.WhenWaitingForAsync(span => span > ClientLimits.HeartbeatInterval && span != OpenTimeout, Cancel);
@@ -243,6 +327,23 @@ public sealed class InformerOnScriptTests : IAsyncDisposable
     private static string Page(string name, int version, string next, int listVersion) =>
         "{\"metadata\":{\"resourceVersion\":\"" + listVersion + "\",\"continue\":\"" + next + "\"},\"items\":["
         + ScriptedStream.ConfigMap(name, version, "x") + "]}";
+
+    /// <summary>Asserts that the failure which the test has scripted is followed by a LIST and a WATCH.</summary>
+    private async Task AssertFallbackAsync()
+    {
+        server.Then(200, Page("a", 5, "", 20)).Then(new ScriptedStream().Event("ADDED", "b", 21));
+        var informer = Start();
+        using var feed = new InformerFeed<ConfigMap>(informer);
+        await server.ArrivedAsync(Cancel);
+        await PassingAsync(server.ArrivedAsync(Cancel));
+        Assert.Equal("GET /api/v1/configmaps?limit=500", server.Requests[1]);
+
+        await feed.UntilAsync(f => f.IsSynced && f.View.ContainsKey(new("t", "b")), Cancel);
+        Assert.Equal(["a", "b"], feed.View.Keys.Select(key => key.Name).Order());
+        Assert.EndsWith("&resourceVersion=20", server.Requests[2], StringComparison.Ordinal);
+        Assert.Null(informer.Error);
+        Assert.False(informer.IsAbsent);
+    }
 
     private Informer<ConfigMap> Start()
     {
