@@ -127,6 +127,7 @@ public sealed class ProxyTests : ProxyTest
                 await client.ReceiveAsync(new byte[1_000]);
         });
         await ServeAsync(Rule() with { Backends = [new("deaf", 1, [])] }, broken.Endpoint);
+        var begin = TimeProvider.System.GetTimestamp();
         var failed = 0;
         for (var i = 0; i < 100; i++)
         {
@@ -134,8 +135,9 @@ public sealed class ProxyTests : ProxyTest
             failed += answer.IsSuccessStatusCode ? 0 : 1;
         }
 
-        // It gets one more whenever it has rested.
-        Assert.InRange(failed, 5, 20);
+        // The endpoint receives one more request each time its ejection of 5 s expires.
+        var expiries = (int)(TimeProvider.System.GetElapsedTime(begin) / TimeSpan.FromSeconds(5));
+        Assert.InRange(failed, 5, 5 + expiries);
     }
 
     [Fact]
@@ -178,9 +180,10 @@ public sealed class ProxyTests : ProxyTest
     {
         await ServeAsync(Rule() with { Backends = [new("pod", 9, []), new(null, 1, [])] });
         var statuses = new List<HttpStatusCode>();
-        for (var i = 0; i < 200; i++)
+        for (var i = 0; i < 5_000; i++)
             statuses.Add((await GetAsync("/")).StatusCode);
-        Assert.InRange(statuses.Count(status => status == HttpStatusCode.InternalServerError), 18, 22);
+        WeightedSplitTests.AssertShare(
+            statuses.Count(status => status == HttpStatusCode.InternalServerError), statuses.Count, 0.1);
     }
 
     [Fact]

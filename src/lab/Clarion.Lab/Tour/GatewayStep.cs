@@ -14,7 +14,10 @@ internal static class GatewayStep
 {
     private const string Shop = "shop.example";
     private const string Blog = "blog.example";
-    private const int Requests = 100;
+    private const int Requests = 500;
+
+    /// <summary>Backends are chosen at random. This is more than five standard deviations of a 90/10 split.</summary>
+    private const int SplitTolerance = 40;
 
     private static readonly IPEndPoint Address = new(IPAddress.Parse(LabAddresses.Control), 80);
 
@@ -37,9 +40,10 @@ internal static class GatewayStep
 
         var shop = await CountAsync(lab, Shop, first, limit.Token);
         var blog = await CountAsync(lab, Blog, last, limit.Token);
+        var expected = first == last ? Requests : Requests * 9 / 10;
         return new(
             $"{2 * Requests} requests to {Address.Address}", "each by its host name and weights",
-            shop >= 88 && (shop <= 92 || first == last) && blog == Requests,
+            Math.Abs(shop - expected) <= SplitTolerance && blog == Requests,
             $"{Shop}, split 90 to 10: {shop} to {first.Name}, {Requests - shop} to {last.Name}",
             $"{Blog}: {blog} to {last.Name}");
     }

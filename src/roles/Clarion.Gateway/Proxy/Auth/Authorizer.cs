@@ -9,7 +9,7 @@ namespace Clarion.Gateway.Proxy.Auth;
 /// <summary>
 /// Asks authorization servers whether requests may pass (HTTPRoute <c>externalAuth</c>). Without a clear yes none does.
 /// </summary>
-internal sealed class Authorizer(WeightedPicker picker)
+internal sealed class Authorizer
 {
     /// <summary>Pods of a server that are tried while none can be connected to.</summary>
     private const int ConnectionsMax = 3;
@@ -118,7 +118,7 @@ internal sealed class Authorizer(WeightedPicker picker)
         PodPort? pod = null;
         for (var left = ConnectionsMax; ; left--)
         {
-            pod = pods.Choose(picker, pod) ?? throw new IOException("the authorization server has no ready pod");
+            pod = pods.Choose(pod) ?? throw new IOException("the authorization server has no ready pod");
             using var message = messageOf(upstream, pod);
             try
             {

@@ -16,16 +16,15 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 {
     private readonly Func<ServedSnapshot> current;
     private readonly Action<Exchange> onEnd;
-    private readonly WeightedPicker picker = new();
-    private readonly Authorizer authorizer;
-    private readonly RetryingForwarder forwarder;
+    private readonly Authorizer authorizer = new();
+    private readonly RetryingForwarder forwarder = new();
 
     /// <param name="current">The snapshot in force.</param>
     /// <param name="onEnd">Told of each request when it has ended; must not block.</param>
     public HttpProxy(Func<ServedSnapshot> current, Action<Exchange> onEnd)
     {
-        (this.current, this.onEnd) = (current, onEnd);
-        (authorizer, forwarder) = (new(picker), new(picker));
+        this.current = current;
+        this.onEnd = onEnd;
     }
 
     /// <summary>Whether clients of HTTP/1.1 are told to come with another connection next time.</summary>
@@ -135,7 +134,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 
         var resumed = rule.Session is null ? null
             : StickySessions.Resume(exchange, exchange.Snapshot, rule, rule.Session);
-        if ((resumed ?? picker.Choose(rule.Backends)) is not { Name: not null } backend)
+        if ((resumed ?? WeightedPicker.Choose(rule.Backends)) is not { Name: not null } backend)
         {
             // gRPC knows the first as UNAVAILABLE.
             return Refuse(

@@ -4,7 +4,7 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Sends copies of requests, whose answers nobody hears (filter RequestMirror).</summary>
-internal sealed class RequestMirrors(WeightedPicker picker)
+internal sealed class RequestMirrors
 {
     /// <summary>Requests that nobody waits for; more are not made.</summary>
     private const int MirroredMax = 1_000;
@@ -13,11 +13,16 @@ internal sealed class RequestMirrors(WeightedPicker picker)
 
     private int mirrored;
 
-    /// <summary>Those whose share a request belongs to; null: none.</summary>
-    public List<Mirror>? Choose(HttpRule rule, WeightedBackend backend) =>
-        rule.Mirrors.Count + backend.Mirrors.Count > 0 && rule.Mirrors.Concat(backend.Mirrors)
-            .Where(mirror => picker.Choose(mirror.Denominator) < mirror.Numerator).ToList() is { Count: > 0 } chosen
-            ? chosen : null;
+    /// <summary>Draws independently for each mirror whether it receives a copy of a request.</summary>
+    /// <returns>The mirrors that receive a copy, or null if there are none.</returns>
+    public static List<Mirror>? Choose(HttpRule rule, WeightedBackend backend)
+    {
+        if (rule.Mirrors.Count + backend.Mirrors.Count == 0)
+            return null;
+        var chosen = rule.Mirrors.Concat(backend.Mirrors)
+            .Where(mirror => Random.Shared.Next(mirror.Denominator) < mirror.Numerator).ToList();
+        return chosen.Count > 0 ? chosen : null;
+    }
 
     /// <summary>Of a request that has been answered. One whose body was too long for keeping is not copied.</summary>
     public void Send(Exchange exchange, List<Mirror> mirrors)
@@ -28,7 +33,7 @@ internal sealed class RequestMirrors(WeightedPicker picker)
 
     private void Send(Exchange exchange, Mirror mirror, ReplayBuffer? replay)
     {
-        if (exchange.Snapshot.PodsOf(mirror.Name).Choose(picker) is not { } pod)
+        if (exchange.Snapshot.PodsOf(mirror.Name).Choose() is not { } pod)
             return;
         var upstream = exchange.Snapshot.UpstreamOf(mirror.Name, exchange.Port);
         var message = Forwarder.MessageOf(

@@ -11,20 +11,19 @@ internal sealed class RetryingForwarder : IDisposable
     /// <summary>Pods that a request is tried with while none can be connected to.</summary>
     private const int ConnectionsMax = 3;
 
-    private readonly WeightedPicker picker;
     private readonly ConnectionWatch watch = new();
     private readonly Http1Exchange http1;
-    private readonly RequestMirrors mirrors;
+    private readonly RequestMirrors mirrors = new();
 
-    public RetryingForwarder(WeightedPicker picker) =>
-        (this.picker, http1, mirrors) = (picker, new(watch), new(picker));
+    public RetryingForwarder() => http1 = new Http1Exchange(watch);
 
     public void Dispose() => watch.Dispose();
 
     /// <param name="target">Path and query.</param>
     public async Task RunAsync(Exchange exchange, HttpRule rule, WeightedBackend backend, string target)
     {
-        var (attempt, copies) = (exchange.Attempt, mirrors.Choose(rule, backend));
+        var attempt = exchange.Attempt;
+        var copies = RequestMirrors.Choose(rule, backend);
         attempt.Target = target;
         if ((rule.Retry is not null || copies is not null) && Forwarder.HasBody(exchange.Context))
             attempt.Replay = new();
@@ -74,7 +73,7 @@ internal sealed class RetryingForwarder : IDisposable
     {
         var last = exchange.Pod is null ? null : exchange.Attempt.Pod;
         var pod = last is null && exchange.Partner is { IsUnreachable: false } partner ? partner
-            : exchange.Snapshot.PodsOf(backend.Name!).Choose(picker, last);
+            : exchange.Snapshot.PodsOf(backend.Name!).Choose(last);
         if (pod is null)
         {
             exchange.Refuse(StatusCodes.Status503ServiceUnavailable, AnswerReason.NoReadyPod);

@@ -21,7 +21,6 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
     private readonly int port;
     private readonly Func<ServedSnapshot> current;
-    private readonly WeightedPicker picker = new();
     private readonly CancellationTokenSource end = new();
     private readonly Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp);
     private readonly ConcurrentDictionary<SocketAddress, Session> sessions = new();
@@ -95,8 +94,8 @@ internal sealed class DatagramProxy : IAsyncDisposable
         var source = ((IPEndPoint)Any.Create(from)).Address;
         if (snapshot.Find(port, isUdp: true) is not var (gateway, table) || table.FindStream("") is not { } rule
             || !SourceRanges.Admit(gateway.Sources, source) || !SourceRanges.Admit(rule.Sources, source)
-            || picker.Choose(rule.Backends) is not { Name: { } backend }
-            || snapshot.PodsOf(backend).Choose(picker) is not { } pod
+            || WeightedPicker.Choose(rule.Backends) is not { Name: { } backend }
+            || snapshot.PodsOf(backend).Choose() is not { } pod
             || !HasRoom())
             return null;
         known?.Dispose();

@@ -14,7 +14,6 @@ internal sealed class StreamProxy
     /// <summary>For the handshakes with both ends.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    private readonly WeightedPicker picker = new();
     private int connections;
 
     /// <summary>Those that are open.</summary>
@@ -25,8 +24,8 @@ internal sealed class StreamProxy
     public async Task ServeAsync(
         Socket client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule)
     {
-        if (picker.Choose(rule.Backends) is not { Name: { } backend }
-            || snapshot.PodsOf(backend).Choose(picker) is null)
+        if (WeightedPicker.Choose(rule.Backends) is not { Name: { } backend }
+            || snapshot.PodsOf(backend).Choose() is null)
         {
             client.Dispose();
             return;
@@ -44,7 +43,7 @@ internal sealed class StreamProxy
         PodPort? pod = null;
         for (var i = 0; i < TriesMax; i++)
         {
-            pod = snapshot.PodsOf(backend).Choose(picker, pod);
+            pod = snapshot.PodsOf(backend).Choose(pod);
             if (pod is null || await PodConnector.TryConnectAsync(pod, patience.Token) is not { } socket)
                 continue;
             pod.Begin();
