@@ -68,8 +68,8 @@ public sealed class RuleTests
     }
 
     [Theory]
-    [InlineData("http://web", "HTTP", "")]
-    [InlineData("http://web.a.svc.cluster.local:80/check/", "HTTP", "/check")]
+    [InlineData("http://web", "HTTP", "/")]
+    [InlineData("http://web.a.svc.cluster.local:80/check/", "HTTP", "/check/")]
     [InlineData("grpc://web:80", "GRPC", null)]
     [InlineData("web:80", null, null)]
     [InlineData("https://web", null, null)]
@@ -90,6 +90,7 @@ public sealed class RuleTests
         var rule = translation.Snapshot.Ports[0].Listeners[0].Rules[0];
         Assert.Equal(protocol is null ? [] : ["a/web:80"], (rule.AuthServers ?? []).Select(server => server.Name));
         Assert.Equal(protocol is null ? 0 : 1, rule.Backends.Count);
+        Assert.All(rule.AuthServers ?? [], server => Assert.True(server.HasFixedPath));
         var settings = rule.AuthServers?.SingleOrDefault()?.Settings;
         Assert.Equal((protocol, path), (settings?.Protocol, settings?.Http?.Path));
         Assert.Equal(

@@ -79,6 +79,7 @@ public sealed class SettingsTests
         var filter = new HttpRouteFilter(type, ExternalAuth: new("HTTP", new(name, Namespace: space, Port: 80)));
         objects.Listeners(listener => listener with { Filters = new([filter]) });
         Assert.Equal(["a/web:80", server], Port.Listeners[0].AuthServers!.Select(one => one.Name));
+        Assert.Equal([true, false], Port.Listeners[0].AuthServers!.Select(one => one.HasFixedPath));
         Assert.Equal(server is not null, objects.Translate().Snapshot.Endpoints.ContainsKey("a/auth:80"));
         Assert.Equal(reason, Status.Listeners![0].Conditions[1].Reason);
     }

@@ -20,8 +20,8 @@ internal sealed class ListenerAuth
     {
         if (listener.Protocol is not ("HTTP" or "HTTPS"))
             return;
-        foreach (var filter in ExternalAuthAnnotation.FiltersOf(gateway.Metadata))
-            Add(filter, "Gateway", gateway.Metadata, backends);
+        if (ExternalAuthAnnotation.CreateFilter(gateway.Metadata) is { } annotation)
+            Add(annotation, "Gateway", gateway.Metadata, backends, hasFixedPath: true);
         foreach (var filter in listener.Filters?.Requests ?? [])
             Add(filter, set is null ? "Gateway" : "ListenerSet", set?.Metadata ?? gateway.Metadata, backends);
     }
@@ -33,7 +33,8 @@ internal sealed class ListenerAuth
     /// <summary>The first server that cannot be asked; null: all can.</summary>
     public BackendAnswer? Unresolved { get; private set; }
 
-    private void Add(HttpRouteFilter filter, string kind, ObjectMeta owner, BackendResolver backends)
+    private void Add(
+        HttpRouteFilter filter, string kind, ObjectMeta owner, BackendResolver backends, bool hasFixedPath = false)
     {
         var unsupported = filter.Type == "ExternalAuth" ? RuleLimits.FindUnsupported(filter)
             : $"has a filter of type {filter.Type}";
@@ -42,7 +43,7 @@ internal sealed class ListenerAuth
         if (answer.Found is { } backend)
         {
             Backends.Add(backend);
-            Servers.Add(new(backend.Name, filter.ExternalAuth!, backend.HasHttp2));
+            Servers.Add(new(backend.Name, filter.ExternalAuth!, backend.HasHttp2, hasFixedPath));
             return;
         }
 

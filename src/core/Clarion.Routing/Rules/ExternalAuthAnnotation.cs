@@ -6,19 +6,20 @@ namespace Clarion.Routing.Rules;
 
 /// <summary>
 /// The filter ExternalAuth as an annotation, for clusters whose HTTPRoutes have no such field:
-/// <c>http://SERVICE[.NAMESPACE][:PORT][/PATH]</c>, or with <c>grpc</c>.
+/// <c>http://SERVICE[.NAMESPACE][:PORT][/PATH]</c>, or with <c>grpc</c>. Unlike the filter, the annotation always calls
+/// exactly that path; see <see cref="Snapshots.AuthServer.HasFixedPath"/>.
 /// </summary>
 internal static class ExternalAuthAnnotation
 {
     /// <summary>What login pages look at. Without the cookie nobody would ever be known to them.</summary>
     private static readonly string[] Headers = ["Accept", "Cookie", "Origin", "User-Agent", "X-Requested-With"];
 
-    /// <returns>One that nobody can obey where the value is wrong, so that no request gets past it.</returns>
-    public static IEnumerable<HttpRouteFilter> FiltersOf(ObjectMeta route)
-    {
-        if (route.Annotations?.GetValueOrDefault(Annotations.ExternalAuth) is { } text)
-            yield return new("ExternalAuth", ExternalAuth: Parse(text));
-    }
+    /// <summary>Converts the annotation of a Gateway or route to a filter.</summary>
+    /// <returns>Null without the annotation. An invalid value gives an unsupported filter, to fail closed.</returns>
+    public static HttpRouteFilter? CreateFilter(ObjectMeta owner) =>
+        owner.Annotations?.GetValueOrDefault(Annotations.ExternalAuth) is { } text
+            ? new HttpRouteFilter("ExternalAuth", ExternalAuth: Parse(text))
+            : null;
 
     private static HttpExternalAuth? Parse(string text)
     {
@@ -29,7 +30,7 @@ internal static class ExternalAuthAnnotation
         var service = new BackendReference(name, Namespace: space.FirstOrDefault(), Port: url.Port);
         return url.Scheme switch
         {
-            "http" => new("HTTP", service, new(Headers, null, url.AbsolutePath.TrimEnd('/'))),
+            "http" => new("HTTP", service, new(Headers, null, url.AbsolutePath)),
             "grpc" when url.AbsolutePath.Length <= 1 => new("GRPC", service, Grpc: new()),
             _ => null,
         };

@@ -23,6 +23,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 
     private const string WrongSources = $"has no ranges like 10.0.0.0/8,192.0.2.0/24 in {Annotations.SourceRanges}";
 
+    private readonly HttpRouteFilter? authAnnotation = ExternalAuthAnnotation.CreateFilter(route.Metadata);
     private readonly List<string> dropped = [];
     private readonly List<(BackendReference, BackendAnswer)> answers = [];
     private readonly HashSet<PolicyState> policies = [];
@@ -57,7 +58,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
             var rule = written with
             {
                 Matches = written.Matches.Count > 0 ? written.Matches : Everything,
-                Filters = [.. written.Filters, .. ExternalAuthAnnotation.FiltersOf(route.Metadata)],
+                Filters = authAnnotation is null ? written.Filters : [.. written.Filters, authAnnotation],
             };
             var session = rule.SessionPersistence is { } settings
                 ? SessionReader.Read(settings, route.Metadata, number) : null;
@@ -179,7 +180,8 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
             let settings = filter.ExternalAuth
             where settings is not null
             let backend = Find(settings.BackendRef)
-            select new AuthServer(backend?.Name, settings, backend?.HasHttp2 == true);
+            select new AuthServer(
+                backend?.Name, settings, backend?.HasHttp2 == true, ReferenceEquals(filter, authAnnotation));
         return servers.ToList() is { Count: > 0 } found ? found : null;
     }
 

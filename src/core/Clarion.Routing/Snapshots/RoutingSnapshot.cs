@@ -195,7 +195,12 @@ public sealed record SessionRule(
 
 /// <summary>A server that says whether requests may pass.</summary>
 /// <param name="Name">Key of <see cref="RoutingSnapshot.Endpoints"/>; null: nobody says it, and none passes.</param>
-public sealed record AuthServer(string? Name, HttpExternalAuth Settings, bool HasHttp2 = false);
+/// <param name="HasFixedPath">
+/// True for the external-auth annotation: an HTTP server is called at exactly the configured path, and any 2xx status
+/// allows the request. False for Gateway API's filter: the client's path is appended, and only 200 allows the request.
+/// </param>
+public sealed record AuthServer(
+    string? Name, HttpExternalAuth Settings, bool HasHttp2 = false, bool HasFixedPath = false);
 
 /// <summary>A share of a rule's requests.</summary>
 /// <param name="Name">Key of <see cref="RoutingSnapshot.Endpoints"/>; null: its requests are answered with 500.</param>

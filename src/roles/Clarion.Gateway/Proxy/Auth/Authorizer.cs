@@ -83,7 +83,7 @@ internal sealed class Authorizer
             using var answer = await AskAsync(
                 exchange.Snapshot.PodsOf(server.Name), exchange.Snapshot.UpstreamOf(server.Name, exchange.Port),
                 (upstream, pod) => protocol.MessageOf(exchange, server, upstream, pod, body), patience.Token);
-            if (await protocol.ObeyAsync(context, server.Settings, answer, patience.Token))
+            if (await protocol.ObeyAsync(context, server, answer, patience.Token))
                 return true;
             exchange.Reason = AnswerReason.Denied;
             return false;

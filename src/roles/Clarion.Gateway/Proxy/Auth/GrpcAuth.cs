@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Pods;
 using Clarion.Routing.Snapshots;
@@ -33,7 +32,7 @@ internal sealed class GrpcAuth : IAuthProtocol
     }
 
     public async Task<bool> ObeyAsync(
-        HttpContext context, HttpExternalAuth settings, HttpResponseMessage answer, CancellationToken cancellationToken)
+        HttpContext context, AuthServer server, HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         await answer.Content.LoadIntoBufferAsync(AnswerMax, cancellationToken);
         var content = await answer.Content.ReadAsByteArrayAsync(cancellationToken);

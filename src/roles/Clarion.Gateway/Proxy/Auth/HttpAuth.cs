@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Gateway.Proxy.Auth;
 
 /// <summary>
-/// The server gets a request like the client's, and lets it pass with 200. The client gets any other answer, so that
-/// login pages work.
+/// Authorizes requests over HTTP; <see cref="AuthServer.HasFixedPath"/> describes the two variants. If the server
+/// denies a request, its response is returned to the client, so that sign-in pages and redirects work.
 /// </summary>
 internal sealed class HttpAuth : IAuthProtocol
 {
@@ -37,24 +37,35 @@ internal sealed class HttpAuth : IAuthProtocol
         Exchange exchange, AuthServer server, Upstream upstream, PodPort pod, byte[] body)
     {
         var path = server.Settings.Http?.Path ?? "";
-        return Forwarder.MessageOf(
+        if (path.Length > 0 && path[0] != '/')
+            path = "/" + path;
+        // With a fixed path, the client cannot select an endpoint that returns 200 to everyone, such as /ping.
+        var target = server.HasFixedPath ? path : path + exchange.Target;
+        var message = Forwarder.MessageOf(
             exchange.Context, upstream, pod, server.HasHttp2 ? HttpVersion.Version20 : HttpVersion.Version11,
-            $"{(path is ['/', ..] or "" ? "" : "/")}{path}{exchange.Target}", new ByteArrayContent(body),
-            name => IsShown(name, server.Settings.Http));
+            target, new ByteArrayContent(body), name => IsShown(name, server.Settings.Http));
+        if (server.HasFixedPath)
+        {
+            SetHeader(message, "X-Forwarded-Method", exchange.Context.Request.Method);
+            SetHeader(message, "X-Forwarded-Uri", exchange.Target);
+        }
+
+        return message;
     }
 
     public async Task<bool> ObeyAsync(
-        HttpContext context, HttpExternalAuth settings, HttpResponseMessage answer, CancellationToken cancellationToken)
+        HttpContext context, AuthServer server, HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         if (answer.StatusCode == HttpStatusCode.SwitchingProtocols)
             throw new IOException("an authorization server wants another protocol");
-        if (answer.StatusCode != HttpStatusCode.OK)
+        var isAllowed = server.HasFixedPath ? answer.IsSuccessStatusCode : answer.StatusCode == HttpStatusCode.OK;
+        if (!isAllowed)
         {
             await Forwarder.AnswerAsync(context, answer, context.RequestAborted);
             return false;
         }
 
-        var allowed = settings.Http?.AllowedResponseHeaders ?? [];
+        var allowed = server.Settings.Http?.AllowedResponseHeaders ?? [];
         var connection = HeaderRules.NamedIn(answer.Headers.Connection);
         // Those that describe the answer's own body are not among them.
         foreach (var (name, values) in answer.Headers.NonValidated)
@@ -67,6 +78,12 @@ internal sealed class HttpAuth : IAuthProtocol
         }
 
         return true;
+    }
+
+    private static void SetHeader(HttpRequestMessage message, string name, string value)
+    {
+        message.Headers.Remove(name);
+        message.Headers.TryAddWithoutValidation(name, value);
     }
 
     /// <summary>Whether the server gets a header of the request, or what the proxy says of the client in it.</summary>

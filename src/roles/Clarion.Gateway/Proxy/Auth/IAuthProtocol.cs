@@ -1,4 +1,3 @@
-using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Pods;
 using Clarion.Routing.Snapshots;
@@ -18,7 +17,7 @@ internal interface IAuthProtocol
     /// <exception cref="IOException">The server does not say it clearly.</exception>
     Task<bool> ObeyAsync(
         HttpContext context,
-        HttpExternalAuth settings,
+        AuthServer server,
         HttpResponseMessage answer,
         CancellationToken cancellationToken);
 }
