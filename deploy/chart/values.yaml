@@ -77,8 +77,11 @@ speaker:
 # Gateway API (docs/gateway.md). Its CRDs must be in the cluster.
 gateway:
   enabled: false
-  # Of several controllers, one works and the others stand by.
-  replicas: 1
+  # Number of gateway controllers. All of them serve the proxies, and the leader writes to the API server.
+  replicas: 2
+  # Evict one gateway controller at a time. The budget is omitted if the cluster has a single node.
+  podDisruptionBudget:
+    enabled: true
   controller:
     extraArgs: []
     resources: *resources

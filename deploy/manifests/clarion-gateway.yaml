@@ -1,5 +1,20 @@
 # Made from deploy/chart by `dotnet run --project deploy/generator`; edit that, not this.
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: gateway-controller
+  namespace: metallb-system
+  labels:
+    app: metallb
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app: metallb
+      component: gateway-controller
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -259,7 +274,7 @@ metadata:
     app: metallb
     component: gateway-controller
 spec:
-  replicas: 1
+  replicas: 2
   revisionHistoryLimit: 3
   selector:
     matchLabels:
@@ -298,6 +313,28 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 10
+      # Replicas run on different nodes. They share a node only if no other node accepts them.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          # Tainted, cordoned and unreachable nodes do not count, and neither do the old pods of a rolling update.
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              app: metallb
+              component: gateway-controller
+      # A replica on a failed node is replaced after 30 seconds instead of the default five minutes.
+      tolerations:
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
       containers:
         - name: gateway-controller
           image: ghcr.io/clarion-lb/clarion:0.1.0

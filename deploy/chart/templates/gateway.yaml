@@ -175,10 +175,31 @@ spec:
       serviceAccountName: gateway-controller
       {{- include "clarion.pod" (list . "system-cluster-critical" .Values.gateway.controller) | nindent 6 }}
       terminationGracePeriodSeconds: 10
-      {{- with .Values.gateway.controller.tolerations }}
+      # Replicas run on different nodes. They share a node only if no other node accepts them.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          # Tainted, cordoned and unreachable nodes do not count, and neither do the old pods of a rolling update.
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              app: metallb
+              component: gateway-controller
+      # A replica on a failed node is replaced after 30 seconds instead of the default five minutes.
       tolerations:
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+        {{- with .Values.gateway.controller.tolerations }}
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- end }}
       containers:
         - name: gateway-controller
           {{- include "clarion.container" (list . .Values.gateway.controller) | nindent 10 }}
@@ -215,6 +236,24 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+{{- /* On a single node, the budget would block kubectl drain forever. Without a cluster, lookup returns no nodes. */}}
+{{- if and .Values.gateway.podDisruptionBudget.enabled (ne 1 (len ((lookup "v1" "Node" "" "").items | default list))) }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: gateway-controller
+  namespace: {{ .Release.Namespace }}
+  labels:
+    app: metallb
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app: metallb
+      component: gateway-controller
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: DaemonSet

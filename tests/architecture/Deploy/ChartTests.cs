@@ -45,6 +45,15 @@ public sealed class ChartTests
         Assert.Contains(line, Lines(Helm.Template(Repository.Root, $"--set={value}")));
     }
 
+    [Theory]
+    [InlineData("replicas: 2")]
+    [InlineData("whenUnsatisfiable: DoNotSchedule")]
+    [InlineData("nodeTaintsPolicy: Honor")]
+    [InlineData("tolerationSeconds: 30")]
+    [InlineData("kind: PodDisruptionBudget")]
+    public void The_gateway_manifest_makes_the_controller_highly_available(string line) => Assert.Contains(
+        line, File.ReadLines(Repository.PathOf("deploy/manifests/clarion-gateway.yaml")).Select(each => each.Trim()));
+
     [Fact]
     public void Without_the_webhook_its_objects_and_rights_are_gone()
     {

@@ -67,16 +67,72 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
         await Answers(200, "www.company-a.example", ours, "https");
         await Type($"{Testing.Sources.SourceTree.Program} gateway routes www.company-a.example/");
 
-        Assert.InRange(await CountFirst(ours), 4_900, 5_100);
+        // The split is random. Both ranges are five standard deviations wide on each side.
+        Assert.InRange(await CountFirst(ours), 4_750, 5_250);
         await Type("kubectl patch httproute -n company-a www --type json -p '["
             + "{\"op\": \"replace\", \"path\": \"/spec/rules/0/backendRefs/0/weight\", \"value\": 90}, "
             + "{\"op\": \"replace\", \"path\": \"/spec/rules/0/backendRefs/1/weight\", \"value\": 10}]'");
         await Eventually.HoldsAsync(
             "9 of 10 requests go to v1", TimeSpan.FromSeconds(30), _ => CountFirst(ours),
-            count => count is > 8_900 and < 9_100, Cancellation);
+            count => count is > 8_850 and < 9_150, Cancellation);
 
         await RestartUnderLoad(ours);
+        // Only the test cluster can power off a node.
+        if (!OwnCluster.IsUsed)
+            await PowerOffLeaderNode(ours);
         await GoOnAlone(ours);
+    }
+
+    /// <summary>
+    /// After the leader's node loses power, the other controller marks that node's proxy as not ready, and the
+    /// remaining proxies receive the addresses of new backend pods.
+    /// </summary>
+    private async Task PowerOffLeaderNode(string address)
+    {
+        const string Holder = "kubectl get lease -n metallb-system clarion-gateway -o jsonpath={.spec.holderIdentity}";
+        await Type("kubectl rollout status -n metallb-system deploy/gateway-controller --timeout=60s");
+        var leaderName = await Type(Holder);
+        var pods = await Clarion.PodsAsync(Cancellation);
+        var leader = pods.Single(pod => pod.Name == leaderName);
+        var standby = Assert.Single(pods, pod => pod.Component == "gateway-controller" && pod.Name != leaderName);
+        Assert.NotEqual(leader.Node, standby.Node);
+        var node = Cluster.Nodes.Single(one => one.Name == leader.Node);
+        await LabCluster.CrashAsync(node, Cancellation);
+        try
+        {
+            await Shows(standby.Name, Holder, seconds: 90);
+            await Shows(
+                "false",
+                "kubectl get endpointslice -n company-a front-v4 "
+                + $"-o 'jsonpath={{.endpoints[?(@.nodeName==\"{node.Name}\")].conditions.ready}}'",
+                seconds: 90);
+            await Type("kubectl rollout restart -n company-a deploy/v1 deploy/v2 "
+                + "&& kubectl rollout status -n company-a deploy/v1 deploy/v2 --timeout=50s");
+            await AllProxiesServeNewPods(node);
+            await Answers(200, "www.company-a.example", address);
+        }
+        finally
+        {
+            await LabCluster.BootAsync(node, CancellationToken.None);
+        }
+
+        foreach (var pod in pods.Where(pod => pod.Node == node.Name && pod.Component is ("speaker" or "gateway-proxy")))
+            await Clarion.WaitRestartedAsync(pod, seconds: 90, Cancellation);
+    }
+
+    /// <summary>Waits until 20 new connections in a row to the cluster IP are all served by restarted pods.</summary>
+    private async Task AllProxiesServeNewPods(LabHost deadNode)
+    {
+        var clusterIP = await Type("kubectl get service -n company-a front -o jsonpath={.spec.clusterIP}");
+        var newPods = await Type("kubectl get pod -n company-a -o custom-columns=:.metadata.name,:.metadata."
+            + "annotations | awk '/restartedAt/ {print \"Hostname: \" $1}'");
+        var curl = Cluster.Nodes.First(node => node != deadNode).Command(
+            "curl", "-sf", "--fail-early", "-m", "2", "-H", "Connection: close", "--connect-to", $"::{clusterIP}:",
+            "http://www.company-a.example/[1-20]");
+        await Eventually.HoldsAsync(
+            "all remaining proxies route to the new pods", TimeSpan.FromSeconds(90),
+            async token => (await curl.RunAsync(token)).Output,
+            pages => pages.Split('\n').Count(newPods.Split('\n').Contains) == 20, Cancellation);
     }
 
     /// <summary>All proxies are replaced while some clients keep their connections and others open new ones.</summary>
