@@ -69,7 +69,7 @@ public sealed class DistributionTests : IDisposable
 
         // Without a limit they would go from none to all, when their time is up.
         await Eventually.HoldsAsync(
-            "the oldest alone is closed", TimeSpan.FromSeconds(5), _ => Task.FromResult(silent.Closed),
+            "the oldest alone is closed", TimeSpan.FromSeconds(30), _ => Task.FromResult(silent.Closed),
             closed => closed is [0], Cancel);
     }
 

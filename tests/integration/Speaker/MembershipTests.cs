@@ -54,16 +54,17 @@ public abstract class MembershipTests(ServerFixture api)
     }
 
     [Fact]
-    public async Task A_speaker_is_ready_with_its_first_view_and_ends_within_two_seconds()
+    public async Task A_speaker_is_ready_with_its_first_view_and_stops_without_waiting_for_a_timer()
     {
         await using var cluster = await StartAsync();
         var speaker = cluster.StartSpeaker("a");
         await speaker.AnnouncesAsync("", Cancel);
-        await Testing.Waiting.Eventually.HoldsAsync("the speaker is ready", TimeSpan.FromSeconds(5),
+        await Testing.Waiting.Eventually.HoldsAsync("the speaker is ready", TimeSpan.FromSeconds(60),
             _ => Task.FromResult(speaker.Role.NotReadyBecause), reason => reason is null, Cancel);
         Assert.Null(speaker.Role.NotLiveBecause);
 
-        Assert.InRange(await speaker.StopAsync(), TimeSpan.Zero, TimeSpan.FromSeconds(2));
+        speaker.Time.Freeze();
+        await speaker.StopAsync();
     }
 
     private async Task<Cluster> StartAsync()

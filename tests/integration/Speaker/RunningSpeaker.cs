@@ -21,7 +21,7 @@ internal sealed class RunningSpeaker : IAsyncDisposable
     public RunningSpeaker(KubernetesClient client, SpeakerOptions options, ImmutableArray<string> interfaces)
     {
         Role = SpeakerRole.Create(
-            options, client, TimeProvider.System, Log,
+            options, client, Time, Log,
             _ => (exclusion, onOutcome) =>
             {
                 current = new(exclusion, interfaces, onOutcome);
@@ -33,6 +33,8 @@ internal sealed class RunningSpeaker : IAsyncDisposable
     }
 
     public Clarion.Speaker.Speaker Role { get; }
+
+    public FreezableTime Time { get; } = new();
 
     public LogRecord Log { get; } = new();
 
@@ -52,13 +54,12 @@ internal sealed class RunningSpeaker : IAsyncDisposable
         return current!;
     }
 
-    /// <summary>Stops it as SIGTERM does; tells how long that took.</summary>
-    public async Task<TimeSpan> StopAsync()
+    /// <summary>Stops the speaker as SIGTERM does.</summary>
+    /// <exception cref="TimeoutException">The speaker does not stop.</exception>
+    public async Task StopAsync()
     {
-        var begin = Instant.Now(TimeProvider.System);
         await stop.CancelAsync();
-        await running;
-        return Instant.Now(TimeProvider.System) - begin;
+        await running.WaitAsync(Limit, TimeProvider.System);
     }
 
     public async ValueTask DisposeAsync()

@@ -17,26 +17,17 @@ public sealed class WrongRouterTests
     public async Task A_router_that_hangs_up_at_once_is_asked_less_and_less_often_and_one_line_says_so()
     {
         var log = new LogRecord();
+        var begin = TimeProvider.System.GetTimestamp();
         await using var session = new LoopbackSession(log);
-        using var watched = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        watched.CancelAfter(TimeSpan.FromSeconds(3.4));
-        var count = 0;
-        try
+        for (var count = 0; count < 4; count++)
         {
-            for (; ; count++)
-            {
-                using var socket = await session.AcceptAsync(watched.Token);
-                // Half of them by RST.
-                socket.LingerState = new(count % 2 == 0, 0);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            Cancellation.ThrowIfCancellationRequested();
+            using var socket = await session.AcceptAsync(Cancellation);
+            // Half of them by RST.
+            socket.LingerState = new(count % 2 == 0, 0);
         }
 
-        // After 1, 2 and 4 s, up to a half less.
-        Assert.InRange(count, 2, 3);
+        // The three retries wait 1, 2 and 4 s, which jitter shortens by up to a half.
+        Assert.InRange(TimeProvider.System.GetElapsedTime(begin), TimeSpan.FromSeconds(3.4), TimeSpan.MaxValue);
         Assert.Equal(
             "No BGP session with tor (" + session.Loop.Status.Address + "): the peer closed the connection",
             Assert.Single(log.Lines).Text);

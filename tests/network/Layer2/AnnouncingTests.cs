@@ -13,23 +13,22 @@ public sealed class AnnouncingTests
     {
         await using var lan = await LabLan.CreateAsync();
         await using var listener = await Listener.StartAsync(lan.Client, "arp");
-        await using var speaker = await Speaker.StartAsync(lan.Node, "10.9.0.200");
+        await using var speaker = await Speaker.StartIdleAsync(lan.Node);
+        var begin = TimeProvider.System.GetTimestamp();
+        await speaker.SayAsync("10.9.0.200");
 
-        var times = new List<long>();
+        // A busy machine can only delay frames. AnnouncementScheduleTests checks the exact times in virtual time.
+        long[] dueMillis = [0, 0, 100, 100, 300, 300, 1_100, 1_100, 2_200, 2_200, 4_400, 4_400];
         var kinds = new List<ArpOperation>();
-        for (var i = 0; i < 12; i++)
+        foreach (var due in dueMillis)
         {
-            var (millis, frame) = await listener.HearArpAsync("10.9.0.200");
-            times.Add(millis);
+            var (_, frame) = await listener.HearArpAsync("10.9.0.200");
+            Assert.InRange(TimeProvider.System.GetElapsedTime(begin).TotalMilliseconds, due, double.MaxValue);
             kinds.Add(frame.Operation);
         }
 
         Assert.Equal(
             Enumerable.Repeat(new[] { ArpOperation.Request, ArpOperation.Reply }, 6).SelectMany(pair => pair), kinds);
-        // On a busy machine any frame may be late, the first too: the one that was least late tells when it began.
-        long[] due = [0, 0, 100, 100, 300, 300, 1_100, 1_100, 2_200, 2_200, 4_400, 4_400];
-        var begin = times.Zip(due).Min(each => each.First - each.Second);
-        Assert.All(times.Zip(due), each => Assert.InRange(each.First - begin, each.Second, each.Second + 500));
 
         for (var i = 0; i < 50; i++)
             await speaker.SayAsync("10.9.0.200");

@@ -23,7 +23,7 @@ public sealed class InterfaceTests
         await lan.Node.IpAsync("link delete eth1");
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
         Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
-        Assert.InRange(await speaker.AwaitSocketsOpenAsync(), 0, 5_000);
+        await speaker.AwaitReadyAndLiveAsync();
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class InterfaceTests
         await lan.Node.IpAsync("link set eth0 up");
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
         Assert.Equal("unusable -", await speaker.AskAsync("unusable"));
-        Assert.InRange(await speaker.AwaitSocketsOpenAsync(), 0, 5_000);
+        await speaker.AwaitReadyAndLiveAsync();
         Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Layer2;
@@ -54,19 +53,17 @@ internal sealed class Speaker : IAsyncDisposable
         return await Host.HearAsync(question == "counters" ? "counter" : question);
     }
 
-    /// <summary>Waits until readiness says so, and gives the age of the loops' last turn in milliseconds.</summary>
-    public async Task<long> AwaitSocketsOpenAsync()
+    /// <summary>Waits until the sockets are open and the announcer's loops have made progress since the call.</summary>
+    public async Task AwaitReadyAndLiveAsync()
     {
-        long age = 0;
+        var lastIteration = (await AskAsync("state")).Split(' ')[2];
         await Wait.UntilAsync(
             async () =>
             {
                 var words = (await AskAsync("state")).Split(' ');
-                age = long.Parse(words[2], CultureInfo.InvariantCulture);
-                return words[1] == "True";
+                return words[1] == "True" && words[2] != lastIteration;
             },
-            () => Task.FromResult("the sockets are not open"));
-        return age;
+            () => Task.FromResult("the sockets are not open, or a loop is stuck"));
     }
 
     public ValueTask DisposeAsync() => Host.DisposeAsync();

@@ -14,7 +14,7 @@ namespace Clarion.LabHost;
 /// <c>settings</c>, <c>unusable</c>, <c>state</c>, and what the API would say: <c>nodes ADDRESS ...</c>, <c>held
 /// ADDRESS ...</c>. Out: <c>ready</c>, <c>outcome ADDRESS@INTERFACES!INTERFACE:VERDICT~INTERFACE:RIVAL ...</c>
 /// (<c>RIVAL+</c>: it came later), <c>counter ADDRESS REQUESTS RESPONSES GRATUITOUS</c>, <c>unanswered REASON=COUNT
-/// ...</c>, <c>settings PROBLEM DETAIL; ...</c>, <c>unusable WHY</c>, <c>state OPEN MILLISECONDS DROPPED WHY-NOT</c>,
+/// ...</c>, <c>settings PROBLEM DETAIL; ...</c>, <c>unusable WHY</c>, <c>state OPEN LAST-TURN DROPPED WHY-NOT</c>,
 /// <c>log MESSAGE</c>.
 /// </summary>
 internal static class AnnounceVerb
@@ -84,8 +84,7 @@ internal static class AnnounceVerb
                 Write($"unusable {announcer.View.NoInterface ?? "-"}");
                 break;
             case "state":
-                var age = Instant.Now(TimeProvider.System) - announcer.LastIteration;
-                Write($"state {announcer.NotOpenBecause is null} {(long)age.TotalMilliseconds} "
+                Write($"state {announcer.NotOpenBecause is null} {announcer.LastIteration.Nanoseconds} "
                     + $"{announcer.Unanswered.LostCount} {announcer.NotOpenBecause}");
                 break;
         }

@@ -38,15 +38,14 @@ public abstract class InformerOnServerTests(ServerFixture api) : IAsyncLifetime
     public sealed class OnApiServer(ApiServerFixture api) : InformerOnServerTests(api)
     {
         [Fact]
-        public async Task A_kind_whose_crd_comes_later_is_followed_within_two_seconds()
+        public async Task A_kind_whose_crd_comes_later_is_followed()
         {
             await using var follower = new RunningInformer<ServiceL2Status>(
                 (await api.ServerAsync()).Configuration(), Kinds.ServiceL2Status with { Group = Crd.Group },
                 new(inNamespace));
-            using var soon = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
             await Crd.ApplyAsync(await api.ServerAsync(), "servicel2statuses", "ServiceL2Status", Cancel);
-            soon.CancelAfter(TimeSpan.FromSeconds(3));
-            await follower.Informer.WaitForSyncAsync(soon.Token);
+            // AbsentKindTests checks the retry intervals in virtual time.
+            await follower.Feed.UntilAsync(feed => feed.IsSynced, Cancel);
             Assert.Null(follower.Informer.Problem);
         }
     }

@@ -39,7 +39,8 @@ internal sealed class Candidate : IAsyncDisposable
     public void MayStop() => mayStop.SetResult();
 
     /// <summary>Waits until it begins to lead.</summary>
-    public Task LeadsAsync(CancellationToken cancellationToken) => begun.WaitAsync(cancellationToken);
+    public Task LeadsAsync(CancellationToken cancellationToken) =>
+        begun.WaitAsync(cancellationToken).WaitAsync(TimeSpan.FromSeconds(60), cancellationToken);
 
     /// <summary>Waits until it has led.</summary>
     public Task EndedAsync(CancellationToken cancellationToken) => ended.WaitAsync(cancellationToken);

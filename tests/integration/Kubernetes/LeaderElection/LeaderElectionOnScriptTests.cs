@@ -34,7 +34,7 @@ public sealed class LeaderElectionOnScriptTests : IAsyncDisposable
 
     public LeaderElectionOnScriptTests()
     {
-        client = server.Then(404, Absent).Then(201, Held).Client(time);
+        client = server.Client(time);
         elector = new(client, options, time, log);
     }
 
@@ -43,7 +43,7 @@ public sealed class LeaderElectionOnScriptTests : IAsyncDisposable
     [Fact]
     public async Task Whatever_a_renewal_throws_the_election_goes_on_only_when_the_acting_has_ended()
     {
-        server.Then(_ => throw new NotSupportedException("nobody thought of this"));
+        server.Then(404, Absent).Then(201, Held).Then(_ => throw new NotSupportedException("nobody thought of this"));
         running = elector.RunAsync(LeadAsync, stop.Token);
         await LeadsAsync();
         await RenewAsync();
@@ -60,7 +60,7 @@ public sealed class LeaderElectionOnScriptTests : IAsyncDisposable
     [Fact]
     public async Task A_page_of_a_proxy_in_place_of_an_answer_costs_one_renewal_and_not_the_term()
     {
-        server.ThenFalselyCompressed(502).Then(200, Held);
+        server.Then(404, Absent).Then(201, Held).ThenFalselyCompressed(502).Then(200, Held);
         running = elector.RunAsync(LeadAsync, stop.Token);
         await LeadsAsync();
         await RenewAsync();
@@ -70,6 +70,60 @@ public sealed class LeaderElectionOnScriptTests : IAsyncDisposable
         Assert.False(isToldToStop.Task.IsCompleted);
 
         server.Then(200, Held);
+        mayStop.SetResult();
+        await stop.CancelAsync();
+        await running;
+    }
+
+    [Fact]
+    public async Task A_leader_whose_renewals_fail_stops_exactly_at_the_renew_deadline()
+    {
+        // Renewals are sent after 1 s and then every 250 ms until 9.75 s.
+        const int Renewals = 36;
+        var pause = options.RetryPeriod / 4;
+        server.Then(404, Absent).Then(201, Held);
+        for (var i = 0; i < Renewals; i++)
+            server.ThenBreaks();
+        running = elector.RunAsync(LeadAsync, stop.Token);
+        await LeadsAsync();
+        await RenewAsync();
+        for (var i = 1; i < Renewals; i++)
+            await RenewAsync(pause);
+        await WaitsForRenewalAsync(pause);
+        Assert.Equal(pause, elector.TimeLeft);
+        Assert.False(isToldToStop.Task.IsCompleted);
+
+        time.Advance(pause);
+        Assert.False(elector.IsLeader);
+        await isToldToStop.Task.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
+        Assert.Equal(options.RenewDeadline, time.GetElapsedTime(0));
+        mayStop.SetResult();
+        await stop.CancelAsync();
+        await running;
+    }
+
+    [Fact]
+    public async Task A_candidate_replaces_a_dead_leader_exactly_after_the_lease_and_the_write_timeout()
+    {
+        // The candidate reads the Lease once per second from 0 s to 15 s, and then writes it.
+        const int Reads = 16;
+        for (var i = 0; i < Reads; i++)
+            server.Then(200, Held.Replace("\"us\"", "\"dead\"", StringComparison.Ordinal));
+        for (var i = 0; i < 10; i++)
+            server.Then(200, Held);
+        running = elector.RunAsync(LeadAsync, stop.Token);
+        await server.ArrivedAsync(Cancel);
+        for (var i = 1; i < Reads; i++)
+            await RenewAsync();
+        await WaitsForRenewalAsync(options.RetryPeriod);
+        Assert.Equal(options.LeaseDuration, time.GetElapsedTime(0));
+        Assert.Equal(Reads + 1, server.Requests.Count);
+        Assert.StartsWith("PUT ", server.Requests[^1], StringComparison.Ordinal);
+
+        time.Advance(options.WriteTimeout - TimeSpan.FromMilliseconds(1));
+        Assert.False(elector.IsLeader);
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        await leads.Task.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
         mayStop.SetResult();
         await stop.CancelAsync();
         await running;

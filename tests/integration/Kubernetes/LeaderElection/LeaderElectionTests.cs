@@ -12,6 +12,8 @@ namespace Clarion.Tests.Integration.Kubernetes.LeaderElection;
 /// <summary>Candidates for one Lease, over lines that fail.</summary>
 public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
 {
+    private const int TookLease = 1031;
+
     private TestServer server = null!;
     private KubernetesClient admin = null!;
     private LeaderElectionOptions options = null!;
@@ -24,10 +26,11 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         admin = await api.ClientAsync();
         options = new(new ObjectKey(await api.NamespaceAsync(Cancel), "clarion-controller"), "")
         {
-            LeaseDuration = TimeSpan.FromSeconds(3),
-            RenewDeadline = TimeSpan.FromSeconds(2),
+            // The Lease outlasts the test, so a candidate that leads did not wait for it to expire.
+            LeaseDuration = TimeSpan.FromHours(1),
+            RenewDeadline = TimeSpan.FromMinutes(30),
             RetryPeriod = TimeSpan.FromSeconds(0.4),
-            WriteTimeout = TimeSpan.FromSeconds(0.5),
+            WriteTimeout = TimeSpan.FromSeconds(30),
         };
     }
 
@@ -56,7 +59,8 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         Assert.Equal(TimeSpan.Zero, second.Elector.TimeLeft);
         var lease = await LeaseAsync();
         Assert.Equal(
-            ("first", 3, 0), (lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds, lease.Spec.LeaseTransitions));
+            ("first", 3600, 0),
+            (lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds, lease.Spec.LeaseTransitions));
     }
 
     [Fact]
@@ -66,17 +70,17 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         await first.LeadsAsync(Cancel);
         await using var second = Stand("second");
         await second.SeesAsync("first", Cancel);
-        var before = TimeProvider.System.GetTimestamp();
         await first.StopAsync();
         Assert.False(first.Elector.IsLeader);
         await second.LeadsAsync(Cancel);
-        Assert.InRange(TimeProvider.System.GetElapsedTime(before), TimeSpan.Zero, TimeSpan.FromSeconds(1.5));
+        Assert.EndsWith("in 0 s", Assert.Single(second.Log.Texts(TookLease)), StringComparison.Ordinal);
         Assert.Equal(1, (await LeaseAsync()).Spec.LeaseTransitions);
     }
 
     [Fact]
     public async Task A_leader_that_cannot_reach_the_server_stops_before_another_begins()
     {
+        UseShortLease();
         await using var proxy = TcpProxy.To(server.Port);
         await using var first = Stand("first", proxy.Port);
         await first.LeadsAsync(Cancel);
@@ -87,8 +91,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         Assert.False(first.Elector.IsLeader);
         var stopped = Assert.Single(first.Terms).End!.Value;
         var begun = Assert.Single(second.Terms).Begin;
-        var slack = options.LeaseDuration - options.RenewDeadline + options.WriteTimeout;
-        Assert.InRange(begun - stopped, slack - TimeSpan.FromSeconds(0.6), slack + TimeSpan.FromSeconds(2));
+        Assert.True(stopped < begun, $"The terms overlap by {stopped - begun}.");
 
         proxy.Traffic.Resume();
         await first.SeesAsync("second", Cancel);
@@ -119,6 +122,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task A_leader_that_dies_is_followed_after_lease_and_write_time_out()
     {
+        UseShortLease();
         await using var second = Stand("second");
         await second.LeadsAsync(Cancel);
         await second.StopAsync();
@@ -127,22 +131,22 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         await using var third = Stand("third");
         await third.LeadsAsync(Cancel);
         var wait = options.LeaseDuration + options.WriteTimeout;
-        Assert.InRange(TimeProvider.System.GetElapsedTime(before), wait, wait + TimeSpan.FromSeconds(1.5));
+        Assert.InRange(TimeProvider.System.GetElapsedTime(before), wait, TimeSpan.MaxValue);
     }
 
     [Fact]
     public async Task Whoever_finds_its_own_name_goes_on_at_once()
     {
         await HoldAsync("pod-1");
-        var before = TimeProvider.System.GetTimestamp();
         await using var restarted = Stand("pod-1");
         await restarted.LeadsAsync(Cancel);
-        Assert.InRange(TimeProvider.System.GetElapsedTime(before), TimeSpan.Zero, TimeSpan.FromSeconds(1.5));
+        Assert.EndsWith("in 0 s", Assert.Single(restarted.Log.Texts(TookLease)), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_leader_whose_lease_was_taken_stops_at_its_next_renewal_and_stands_again()
     {
+        UseShortLease();
         await using var first = Stand("first");
         await first.LeadsAsync(Cancel);
         await HoldAsync("usurper");
@@ -202,6 +206,16 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         Assert.True(one.Elector.IsLeader ^ two.Elector.IsLeader);
     }
 
+    /// <summary>
+    /// Lets the Lease expire during a test. <see cref="LeaderElectionOnScriptTests"/> checks the exact times.
+    /// </summary>
+    private void UseShortLease() => options = options with
+    {
+        LeaseDuration = TimeSpan.FromSeconds(3),
+        RenewDeadline = TimeSpan.FromSeconds(2),
+        WriteTimeout = TimeSpan.FromSeconds(0.5),
+    };
+
     private Candidate Stand(string identity, int? port = null) =>
         new(server.Configuration(port), options with { Identity = identity });
 
@@ -224,7 +238,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         var body = $$"""
             {"apiVersion":"coordination.k8s.io/v1","kind":"Lease",
              "metadata":{"name":"{{options.Lease.Name}}","namespace":"{{options.Lease.Namespace}}"},
-             "spec":{"holderIdentity":"{{identity}}","leaseDurationSeconds":3} }
+             "spec":{"holderIdentity":"{{identity}}","leaseDurationSeconds":{{options.LeaseDuration.TotalSeconds}} } }
             """;
         await admin.PutAsync(Kinds.Lease, options.Lease, body, Cancel);
     }
