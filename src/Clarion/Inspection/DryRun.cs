@@ -1,7 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
 using Clarion.Kubernetes.Informers;

@@ -1,7 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 
 namespace Clarion.Inspection;
 

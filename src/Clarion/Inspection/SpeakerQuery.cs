@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Api.Views;
-using Clarion.Hosting.Facts;
 using Clarion.Hosting.Http;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Inspection;

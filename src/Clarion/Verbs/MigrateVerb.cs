@@ -1,6 +1,6 @@
 using System.Text;
 using Clarion.Api;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Model.Legacy;

@@ -3,7 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Microsoft.Extensions.Logging;

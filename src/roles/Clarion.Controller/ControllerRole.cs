@@ -6,7 +6,7 @@ using Clarion.Controller.Webhook;
 using Clarion.Controller.Writing;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
-using Clarion.Hosting.Reporting;
+using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Kubernetes.Informers;
@@ -76,7 +76,7 @@ public sealed class ControllerRole : IDisposable
         };
         RoleMetrics.AddTo(Meter, [.. informers.All]);
         ControllerMetrics.AddUnannouncedTo(Meter, () => elector.IsLeader ? informers.Services.Store.Objects : []);
-        RoleMetrics.AddConfigurationTo(Meter, () => configurations.Current);
+        ConfigurationMetrics.AddTo(Meter, () => configurations.Current);
         ControllerMetrics.AddTo(Meter, writes, () => Volatile.Read(ref term)?.Tally);
     }
 

@@ -19,9 +19,6 @@ internal static partial class Log
         + "port, or to 0 for no metrics")]
     public static partial void MetricsNotServed(ILogger logger, string address, int port, string problem);
 
-    [LoggerMessage(1393, LogLevel.Warning, "Cannot write ConfigurationState {Name}; retrying: {Problem}")]
-    public static partial void ConfigurationStateNotWritten(ILogger logger, string name, string problem);
-
     [LoggerMessage(1394, LogLevel.Warning,
         "Cannot serve health checks on {Address} port {Port}, retrying: {Problem}. A pod that is being replaced frees "
         + "the port when it ends; else set --health-probe-port to a free port")]

@@ -1,9 +1,10 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
-using Clarion.Hosting.Facts;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
+using Clarion.Inputs;
+using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
@@ -58,7 +59,7 @@ public sealed class Speaker : IDisposable
         Add(new("plan", PlanAsync) { LastIteration = () => Volatile.Read(ref loop)?.LastIteration });
         loops.AddRange(followers.SelectMany(follower => follower.Loops));
         RoleMetrics.AddTo(Meter, informers.All);
-        RoleMetrics.AddConfigurationTo(Meter, () => Configuration);
+        ConfigurationMetrics.AddTo(Meter, () => Configuration);
         GossipMetrics.AddTo(Meter, gossip);
         foreach (var follower in followers)
             follower.AddMetrics(Meter);

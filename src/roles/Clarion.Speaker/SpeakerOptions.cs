@@ -1,4 +1,4 @@
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Membership;
 using Clarion.Placement.Bgp;
 using Clarion.Placement.Layer2;

@@ -1,5 +1,5 @@
 using Clarion.Hosting.Lifecycle;
-using Clarion.Hosting.Reporting;
+using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Linux.Links;

@@ -19,10 +19,23 @@ internal static class ReferenceRules
         ["Clarion.Routing"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Model"],
     };
 
-    public static readonly string[] Platform = ["Clarion.Kubernetes", "Clarion.Linux"];
+    public static readonly IReadOnlyDictionary<string, string[]> Platform = new Dictionary<string, string[]>
+    {
+        ["Clarion.Kubernetes"] = ["Clarion.Primitives", "Clarion.Api"],
+        ["Clarion.Linux"] = ["Clarion.Primitives"],
+        ["Clarion.Flows.Linux"] = ["Clarion.Primitives", "Clarion.Flows", "Clarion.Linux"],
+    };
 
-    /// <summary>What the roles share: how their loops sleep, and how they read the configuration.</summary>
-    public const string Hosting = "Clarion.Hosting";
+    /// <summary>The libraries that the components share, with the assemblies that each one may reference.</summary>
+    public static readonly IReadOnlyDictionary<string, string[]> Shared = new Dictionary<string, string[]>
+    {
+        ["Clarion.Hosting"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Kubernetes"],
+        ["Clarion.Inputs"] =
+        [
+            "Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Ipam", "Clarion.Membership",
+            "Clarion.Placement", "Clarion.Flows", "Clarion.Kubernetes", "Clarion.Hosting",
+        ],
+    };
 
     public static readonly string[] Roles = ["Clarion.Controller", "Clarion.Gateway", "Clarion.Speaker"];
 
@@ -31,7 +44,8 @@ internal static class ReferenceRules
 
     public const string Program = "clarion";
 
-    public static IEnumerable<string> All => [.. Core.Keys, .. Platform, Hosting, .. Roles, .. Lab, Program];
+    public static IEnumerable<string> All =>
+        [.. Core.Keys, .. Platform.Keys, .. Shared.Keys, .. Roles, .. Lab, Program];
 
     /// <summary>One line per reference that points the wrong way.</summary>
     public static IEnumerable<string> Breaches(AssemblyFacts facts) =>
@@ -41,14 +55,12 @@ internal static class ReferenceRules
 
     private static bool MayRefer(string from, string to)
     {
-        if (Core.TryGetValue(from, out var allowed))
+        if (Core.TryGetValue(from, out var allowed)
+            || Platform.TryGetValue(from, out allowed)
+            || Shared.TryGetValue(from, out allowed))
             return allowed.Contains(to);
-        if (Platform.Contains(from))
-            return Core.ContainsKey(to);
-        if (from == Hosting)
-            return Core.ContainsKey(to) || Platform.Contains(to);
         if (Roles.Contains(from))
-            return Core.ContainsKey(to) || Platform.Contains(to) || to == Hosting;
+            return Core.ContainsKey(to) || Platform.ContainsKey(to) || Shared.ContainsKey(to);
         if (Lab.Contains(from))
             return !Lab.Contains(to) && to != Program;
         return from == Program && to != Program;

@@ -1,4 +1,5 @@
 using Clarion.Hosting.Loops;
+using Clarion.Linux.Calls;
 using Clarion.Testing.Clocks;
 
 namespace Clarion.Tests.Integration.Hosting;

@@ -2,7 +2,7 @@ using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Controller;
 using Clarion.Controller.Allocating;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Inspection;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;

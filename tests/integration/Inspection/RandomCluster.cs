@@ -3,7 +3,7 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Inspection;
 using Clarion.Model.Legacy;
 

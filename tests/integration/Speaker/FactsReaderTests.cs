@@ -3,7 +3,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;

@@ -5,7 +5,7 @@ using Clarion.Api.Core;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Flows;
+using Clarion.Inputs.Flows;
 using Clarion.Membership;
 using Clarion.Primitives;
 using Clarion.Speaker.Flows;

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
-using Clarion.Hosting.Facts;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Membership;

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
 using Clarion.Lab.Networks;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
-using Clarion.Linux.Netfilter;
 using Clarion.Primitives;
 
 namespace Clarion.Tests.Network.Flows;

@@ -1,6 +1,6 @@
 using Clarion.Api.Vocabulary;
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Flows;
+using Clarion.Inputs.Flows;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Refusals;

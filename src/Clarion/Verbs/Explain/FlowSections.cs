@@ -1,6 +1,6 @@
 using Clarion.Api;
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Flows;
+using Clarion.Inputs.Flows;
 using Clarion.Inspection.Findings;
 using Clarion.Placement.Layer2;
 

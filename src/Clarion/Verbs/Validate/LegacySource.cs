@@ -1,4 +1,4 @@
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Model.Legacy;
 using Clarion.Model.Refusals;

@@ -75,7 +75,7 @@ internal static class FlowSteps
         await lab.UntilAsync(
             $"the Service '{name}' to have stable flows; clarion explain says why it has none",
             () => lab.Cluster.Services.Store.TryGet(new(Manifests.ServiceNamespace, name), out var service)
-                && Hosting.Flows.FlowNodes.Find(service.Status.Conditions)?.Status == ConditionTypes.True,
+                && Inputs.Flows.FlowNodes.Find(service.Status.Conditions)?.Status == ConditionTypes.True,
             cancellationToken);
         return lab.Services.Addresses(name);
     }

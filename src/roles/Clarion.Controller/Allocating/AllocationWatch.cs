@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Api.Core;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Tracking;

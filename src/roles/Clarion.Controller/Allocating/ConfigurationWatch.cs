@@ -1,5 +1,5 @@
-using Clarion.Hosting.Facts;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs;
 using Clarion.Model.Tracking;
 
 namespace Clarion.Controller.Allocating;

@@ -1,7 +1,7 @@
 using Clarion.Controller.Allocating;
 using Clarion.Controller.Writing;
-using Clarion.Hosting.Facts;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;

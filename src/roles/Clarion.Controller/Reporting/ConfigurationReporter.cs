@@ -1,4 +1,4 @@
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Events;
 using Clarion.Model.Refusals;
 using Clarion.Model.Tracking;

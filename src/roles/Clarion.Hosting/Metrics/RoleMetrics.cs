@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Clarion.Kubernetes.Informers;
-using Clarion.Model.Tracking;
 
 namespace Clarion.Hosting.Metrics;
 
@@ -20,17 +19,6 @@ public static class RoleMetrics
             "clarion_unreadable_objects", () => UnreadableOf(informers), null,
             "Objects of which something cannot be read now.");
         AddProcessTo(meter);
-    }
-
-    /// <param name="configuration">What is in force; null before the first complete view.</param>
-    public static void AddConfigurationTo(Meter meter, Func<Configuration?> configuration)
-    {
-        meter.CreateObservableGauge(
-            "metallb_k8s_client_config_loaded_bool", () => configuration() is null ? 0L : 1, null,
-            "1 once the configuration was read.");
-        meter.CreateObservableGauge(
-            "metallb_k8s_client_config_stale_bool", () => configuration() is { Refusals.IsEmpty: false } ? 1L : 0, null,
-            "1 while an object of the configuration is refused, and its last good version stays in force.");
     }
 
     private static IEnumerable<Measurement<long>> UnreadableOf(IEnumerable<IInformer> informers) =>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Clarion.Bfd;
-using Clarion.Hosting.Loops;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Datagrams;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,7 @@
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Flows;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs.Flows;
+using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
 using Clarion.Model.Services;
 using Clarion.Neighbors.Spreading;

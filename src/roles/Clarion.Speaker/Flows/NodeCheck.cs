@@ -1,7 +1,7 @@
+using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
-using Clarion.Linux.Netfilter;
 using Clarion.Linux.Routes;
 
 namespace Clarion.Speaker.Flows;

@@ -1,5 +1,5 @@
 using Clarion.Api.Core;
-using Clarion.Hosting.Flows;
+using Clarion.Inputs.Flows;
 using Clarion.Membership;
 
 namespace Clarion.Speaker.Flows;

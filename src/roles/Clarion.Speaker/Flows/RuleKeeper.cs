@@ -1,8 +1,8 @@
+using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Flows;
+using Clarion.Inputs.Flows;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
-using Clarion.Linux.Netfilter;
 using Clarion.Membership;
 using Clarion.Speaker.Observing;
 using Microsoft.Extensions.Logging;

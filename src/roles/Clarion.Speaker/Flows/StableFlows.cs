@@ -1,12 +1,12 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api;
 using Clarion.Api.Meta;
+using Clarion.Flows.Linux;
 using Clarion.Flows.Rules;
-using Clarion.Hosting.Flows;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs.Flows;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Linux.Netfilter;
 using Clarion.Membership;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Observing;

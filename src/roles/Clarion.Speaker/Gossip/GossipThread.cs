@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Clarion.Hosting.Loops;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
 using Clarion.Membership;

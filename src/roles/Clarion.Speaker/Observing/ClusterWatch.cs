@@ -1,4 +1,4 @@
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
 

@@ -1,4 +1,4 @@
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Speaker.Observing;

@@ -1,8 +1,8 @@
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
-using Clarion.Hosting.Facts;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Services;

@@ -1,6 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Model.Services;
 
 namespace Clarion.Speaker.Reporting;

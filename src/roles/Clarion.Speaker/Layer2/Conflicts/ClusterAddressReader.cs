@@ -1,6 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 using Clarion.Model.Services;
 using Clarion.Speaker.Observing;
 

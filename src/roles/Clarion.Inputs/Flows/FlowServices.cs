@@ -2,11 +2,10 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Vocabulary;
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Facts;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Services;
 
-namespace Clarion.Hosting.Flows;
+namespace Clarion.Inputs.Flows;
 
 /// <summary>Services and their EndpointSlices as what stable flows are planned from.</summary>
 public static class FlowServices

@@ -1,6 +1,4 @@
-using Clarion.Linux.Calls;
-
-namespace Clarion.Hosting.Loops;
+namespace Clarion.Linux.Calls;
 
 /// <summary>
 /// A loop that waits for sockets, on a thread of its own so that a busy thread pool does not delay it. Any thread may

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using Clarion.Flows.Rules;
 using Clarion.Linux.Netlink;
-using static Clarion.Linux.Netfilter.NftMessages;
+using static Clarion.Flows.Linux.NftMessages;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary>A rule as the kernel's expressions, which <c>nft --debug=netlink list ruleset</c> shows.</summary>
 internal sealed class RuleWriter

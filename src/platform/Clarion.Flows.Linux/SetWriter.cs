@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using Clarion.Flows.Rules;
 using Clarion.Linux.Netlink;
-using static Clarion.Linux.Netfilter.NftMessages;
+using static Clarion.Flows.Linux.NftMessages;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary>The messages that make a set with its elements.</summary>
 internal static class SetWriter

@@ -4,7 +4,7 @@ using Clarion.Linux.Calls;
 using Clarion.Linux.Links;
 using Clarion.Linux.Netlink;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary>All that stable flows put into the kernel: rules, and tunnels to other subnets.</summary>
 public static class FlowDataPlane

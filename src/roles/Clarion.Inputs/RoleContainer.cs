@@ -1,6 +1,6 @@
 using Clarion.Api.Core;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>The container of a role in a pod of Clarion's own, and what the role was started with.</summary>
 public static class RoleContainer

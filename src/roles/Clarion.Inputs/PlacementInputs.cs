@@ -4,7 +4,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>Changes of the API's objects as what placement is told, in the roles and in a dry run.</summary>
 /// <param name="LoadBalancerClass">Only Services of this class count; empty: those without one.</param>

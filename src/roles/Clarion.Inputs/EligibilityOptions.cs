@@ -1,6 +1,6 @@
 using Clarion.Api.Core;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>What the speakers were told of the nodes that may announce; the same on all of them.</summary>
 /// <param name="IgnoresExcludeLabel"><c>--ignore-exclude-lb</c>: nodes that are excluded by label count too.</param>

@@ -2,7 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Model.Legacy;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>The ConfigMap of MetalLB v0.9 to v0.12, from the API to the model.</summary>
 public static class LegacyConfigMap

@@ -1,9 +1,10 @@
 using System.Text;
 using Clarion.Flows.Planning;
 using Clarion.Linux.Calls;
+using Clarion.Linux.Links;
 using Clarion.Linux.Netlink;
 
-namespace Clarion.Linux.Links;
+namespace Clarion.Flows.Linux;
 
 /// <summary>
 /// One-way tunnels of one IP family. A tunnel's VNI names the node that receives, so a node has one interface for each

@@ -1,7 +1,7 @@
 using Clarion.Api.Core;
-using Clarion.Hosting.Facts;
+using Clarion.Inputs;
 
-namespace Clarion.Tests.Integration.Hosting;
+namespace Clarion.Tests.Integration.Inputs;
 
 public sealed class RoleContainerTests
 {

@@ -2,9 +2,9 @@ using System.Buffers.Binary;
 using Clarion.Flows.Rules;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Netlink;
-using static Clarion.Linux.Netfilter.NftMessages;
+using static Clarion.Flows.Linux.NftMessages;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary>Our tables in nftables, through netlink. All of it needs CAP_NET_ADMIN.</summary>
 public static class NfTables

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Clarion.Flows.Rules;
 using Clarion.Linux.Netlink;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary>Where the kernel finds a field, and how it looks in a register.</summary>
 /// <param name="Position">The offset in a header, or the key of <c>meta</c> or <c>ct</c>.</param>

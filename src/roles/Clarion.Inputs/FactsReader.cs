@@ -7,7 +7,7 @@ using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>The API's objects as the facts that placement asks for.</summary>
 public static class FactsReader

@@ -3,7 +3,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Model.Hosts;
 using Clarion.Model.Tracking;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>
 /// What is in force, as controller and speakers alike read it. One loop owns it, and it lives as long as the process:

@@ -5,7 +5,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>Changes of the API's objects as what the allocator is told, in the controller and in a dry run.</summary>
 public static class AllocatorEvents

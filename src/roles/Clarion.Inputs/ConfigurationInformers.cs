@@ -10,7 +10,7 @@ using Clarion.Model.Refusals;
 using Clarion.Model.Tracking;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>
 /// Follows the objects that configure Clarion, in its own namespace, and knows where the addresses of the cluster's

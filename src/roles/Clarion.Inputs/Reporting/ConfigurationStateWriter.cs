@@ -10,7 +10,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Model.Tracking;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Hosting.Reporting;
+namespace Clarion.Inputs.Reporting;
 
 /// <summary>
 /// Keeps the ConfigurationState object of this pod, as MetalLB does: whether it could use its whole configuration.

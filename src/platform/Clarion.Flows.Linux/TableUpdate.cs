@@ -1,9 +1,9 @@
 using Clarion.Flows.Rules;
 using Clarion.Linux.Calls;
 using Clarion.Linux.Netlink;
-using static Clarion.Linux.Netfilter.NftMessages;
+using static Clarion.Flows.Linux.NftMessages;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary>
 /// The difference between a table and what the kernel has. All rules change in one transaction. What they need is made

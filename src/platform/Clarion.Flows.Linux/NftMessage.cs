@@ -3,7 +3,7 @@ using System.Text;
 using Clarion.Flows.Rules;
 using Clarion.Linux.Netlink;
 
-namespace Clarion.Linux.Netfilter;
+namespace Clarion.Flows.Linux;
 
 /// <summary><c>enum nf_tables_msg_types</c>.</summary>
 internal enum NftMessage

@@ -3,7 +3,7 @@ using Clarion.Api.Discovery;
 using Clarion.Kubernetes.Informers;
 using Clarion.Placement.Cluster;
 
-namespace Clarion.Hosting.Facts;
+namespace Clarion.Inputs;
 
 /// <summary>The informers' changes as inputs of placement. One loop owns it.</summary>
 /// <param name="read">Which Services and nodes count.</param>

@@ -3,9 +3,8 @@ using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Flows.Planning;
-using Clarion.Hosting.Facts;
 
-namespace Clarion.Hosting.Flows;
+namespace Clarion.Inputs.Flows;
 
 /// <summary>
 /// Nodes as what stable flows are planned from. What only a speaker can know of its node, it tells the others in a

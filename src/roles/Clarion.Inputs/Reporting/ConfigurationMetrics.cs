@@ -1,0 +1,19 @@
+using System.Diagnostics.Metrics;
+using Clarion.Model.Tracking;
+
+namespace Clarion.Inputs.Reporting;
+
+/// <summary>The metrics that report whether a component has loaded a valid configuration.</summary>
+public static class ConfigurationMetrics
+{
+    /// <param name="configuration">Returns the active configuration, or null before the initial sync.</param>
+    public static void AddTo(Meter meter, Func<Configuration?> configuration)
+    {
+        meter.CreateObservableGauge(
+            "metallb_k8s_client_config_loaded_bool", () => configuration() is null ? 0L : 1, null,
+            "1 once the configuration was read.");
+        meter.CreateObservableGauge(
+            "metallb_k8s_client_config_stale_bool", () => configuration() is { Refusals.IsEmpty: false } ? 1L : 0, null,
+            "1 while an object of the configuration is refused, and its last good version stays in force.");
+    }
+}
