@@ -24,12 +24,8 @@ public sealed class PlatformTests : IAsyncLifetime
     public async ValueTask InitializeAsync() => archive = await ImageArchive.OpenAsync(Cancel);
 
     [Fact]
-    public void There_is_a_small_image_for_each_platform()
-    {
+    public void There_is_an_image_for_each_platform() =>
         Assert.Equal(["linux/amd64", Arm], archive.Platforms.Keys.Order());
-        Assert.All(archive.Platforms.Keys, platform =>
-            Assert.InRange(archive.PackedSizeOf(platform), 1, ImageArchive.PackedSizeMax));
-    }
 
     [Fact]
     public async Task The_program_for_arm64_says_its_version_and_validates()

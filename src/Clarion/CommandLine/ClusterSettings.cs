@@ -1,6 +1,5 @@
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
-using Clarion.Linux.Processes;
 using Clarion.Verbs;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -40,10 +39,7 @@ internal sealed class ClusterSettings
         verb.Add(context);
     }
 
-    /// <summary>
-    /// Makes a session with the API server, in which nothing is sent yet, and ends it after its use. A process that is
-    /// there for this alone trusts, from here on, only whom the cluster trusts.
-    /// </summary>
+    /// <summary>Creates a session with the API server, passes it to a callback and then disposes of it.</summary>
     public async Task<int> UseAsync(ParseResult parsed, Invocation invocation, Func<ClusterSession, Task<int>> use)
     {
         if (!ClientConfiguration.TryFind(
@@ -55,8 +51,6 @@ internal sealed class ClusterSettings
             UserAgent = $"clarion-{parsed.CommandResult.Command.Name}/{Logging.Version}",
             Exec = invocation.Terminal.CanAsk ? found.Exec?.AtTerminal() : found.Exec,
         };
-        if (invocation.IsWholeProcess && TrustsNoMachineAuthority(configuration))
-            SystemTrustStore.Forgo();
         await using var session = new ClusterSession(
             KubernetesClient.Connect(configuration, invocation.Time, NullLoggerFactory.Instance),
             Namespace.IsSetIn(parsed.CommandResult) ? parsed.GetRequiredValue(Namespace) : null,
@@ -65,9 +59,4 @@ internal sealed class ClusterSettings
             new(invocation.Terminal, invocation.Time, $"connecting to {configuration.Server.Authority}"));
         return await use(session);
     }
-
-    /// <summary>The usual case: clusters have an authority of their own. A proxy may be one of the world's.</summary>
-    private static bool TrustsNoMachineAuthority(ClientConfiguration configuration) =>
-        configuration.Proxy is null
-        && (configuration.CertificateAuthority is not null || configuration.InsecureSkipTlsVerify);
 }

@@ -7,9 +7,6 @@ internal sealed record Invocation(Terminal Terminal, TimeProvider Time, string P
     /// <summary>The name without a plug-in's detour.</summary>
     public const string OwnName = "clarion";
 
-    /// <summary>Whether the process is there for this run alone, and ends with it.</summary>
-    public bool IsWholeProcess { get; init; }
-
     /// <summary>Says on standard error what is wrong, where, and what to do.</summary>
     public int Fail(string what, int exitCode)
     {
@@ -26,7 +23,7 @@ internal sealed record Invocation(Terminal Terminal, TimeProvider Time, string P
     }
 
     public static Invocation OfThisProcess() =>
-        new(Terminal.OfThisProcess(), TimeProvider.System, NameOf(PathOfThisProcess())) { IsWholeProcess = true };
+        new(Terminal.OfThisProcess(), TimeProvider.System, NameOf(PathOfThisProcess()));
 
     /// <summary>What to call a program that was started by a path; kubectl finds a plug-in by its file name.</summary>
     public static string NameOf(string path) =>

@@ -41,14 +41,10 @@ internal sealed class ReadingVerb : Verb
     public Task<Answer> AskAsync(ClusterSession session, CancellationToken cancellationToken) =>
         ask(session, Parse([]), cancellationToken);
 
-    private Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
-    {
-        if (invocation.IsWholeProcess && !parsed.GetValue(watch))
-            OneShotTuning.Begin(); // a watch lives on, and so does a process that runs more than this
-        return cluster.UseAsync(parsed, invocation, async session => parsed.GetValue(watch)
+    private Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken) =>
+        cluster.UseAsync(parsed, invocation, async session => parsed.GetValue(watch)
             ? await WatchAsync(session, parsed, cancellationToken)
             : invocation.Print(await AskAsync(session, parsed, cancellationToken), parsed.GetValue(output)));
-    }
 
     private async Task<Answer> AskAsync(ClusterSession session, ParseResult parsed, CancellationToken cancellationToken)
     {

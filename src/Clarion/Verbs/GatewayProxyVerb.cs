@@ -67,7 +67,7 @@ internal sealed class GatewayProxyVerb : Command
         // Live while it answers: a proxy that hears of no changes still serves, and a restart would cut connections.
         var health = new HealthServer(() => null, () => proxy.NotReady, logger, proxy.Meter)
             .RunAsync(null, parsed.GetValue(healthProbePort), "", end.Token);
-        await Task.WhenAll(proxy.RunAsync(cancellationToken), StartupMemory.ReleaseAsync(cancellationToken));
+        await proxy.RunAsync(cancellationToken);
         await end.CancelAsync();
         await health;
         Log.Ended(logger, Name);

@@ -106,7 +106,6 @@ internal abstract class RoleVerb : Command
         using var end = new CancellationTokenSource();
         var running = role.RunAsync(end.Token);
         var metrics = ServeMetricsAsync(role, parsed.GetValue(metricsPort), client, logger, end.Token);
-        await StartupMemory.ReleaseAsync(cancellationToken);
         await Task.WhenAny(running, Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken));
         await health;
         await end.CancelAsync();

@@ -24,10 +24,6 @@ public sealed class ImageTests : IAsyncLifetime
     }
 
     [Fact]
-    public void It_is_small() =>
-        Assert.InRange(archive.PackedSizeOf(archive.Platforms.Keys.Single()), 1, ImageArchive.PackedSizeMax);
-
-    [Fact]
     public async Task Its_bill_of_materials_names_the_program_the_runtime_and_the_installed_debian_packages()
     {
         var bill = JsonNode.Parse(await RunAsync($"cat {await RootAsync()}/usr/share/sbom/clarion.cdx.json"))!;

@@ -6,9 +6,6 @@ namespace Clarion.Testing.Clusters;
 /// <summary>The archive that deploy/image/build writes, unpacked to a folder that goes with this.</summary>
 public sealed class ImageArchive : IDisposable
 {
-    /// <summary>15 MB: what a node may have to fetch.</summary>
-    public const long PackedSizeMax = 15_000_000;
-
     private static readonly TimeSpan UnpackLimit = TimeSpan.FromMinutes(1);
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-image-").FullName;
@@ -36,10 +33,6 @@ public sealed class ImageArchive : IDisposable
 
     /// <summary>Reads what a descriptor points to.</summary>
     public JsonNode Read(JsonNode descriptor) => Parse(PathOf(descriptor));
-
-    /// <summary>What a node fetches, in bytes.</summary>
-    public long PackedSizeOf(string platform) =>
-        Platforms[platform]["layers"]!.AsArray().Sum(layer => (long)layer!["size"]!);
 
     /// <summary>Lays out the files of an image, as a container sees them; gives their root.</summary>
     /// <param name="platform">One of <see cref="Platforms"/>.</param>

@@ -46,8 +46,6 @@ internal static unsafe partial class LibC
     public const int EFD_CLOEXEC = 0x80000;
     public const short POLLIN = 1;
     public const int CLONE_NEWNET = 0x40000000;
-    public const int MADV_DONTNEED = 4;
-    public const int MADV_HUGEPAGE = 14;
     public const int SIGKILL = 9;
     public const int SIGTERM = 15;
     public const int SIGCONT = 18;
@@ -99,9 +97,6 @@ internal static unsafe partial class LibC
     [LibraryImport("libc", EntryPoint = "poll", SetLastError = true)]
     public static partial int Poll(PollFd* files, nuint count, int timeoutMillis);
 
-    [LibraryImport("libc", EntryPoint = "madvise")]
-    public static partial int MAdvise(void* start, nuint length, int advice);
-
     [LibraryImport("libc", EntryPoint = "setns", SetLastError = true)]
     public static partial int SetNs(SafeHandle file, int kind);
 
@@ -110,7 +105,4 @@ internal static unsafe partial class LibC
 
     [LibraryImport("libc", EntryPoint = "syscall")]
     public static partial nint SysCall(nint number, nint first, void* second, nint third, nint fourth);
-
-    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int SetEnv(string name, string value, int overwrite);
 }
