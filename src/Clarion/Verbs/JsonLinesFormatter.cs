@@ -21,13 +21,7 @@ internal sealed class JsonLinesFormatter() : ConsoleFormatter(FormatterName)
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public override void Write<TState>(
-        in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter) =>
-        textWriter.WriteLine(Format(
-            logEntry.LogLevel, logEntry.EventId, logEntry.Formatter(logEntry.State, logEntry.Exception),
-            logEntry.State, logEntry.Exception));
-
-    /// <summary>Not generic: native code would have a copy for each kind of message.</summary>
-    private static string Format(LogLevel level, EventId id, string message, object? state, Exception? exception)
+        in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
         using (var json = new Utf8JsonWriter(buffer, Options))
@@ -35,10 +29,10 @@ internal sealed class JsonLinesFormatter() : ConsoleFormatter(FormatterName)
             json.WriteStartObject();
             json.WriteString("ts", TimeProvider.System.GetUtcNow()
                 .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
-            json.WriteString("level", Level(level));
-            json.WriteString("msg", message);
-            json.WriteNumber("id", id.Id);
-            foreach (var (name, value) in state as IReadOnlyList<KeyValuePair<string, object?>> ?? [])
+            json.WriteString("level", Level(logEntry.LogLevel));
+            json.WriteString("msg", logEntry.Formatter(logEntry.State, logEntry.Exception));
+            json.WriteNumber("id", logEntry.EventId.Id);
+            foreach (var (name, value) in logEntry.State as IReadOnlyList<KeyValuePair<string, object?>> ?? [])
             {
                 if (name != "{OriginalFormat}")
                 {
@@ -48,12 +42,12 @@ internal sealed class JsonLinesFormatter() : ConsoleFormatter(FormatterName)
                 }
             }
 
-            if (exception is not null)
+            if (logEntry.Exception is { } exception)
                 json.WriteString("exception", exception.ToString());
             json.WriteEndObject();
         }
 
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
+        textWriter.WriteLine(Encoding.UTF8.GetString(buffer.WrittenSpan));
     }
 
     private static string Level(LogLevel level) => level switch

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Compression;
 using System.Net;
 using System.Text;
 using Clarion.Kubernetes.Client;
@@ -47,15 +48,13 @@ internal sealed class ScriptedServer : HttpMessageHandler
         return response;
     });
 
-    /// <summary>The next request gets a page that is said to be compressed and is not.</summary>
-    public ScriptedServer ThenFalselyCompressed(int code) => ThenGzip(code, "<html>Bad gateway</html>"u8.ToArray());
-
-    public ScriptedServer ThenGzip(int code, byte[] body) => Then(request =>
+    /// <summary>The next request gets a body that fails to decompress when it is read.</summary>
+    public ScriptedServer ThenFalselyCompressed(int code) => Then(_ =>
     {
-        Assert.Equal("gzip", request.Headers.AcceptEncoding.ToString());
-        return new((HttpStatusCode)code)
+        var body = new MemoryStream("<html>Bad gateway</html>"u8.ToArray());
+        return new HttpResponseMessage((HttpStatusCode)code)
         {
-            Content = new ByteArrayContent(body) { Headers = { ContentEncoding = { "gzip" } } },
+            Content = new StreamContent(new GZipStream(body, CompressionMode.Decompress)),
             Version = HttpVersion.Version20,
         };
     });

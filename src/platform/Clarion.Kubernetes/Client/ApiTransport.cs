@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
 using Clarion.Kubernetes.Credentials;
@@ -97,7 +96,6 @@ internal sealed class ApiTransport : IDisposable
         message.Headers.Host = configuration.TlsServerName;
         message.Headers.TryAddWithoutValidation("User-Agent", configuration.UserAgent);
         message.Headers.TryAddWithoutValidation("Accept", "application/json");
-        message.Headers.TryAddWithoutValidation("Accept-Encoding", "gzip");
         if (token is not null)
             message.Headers.Authorization = new("Bearer", token);
         else if (configuration.Basic is { } basic)
@@ -112,15 +110,6 @@ internal sealed class ApiTransport : IDisposable
 
         var response = await Volatile.Read(ref invoker).SendAsync(message, cancellationToken);
         Connection.Sign(Instant.Now(time));
-        if (response.Content.Headers.ContentEncoding.Contains("gzip", StringComparer.OrdinalIgnoreCase))
-            response.Content = await DecompressAsync(response.Content);
         return response;
     }
-
-    /// <summary>Waits for nothing; disposing of the result ends the stream beneath.</summary>
-    private static async Task<HttpContent> DecompressAsync(HttpContent packed) =>
-        new StreamContent(new GZipStream(await packed.ReadAsStreamAsync(), CompressionMode.Decompress))
-        {
-            Headers = { ContentType = packed.Headers.ContentType },
-        };
 }

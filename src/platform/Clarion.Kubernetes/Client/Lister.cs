@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Clarion.Api;
@@ -8,12 +7,6 @@ namespace Clarion.Kubernetes.Client;
 
 internal sealed class Lister(Requester requester)
 {
-    /// <summary>Most kinds have a few objects, or none.</summary>
-    private const int FirstBytes = 64 * 1024;
-
-    /// <summary>Most other pages have less, and memory that none was written to costs nothing.</summary>
-    private const int SecondBytes = 4 * 1024 * 1024;
-
     /// <summary>Reads all pages; begins anew when they expire meanwhile.</summary>
     public async Task<ApiResult<ObjectList<T>>> ListAllAsync<T>(
         ObjectKind<T> kind, ListQuery query, CancellationToken cancellationToken)
@@ -60,42 +53,10 @@ internal sealed class Lister(Requester requester)
         };
         return requester.SendAsync(
             request,
-            (response, token) => ReadPageAsync(response.Content, kind, token),
+            // The page is buffered, because it is parsed again item by item if one item is unreadable.
+            async (response, token) => ListPage<T>.Parse(await response.Content.ReadAsByteArrayAsync(token), kind),
             ClientLimits.ListTimeout,
             cancellationToken);
-    }
-
-    /// <summary>A page is read whole, into memory that the next one uses again: pages are of megabytes.</summary>
-    private static async Task<ListPage<T>> ReadPageAsync<T>(
-        HttpContent content, ObjectKind<T> kind, CancellationToken cancellationToken)
-        where T : class, IObject
-    {
-        await using var body = await content.ReadAsStreamAsync(cancellationToken);
-        var buffer = ArrayPool<byte>.Shared.Rent(FirstBytes);
-        try
-        {
-            var length = 0;
-            while (await body.ReadAsync(buffer.AsMemory(length), cancellationToken) is var count and > 0)
-            {
-                length += count;
-                if (length == buffer.Length)
-                    buffer = Enlarge(buffer);
-            }
-
-            return ListPage<T>.Parse(buffer.AsSpan(0, length), kind);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
-    }
-
-    private static byte[] Enlarge(byte[] buffer)
-    {
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(SecondBytes, 2 * buffer.Length));
-        buffer.CopyTo(larger, 0);
-        ArrayPool<byte>.Shared.Return(buffer);
-        return larger;
     }
 }
 

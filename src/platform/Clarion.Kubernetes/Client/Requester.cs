@@ -51,7 +51,7 @@ internal sealed class Requester(ApiTransport transport, TimeProvider time, Jitte
         where T : class => SendAsync(
         request,
         async (response, token) =>
-            JsonSerializer.Deserialize(await response.Content.ReadAsByteArrayAsync(token), json)
+            await JsonSerializer.DeserializeAsync(await response.Content.ReadAsStreamAsync(token), json, token)
             ?? throw new JsonException("null in place of an object"),
         timeout,
         cancellationToken);

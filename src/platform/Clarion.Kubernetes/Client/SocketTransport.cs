@@ -11,6 +11,7 @@ internal static class SocketTransport
         new()
         {
             AllowAutoRedirect = false,
+            AutomaticDecompression = DecompressionMethods.GZip,
             ConnectTimeout = ClientLimits.ConnectTimeout,
             EnableMultipleHttp2Connections = false,
             KeepAlivePingDelay = ClientLimits.PingDelay,

@@ -10,13 +10,13 @@ public sealed class Subscription<T> : IDisposable
     where T : class, IObject
 {
     private readonly Lock gate = new();
-    private readonly Dictionary<ObjectKey, LinkedListNode<PendingChange>> byKey = [];
-    private readonly LinkedList<PendingChange> inOrder = new();
+    private readonly Dictionary<ObjectKey, LinkedListNode<Pending>> byKey = [];
+    private readonly LinkedList<Pending> inOrder = new();
     private readonly Action notify;
     private readonly Action<Subscription<T>> end;
     private long lastNumber;
     private long? syncedAfter;
-    private bool signalIsDue;
+    private bool wakeIsDue;
 
     internal Subscription(Action notify, Action<Subscription<T>> end) => (this.notify, this.end) = (notify, end);
 
@@ -53,7 +53,7 @@ public sealed class Subscription<T> : IDisposable
                 return false;
             }
 
-            change = new(first.Value.Key, (T?)first.Value.Before, (T?)first.Value.After);
+            change = first.Value.Change;
             inOrder.Remove(first);
             byKey.Remove(change.Key);
             return true;
@@ -70,13 +70,12 @@ public sealed class Subscription<T> : IDisposable
         {
             if (!byKey.TryGetValue(change.Key, out var waiting))
             {
-                signalIsDue |= inOrder.Count == 0;
-                var pending = new PendingChange(++lastNumber, change.Key, change.Before, change.After);
-                byKey.Add(change.Key, inOrder.AddLast(pending));
+                wakeIsDue |= inOrder.Count == 0;
+                byKey.Add(change.Key, inOrder.AddLast(new Pending(++lastNumber, change)));
                 return;
             }
 
-            var folded = waiting.Value with { After = change.After };
+            var folded = waiting.Value.Change with { After = change.After };
             if (folded is { Before: null, After: null })
             {
                 inOrder.Remove(waiting);
@@ -84,7 +83,7 @@ public sealed class Subscription<T> : IDisposable
             }
             else
             {
-                waiting.Value = folded;
+                waiting.Value = waiting.Value with { Change = folded };
             }
         }
     }
@@ -95,7 +94,7 @@ public sealed class Subscription<T> : IDisposable
         lock (gate)
         {
             syncedAfter = lastNumber;
-            signalIsDue = true;
+            wakeIsDue = true;
         }
     }
 
@@ -104,14 +103,13 @@ public sealed class Subscription<T> : IDisposable
     {
         bool isDue;
         lock (gate)
-            (isDue, signalIsDue) = (signalIsDue, false);
+            (isDue, wakeIsDue) = (wakeIsDue, false);
         if (isDue)
             notify();
     }
-}
 
-/// <summary>A change that waits; one type for all kinds, as in <see cref="Store{T}"/>.</summary>
-internal readonly record struct PendingChange(long Number, ObjectKey Key, IObject? Before, IObject? After);
+    private readonly record struct Pending(long Number, ObjectChange<T> Change);
+}
 
 /// <summary>What became of one object since the subscriber last took a change of it.</summary>
 /// <param name="Before">The state that the subscriber took last; null when it has none.</param>

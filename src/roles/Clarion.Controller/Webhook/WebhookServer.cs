@@ -58,11 +58,8 @@ internal sealed class WebhookServer(
 
     private static async Task<AdmissionRequest> ReadAsync(Stream body, CancellationToken cancellationToken)
     {
-        using var read = new MemoryStream();
-        await body.CopyToAsync(read, cancellationToken);
-        var json = read.GetBuffer().AsSpan(0, (int)read.Length);
-        return JsonSerializer.Deserialize(json, ApiJson.Default.AdmissionReview)?.Request
-            ?? throw new JsonException("it has no request");
+        var review = await JsonSerializer.DeserializeAsync(body, ApiJson.Default.AdmissionReview, cancellationToken);
+        return review?.Request ?? throw new JsonException("it has no request");
     }
 
     private async Task<AdmissionResponse> ReviewAsync(

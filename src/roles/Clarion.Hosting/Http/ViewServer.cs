@@ -46,7 +46,7 @@ public sealed class ViewServer(
     private static Task AnswerAsync(HttpContext context, SpeakerView view)
     {
         context.Response.ContentType = "application/json";
-        var json = JsonSerializer.SerializeToUtf8Bytes(view, ViewJson.Default.GetTypeInfo(view.GetType())!);
-        return context.Response.Body.WriteAsync(json, context.RequestAborted).AsTask();
+        var json = ViewJson.Default.GetTypeInfo(view.GetType())!;
+        return JsonSerializer.SerializeAsync(context.Response.Body, view, json, context.RequestAborted);
     }
 }
