@@ -2,10 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Hosting.Http;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Clarion.Hub.Http;
 
@@ -16,10 +14,12 @@ internal sealed class HubListener : IAsyncDisposable
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
 
     private readonly SmallServer server;
-    private readonly ServiceProvider services;
 
-    private HubListener(SmallServer server, ServiceProvider services, Uri address) =>
-        (this.server, this.services, Address) = (server, services, address);
+    private HubListener(SmallServer server, Uri address)
+    {
+        this.server = server;
+        Address = address;
+    }
 
     /// <summary>Where clients on this machine connect.</summary>
     public Uri Address { get; }
@@ -31,11 +31,9 @@ internal sealed class HubListener : IAsyncDisposable
         HubApplication application,
         CancellationToken cancellationToken)
     {
-        var services = KestrelServices.Create();
         ListenOptions? endpoint = null;
         void Configure(KestrelServerOptions kestrel)
         {
-            kestrel.ApplicationServices = services;
             kestrel.Limits.MaxRequestBodySize = null;
             kestrel.Limits.MinRequestBodyDataRate = null;
             kestrel.Limits.MinResponseDataRate = null;
@@ -45,15 +43,11 @@ internal sealed class HubListener : IAsyncDisposable
 
         try
         {
-            var transport = services.GetRequiredService<IConnectionListenerFactory>();
-            var server = await SmallServer.StartAsync(transport, Configure, application.HandleAsync, cancellationToken);
-            return new(server, services, AddressOf(options.Listen, endpoint!.IPEndPoint!.Port));
+            var server = await SmallServer.StartAsync(Configure, application.HandleAsync, cancellationToken);
+            return new HubListener(server, AddressOf(options.Listen, endpoint!.IPEndPoint!.Port));
         }
-        catch (Exception problem)
+        catch (Exception problem) when (problem is IOException or SocketException)
         {
-            await services.DisposeAsync();
-            if (problem is not (IOException or SocketException))
-                throw;
             throw new HubStartException(
                 $"Cannot listen on {options.Listen} port {options.Port}: {problem.Message.TrimEnd('.')}. "
                 + "Is another Hub running? Name another port (--port) or address (--listen)");
@@ -65,7 +59,6 @@ internal sealed class HubListener : IAsyncDisposable
         using var limit = new CancellationTokenSource(StopLimit);
         await server.StopAsync(limit.Token);
         await server.DisposeAsync();
-        await services.DisposeAsync();
     }
 
     private static Uri AddressOf(IPAddress listen, int port)

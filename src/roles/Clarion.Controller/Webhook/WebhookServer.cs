@@ -24,7 +24,7 @@ internal sealed class WebhookServer(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var turn = new SemaphoreSlim(1);
-        await using var endpoint = new HttpsEndpoint(
+        var endpoint = new HttpsEndpoint(
             null, port, new() { ServerCertificateSelector = (_, _) => certificates.Serving });
         await SmallServer.RunAsync(
             options =>

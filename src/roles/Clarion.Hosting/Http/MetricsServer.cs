@@ -25,7 +25,7 @@ public sealed class MetricsServer(IPAddress? address, int port, TokenGate gate, 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var certificate = MakeCertificate();
-        await using var endpoint = new HttpsEndpoint(address, port, new() { ServerCertificate = certificate });
+        var endpoint = new HttpsEndpoint(address, port, new() { ServerCertificate = certificate });
         var server = new GuardedServer(
             gate,
             new Dictionary<string, RequestDelegate> { [Path] = context => AnswerAsync(context, meter) },

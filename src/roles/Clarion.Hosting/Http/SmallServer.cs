@@ -1,60 +1,36 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace Clarion.Hosting.Http;
 
-/// <summary>
-/// An HTTP server of a role: Kestrel alone. The application around it (host, dependency injection, configuration)
-/// would take more memory than its answers are worth.
-/// </summary>
-public sealed class SmallServer : IHttpApplication<HttpContext>, IAsyncDisposable
+/// <summary>An HTTP server that passes every request to one handler. It runs on <see cref="KestrelHost"/>.</summary>
+public sealed class SmallServer : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly RequestDelegate answer;
-    private readonly KestrelServer kestrel;
+    private readonly WebApplication application;
 
-    private SmallServer(KestrelServerOptions options, IConnectionListenerFactory transport, RequestDelegate answer) =>
-        (this.answer, kestrel) = (answer, new(Options.Create(options), transport, NullLoggerFactory.Instance));
+    private SmallServer(WebApplication application) => this.application = application;
 
     /// <summary>Starts listening where it is configured to; disposing the server ends it.</summary>
     /// <exception cref="IOException">The port is taken.</exception>
     /// <exception cref="SocketException">This machine does not have the address.</exception>
-    public static Task<SmallServer> StartAsync(
-        Action<KestrelServerOptions> configure, RequestDelegate answer, CancellationToken cancellationToken) =>
-        StartAsync(
-            new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),
-            configure, answer, cancellationToken);
-
-    /// <summary>
-    /// The same on another transport. Only that of <see cref="KestrelServices"/> has Kestrel's memory pool; without it,
-    /// <c>BodyWriter.Write</c> fails over HTTP/1.1 until the response has started.
-    /// </summary>
     public static async Task<SmallServer> StartAsync(
-        IConnectionListenerFactory transport,
-        Action<KestrelServerOptions> configure,
-        RequestDelegate answer,
-        CancellationToken cancellationToken)
+        Action<KestrelServerOptions> configure, RequestDelegate answer, CancellationToken cancellationToken)
     {
-        var options = new KestrelServerOptions { AddServerHeader = false };
-        configure(options);
-        var server = new SmallServer(options, transport, answer);
+        var application = KestrelHost.CreateBuilder(configure).Build();
         try
         {
-            await server.kestrel.StartAsync(server, cancellationToken);
-            return server;
+            application.Run(answer);
+            await application.StartAsync(cancellationToken);
+            return new SmallServer(application);
         }
         catch
         {
-            await server.DisposeAsync();
+            await application.DisposeAsync();
             throw;
         }
     }
@@ -107,22 +83,13 @@ public sealed class SmallServer : IHttpApplication<HttpContext>, IAsyncDisposabl
             options.Listen(address, port, configure);
     }
 
-    HttpContext IHttpApplication<HttpContext>.CreateContext(IFeatureCollection contextFeatures) =>
-        new DefaultHttpContext(contextFeatures);
-
-    Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context) => answer(context);
-
-    void IHttpApplication<HttpContext>.DisposeContext(HttpContext context, Exception? exception)
-    {
-    }
-
     /// <summary>Stops listening, and waits for requests in flight until it is cancelled.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) => kestrel.StopAsync(cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken) => application.StopAsync(cancellationToken);
 
     /// <summary>Ends at once. Whoever is connected is cut off: nobody may hold up the end of a role.</summary>
     public async ValueTask DisposeAsync()
     {
-        await kestrel.StopAsync(new CancellationToken(canceled: true));
-        kestrel.Dispose();
+        await application.StopAsync(new CancellationToken(canceled: true));
+        await application.DisposeAsync();
     }
 }

@@ -8,12 +8,14 @@ using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace Clarion.Gateway.Proxy.Http;
 
@@ -41,8 +43,8 @@ internal sealed class HttpServer : IDisposable
 
     private readonly Func<ServedSnapshot> current;
     private readonly ClientConnections connections;
-    private readonly ServiceProvider services = KestrelServices.Create();
-    private readonly KestrelServer kestrel;
+    private readonly IHost host;
+    private readonly IServer kestrel;
 
     /// <param name="headLengthMax">Of a request's line, and of its headers, in bytes.</param>
     /// <param name="current">The snapshot in force.</param>
@@ -52,28 +54,11 @@ internal sealed class HttpServer : IDisposable
         (this.current, this.connections) = (current, connections);
         // Others may read a line end elsewhere.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", true);
-        var options = new KestrelServerOptions { AddServerHeader = false };
-        // A proxy does not know how much a backend takes, nor how long.
-        options.Limits.MaxRequestBodySize = null;
-        options.Limits.MinRequestBodyDataRate = null;
-        // Counts only while the client does not read what there is.
-        options.Limits.MinResponseDataRate = new(240, TimeSpan.FromSeconds(60));
-        options.Limits.MaxRequestLineSize = headLengthMax;
-        options.Limits.MaxRequestHeadersTotalSize = headLengthMax;
-        options.Limits.MaxRequestHeaderCount = HeadersMax;
-        options.Limits.Http2.MaxRequestHeaderFieldSize = headLengthMax;
-        options.RequestHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
-        options.ResponseHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
-        options.ApplicationServices = services;
-        options.ConfigureEndpointDefaults(endpoint => endpoint.Use(Follow));
-        options.Listen(http1, endpoint => endpoint.Protocols = HttpProtocols.Http1);
-        options.Listen(http2, endpoint => endpoint.Protocols = HttpProtocols.Http2);
-        options.Listen(tls, endpoint =>
-        {
-            endpoint.Protocols = HttpProtocols.Http1AndHttp2;
-            endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = TlsOptionsOf });
-        });
-        kestrel = new(Options.Create(options), new VirtualTransport(), NullLoggerFactory.Instance);
+        var builder = KestrelHost.CreateBuilder(options => Configure(options, headLengthMax));
+        builder.Services.Replace(ServiceDescriptor.Singleton<IConnectionListenerFactory>(new VirtualTransport()));
+        host = builder.Build();
+        // The proxy starts the server directly, because it reuses its own request context and needs no middleware.
+        kestrel = host.Services.GetRequiredService<IServer>();
     }
 
     /// <summary>HTTP/2 without negotiation begins so (RFC 9113 section 3.4).</summary>
@@ -106,15 +91,37 @@ internal sealed class HttpServer : IDisposable
 
     public void Dispose()
     {
-        kestrel.Dispose();
+        host.Dispose();
         contexts.Dispose();
-        services.Dispose();
     }
 
     private static bool TryFindHttp2(ReadOnlySpan<byte> said, out bool isHttp2)
     {
         isHttp2 = said.StartsWith(Http2Preface);
         return isHttp2 || !Http2Preface.StartsWith(said);
+    }
+
+    private void Configure(KestrelServerOptions options, int headLengthMax)
+    {
+        // A proxy does not know how much a backend takes, nor how long.
+        options.Limits.MaxRequestBodySize = null;
+        options.Limits.MinRequestBodyDataRate = null;
+        // Counts only while the client does not read what there is.
+        options.Limits.MinResponseDataRate = new(240, TimeSpan.FromSeconds(60));
+        options.Limits.MaxRequestLineSize = headLengthMax;
+        options.Limits.MaxRequestHeadersTotalSize = headLengthMax;
+        options.Limits.MaxRequestHeaderCount = HeadersMax;
+        options.Limits.Http2.MaxRequestHeaderFieldSize = headLengthMax;
+        options.RequestHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
+        options.ResponseHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
+        options.ConfigureEndpointDefaults(endpoint => endpoint.Use(Follow));
+        options.Listen(http1, endpoint => endpoint.Protocols = HttpProtocols.Http1);
+        options.Listen(http2, endpoint => endpoint.Protocols = HttpProtocols.Http2);
+        options.Listen(tls, endpoint =>
+        {
+            endpoint.Protocols = HttpProtocols.Http1AndHttp2;
+            endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = TlsOptionsOf });
+        });
     }
 
     /// <summary>Notices when the server has done with a connection.</summary>
