@@ -1,6 +1,7 @@
 using System.Net;
 using Clarion.Gateway.Proxy;
 using Clarion.Hosting.Http;
+using Clarion.Hosting.Metrics;
 using Clarion.Hosting.Otlp;
 using Microsoft.Extensions.Logging;
 
@@ -60,12 +61,15 @@ internal sealed class GatewayProxyVerb : Command
             new DnsEndPoint(host, port), parsed.GetRequiredValue(credentials),
             parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, parsed.GetValue(accessLog),
             TimeProvider.System, logger);
-        await using var exporter = OtlpExporter.Start(
-            parsed.GetRequiredValue(otlpEndpoint), new(Name, Logging.Version), proxy.Meter,
-            parsed.GetValue(tracePercent), logger);
+        var otlp = new OtlpOptions(parsed.GetRequiredValue(otlpEndpoint), Name, Logging.Version)
+        {
+            TracePercent = parsed.GetValue(tracePercent),
+        };
+        using var exporter = OtlpExporter.Start(otlp, proxy.Meter, logger);
+        using var metrics = new MetricsText(proxy.Meter);
         using var end = new CancellationTokenSource();
         // Live while it answers: a proxy that hears of no changes still serves, and a restart would cut connections.
-        var health = new HealthServer(() => null, () => proxy.NotReady, logger, proxy.Meter)
+        var health = new HealthServer(() => null, () => proxy.NotReady, logger, metrics)
             .RunAsync(null, parsed.GetValue(healthProbePort), "", end.Token);
         await proxy.RunAsync(cancellationToken);
         await end.CancelAsync();

@@ -98,8 +98,8 @@ internal abstract class RoleVerb : Command
         configuration = configuration with { UserAgent = $"clarion-{Name}/{Logging.Version}" };
         await using var client = KubernetesClient.Connect(configuration, TimeProvider.System, loggers);
         var role = Create(parsed, client, loggers);
-        await using var exporter = OtlpExporter.Start(
-            parsed.GetRequiredValue(otlpEndpoint), new(Name, Logging.Version), role.Meter, tracePercent: 0, logger);
+        using var exporter = OtlpExporter.Start(
+            new OtlpOptions(parsed.GetRequiredValue(otlpEndpoint), Name, Logging.Version), role.Meter, logger);
         var health = new HealthServer(role.NotLive, role.NotReady, logger).RunAsync(
             role.HealthAddress, parsed.GetValue(HealthProbePort), parsed.GetRequiredValue(PodName), cancellationToken);
         // The role ends last: while it runs, addresses are answered for.

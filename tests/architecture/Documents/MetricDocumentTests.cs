@@ -59,14 +59,21 @@ public sealed partial class MetricDocumentTests
         var alerts = File.ReadAllText(Repository.PathOf("deploy/chart/alerts.yaml"));
         var asked = MetricName().Matches(dashboard.ToJsonString() + alerts).Select(match => match.Value).ToHashSet();
         Assert.NotEmpty(asked);
-        Rule.HasNoBreach(asked.Except(Row().Matches(File.ReadAllText(Repository.PathOf("docs/metrics.md")))
-            .Select(match => match.Groups[1].Value)));
+        var rows = Row().Matches(File.ReadAllText(Repository.PathOf("docs/metrics.md")));
+        Rule.HasNoBreach(asked.Except(rows.SelectMany(GetSeriesNames)));
+    }
+
+    private static string[] GetSeriesNames(Match row)
+    {
+        var name = row.Groups[1].Value;
+        return row.Groups[2].Value == "histogram" ? [$"{name}_bucket", $"{name}_sum", $"{name}_count"] : [name];
     }
 
     private static IEnumerable<string> TypesOf(Meter meter)
     {
         var output = new ArrayBufferWriter<byte>();
-        MetricsText.Write(meter, output);
+        using var text = new MetricsText(meter);
+        text.Write(output);
         return TypeLine().Matches(Encoding.UTF8.GetString(output.WrittenSpan)).Select(match => match.Groups[1].Value);
     }
 
@@ -76,6 +83,6 @@ public sealed partial class MetricDocumentTests
     [GeneratedRegex(@"\b(?:metallb|clarion)_[a-z0-9_]+")]
     private static partial Regex MetricName();
 
-    [GeneratedRegex(@"^\| `([a-z0-9_]+)` \| (counter|gauge) \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `([a-z0-9_]+)` \| (counter|gauge|histogram) \|", RegexOptions.Multiline)]
     private static partial Regex Row();
 }

@@ -15,6 +15,7 @@ public sealed class ObservationTests : ProxyTest
     [Fact]
     public async Task Each_request_has_a_line_with_its_rule_and_pod_or_why_there_was_none()
     {
+        using var text = new MetricsText(Statistics.Meter);
         await ServeAsync(Rule() with { Number = 2 });
         Assert.Contains($"traceparent: {Trace}\n", await AskAsync(), StringComparison.OrdinalIgnoreCase);
         await ServeAsync(Rule() with { Backends = [new("none", 1, [])] });
@@ -32,16 +33,18 @@ public sealed class ObservationTests : ProxyTest
             "route a/www, rule 0, backend none, pod , reason NoReadyPod,", lines[1], StringComparison.Ordinal);
         Assert.Contains("route , rule , backend , pod , reason NoRoute,", lines[2], StringComparison.Ordinal);
 
-        var metrics = MetricsOf(Statistics);
+        var metrics = Scrape(text);
         foreach (var count in new[] { "\"a/www\",code=\"2xx\"", "\"a/www\",code=\"5xx\"", "\"\",code=\"4xx\"" })
             Assert.Contains($"clarion_gateway_requests_total{{route={count}}} 1\n", metrics, StringComparison.Ordinal);
         Assert.Contains("duration_seconds_bucket{le=\"+Inf\"} 3\n", metrics, StringComparison.Ordinal);
+        Assert.Contains("clarion_gateway_request_duration_seconds_count 3\n", metrics, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_cluster_of_many_routes_has_a_bounded_number_of_metrics()
     {
-        var statistics = new RequestStatistics();
+        using var statistics = new RequestStatistics();
+        using var text = new MetricsText(statistics.Meter);
         for (var route = 0; route < 1_200; route++)
         {
             var exchange = new Exchange();
@@ -50,7 +53,7 @@ public sealed class ObservationTests : ProxyTest
             statistics.Count(exchange);
         }
 
-        var counts = MetricsOf(statistics).Split('\n')
+        var counts = Scrape(text).Split('\n')
             .Where(line => line.StartsWith("clarion_gateway_requests_total{", StringComparison.Ordinal)).ToList();
         Assert.Equal(1_001, counts.Count);
         Assert.Contains("clarion_gateway_requests_total{route=\"others\",code=\"2xx\"} 200", counts);
@@ -60,11 +63,10 @@ public sealed class ObservationTests : ProxyTest
     private Task<string> AskAsync() =>
         SayAsync($"GET /x?y HTTP/1.1\r\nHost: a.example\r\ntraceparent: {Trace}\r\nConnection: close\r\n\r\n");
 
-    private static string MetricsOf(RequestStatistics statistics)
+    private static string Scrape(MetricsText text)
     {
-        using var meter = statistics.CreateMeter();
         var output = new ArrayBufferWriter<byte>();
-        MetricsText.Write(meter, output);
+        text.Write(output);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 }

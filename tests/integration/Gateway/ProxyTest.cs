@@ -37,6 +37,7 @@ public abstract class ProxyTest : IAsyncLifetime
         Client.Dispose();
         await Proxy.DisposeAsync();
         await Pod.DisposeAsync();
+        Statistics.Dispose();
         Logs.Dispose();
         GC.SuppressFinalize(this);
     }

@@ -1,5 +1,6 @@
-using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Clarion.Hosting.Otlp;
+using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Gateway;
 
 namespace Clarion.Tests.Integration.Hosting;
@@ -12,38 +13,95 @@ public sealed class OtlpTests : ProxyTest
     private const string Trace = "0af7651916cd43dd8448eb211c80319c";
     private const string Parent = "b7ad6b7169203331";
 
+    // Field numbers of Metric, Gauge, Histogram, HistogramDataPoint and Span in opentelemetry-proto.
+    private const int GaugeField = 5;
+    private const int HistogramField = 9;
+    private const int DataPointsField = 1;
+    private const int CountField = 4;
+    private const int SumField = 5;
+    private const int BucketCountsField = 6;
+    private const int BoundsField = 7;
+    private const int TraceIdField = 1;
+    private const int SpanIdField = 2;
+    private const int ParentIdField = 4;
+    private const int SpanNameField = 5;
+
+    private const string Request = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+
     [Fact]
-    public async Task A_collector_gets_the_metrics_and_a_span_between_those_of_the_client_and_the_pod()
+    public async Task Receiver_gets_a_sampled_span_between_those_of_the_client_and_the_backend()
     {
-        var posted = new ConcurrentDictionary<string, string>();
-        await using var collector = await Pod.StartAsync(async context =>
-        {
-            using var body = new StreamReader(context.Request.Body);
-            posted[context.Request.Path] = await body.ReadToEndAsync(context.RequestAborted);
-        });
+        await using var receiver = await OtlpReceiver.StartAsync();
         await ServeAsync(Rule());
-        using var meter = Statistics.CreateMeter();
-        string answer;
-        await using (OtlpExporter.Start($"http://{collector.Endpoint}", new("gateway-proxy", "1"), meter, 0, Logs))
+        var options = new OtlpOptions(receiver.Url, "gateway-proxy", "1") { TracePercent = 0 };
+        string response;
+        using (OtlpExporter.Start(options, Statistics.Meter, Logs))
         {
-            await SayAsync("GET /unsampled HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-            answer = await SayAsync(
+            await SayAsync(Request);
+            response = await SayAsync(
                 $"GET /x HTTP/1.1\r\nHost: a\r\ntraceparent: 00-{Trace}-{Parent}-01\r\nConnection: close\r\n\r\n");
         }
 
-        var own = answer.Split($"00-{Trace}-")[1][..Parent.Length];
-        Assert.NotEqual(Parent, own);
-        foreach (var part in new[] { Trace, Parent, own, "GET a/www", "clarion-gateway-proxy" })
-            Assert.Contains(part, posted["/v1/traces"], StringComparison.Ordinal);
-        Assert.DoesNotContain("/unsampled", posted["/v1/traces"], StringComparison.Ordinal);
-        Assert.Contains("clarion_gateway_requests_total", posted["/v1/metrics"], StringComparison.Ordinal);
+        var (service, spans) = await receiver.ReadSpansAsync();
+        Assert.Equal("clarion-gateway-proxy", service);
+        var span = Assert.Single(spans);
+        Assert.Equal("GET a/www", span.GetString(SpanNameField));
+        Assert.Equal(Trace, span.GetHex(TraceIdField));
+        Assert.Equal(Parent, span.GetHex(ParentIdField));
+        Assert.Contains($"00-{Trace}-{span.GetHex(SpanIdField)}-01", response, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_collector_that_is_not_there_is_named_in_the_log()
+    public async Task Receiver_gets_the_request_durations_as_a_histogram()
     {
-        using var meter = Statistics.CreateMeter();
-        await OtlpExporter.Start($"http://127.0.0.1:{Port}", new("speaker", "1"), meter, 0, Logs)!.DisposeAsync();
+        await using var receiver = await OtlpReceiver.StartAsync();
+        await ServeAsync(Rule());
+        using (OtlpExporter.Start(new OtlpOptions(receiver.Url, "gateway-proxy", "1"), Statistics.Meter, Logs))
+        {
+            await SayAsync(Request);
+            await SayAsync(Request);
+        }
+
+        var metrics = await receiver.ReadMetricsAsync();
+        Assert.Single(metrics["clarion_gateway_requests_total"]);
+        var histogram = Assert.Single(metrics["clarion_gateway_request_duration_seconds"]);
+        var point = Assert.Single(histogram.GetMessages(HistogramField, DataPointsField));
+        Assert.Equal([0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10], point.GetDoubles(BoundsField));
+        Assert.Equal(2, point.GetFixed64(CountField).Single());
+        Assert.Equal(2, point.GetFixed64(BucketCountsField).Sum());
+        Assert.True(point.GetDoubles(SumField).Single() > 0);
+    }
+
+    [Fact]
+    public async Task Receiver_gets_thousands_of_series_and_none_that_were_removed()
+    {
+        await using var receiver = await OtlpReceiver.StartAsync();
+        using var meter = new Meter("Clarion.Test");
+        var addresses = 3_000;
+        meter.CreateObservableGauge("announced", () => Enumerable.Range(0, Volatile.Read(ref addresses))
+            .Select(address => new Measurement<long>(1, new KeyValuePair<string, object?>("ip", address))));
+        Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "200");
+        using var exporter = OtlpExporter.Start(new OtlpOptions(receiver.Url, "speaker", "1"), meter, Logs);
+        Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", null);
+
+        Assert.Equal(3_000, await CountSeriesAsync());
+        Volatile.Write(ref addresses, 1);
+        await Eventually.HoldsAsync(
+            "the removed series are no longer exported", TimeSpan.FromSeconds(60), _ => CountSeriesAsync(),
+            count => count == 1, Cancel);
+
+        async Task<int> CountSeriesAsync()
+        {
+            var metrics = await receiver.ReadMetricsAsync();
+            return metrics["announced"].Single().GetMessages(GaugeField, DataPointsField).Count();
+        }
+    }
+
+    [Fact]
+    public void Unreachable_collector_is_logged()
+    {
+        var options = new OtlpOptions($"http://127.0.0.1:{Port}", "speaker", "1");
+        OtlpExporter.Start(options, Statistics.Meter, Logs)!.Dispose();
         Assert.StartsWith("Cannot send metrics to the", Assert.Single(Logs.Lines), StringComparison.Ordinal);
     }
 }

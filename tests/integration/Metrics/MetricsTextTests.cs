@@ -8,8 +8,53 @@ namespace Clarion.Tests.Integration.Metrics;
 public sealed class MetricsTextTests : IDisposable
 {
     private readonly Meter meter = new("test");
+    private readonly MetricsText metrics;
 
-    public void Dispose() => meter.Dispose();
+    public MetricsTextTests() => metrics = new MetricsText(meter);
+
+    public void Dispose()
+    {
+        metrics.Dispose();
+        meter.Dispose();
+    }
+
+    [Fact]
+    public void Histogram_has_cumulative_buckets_with_inclusive_bounds_a_sum_and_a_count()
+    {
+        var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.5, 1] };
+        var histogram = meter.CreateHistogram("wait_seconds", "s", "Wait.", advice: advice);
+        histogram.Record(0.25);
+        histogram.Record(1);
+        histogram.Record(4);
+        histogram.Record(2, Label("queue", "a"));
+        Assert.Equal(
+            """
+            # HELP wait_seconds Wait.
+            # TYPE wait_seconds histogram
+            wait_seconds_bucket{le="0.5"} 1
+            wait_seconds_bucket{le="1"} 2
+            wait_seconds_bucket{le="+Inf"} 3
+            wait_seconds_sum 5.25
+            wait_seconds_count 3
+            wait_seconds_bucket{queue="a",le="0.5"} 0
+            wait_seconds_bucket{queue="a",le="1"} 0
+            wait_seconds_bucket{queue="a",le="+Inf"} 1
+            wait_seconds_sum{queue="a"} 2
+            wait_seconds_count{queue="a"} 1
+
+            """,
+            Text());
+    }
+
+    [Fact]
+    public void Recording_a_value_without_labels_does_not_allocate()
+    {
+        var histogram = meter.CreateHistogram<double>("wait_seconds");
+        histogram.Record(1);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        histogram.Record(2);
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+    }
 
     [Fact]
     public void Names_stay_as_they_are_and_labels_are_escaped()
@@ -43,6 +88,7 @@ public sealed class MetricsTextTests : IDisposable
     {
         using var other = new Meter("test");
         other.CreateObservableGauge("theirs", () => 1L);
+        other.CreateHistogram<double>("their_seconds").Record(1);
         Assert.Empty(Text());
     }
 
@@ -51,7 +97,7 @@ public sealed class MetricsTextTests : IDisposable
     private string Text()
     {
         var output = new ArrayBufferWriter<byte>();
-        MetricsText.Write(meter, output);
+        metrics.Write(output);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 }

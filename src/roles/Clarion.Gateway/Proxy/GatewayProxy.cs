@@ -44,9 +44,9 @@ public sealed class GatewayProxy(
     public string? NotReady =>
         Volatile.Read(ref hasSnapshot) ? null : "waiting for the first snapshot from a controller";
 
-    public Meter Meter => field ??= statistics.CreateMeter();
+    public Meter Meter => statistics.Meter;
 
-    public void Dispose() => Meter.Dispose();
+    public void Dispose() => statistics.Dispose();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {

@@ -8,19 +8,31 @@ namespace Clarion.Gateway.Proxy;
 /// <summary>
 /// Counts requests, the proxy's own answers among them, and what did not get so far. Safe to use from any thread.
 /// </summary>
-internal sealed class RequestStatistics
+internal sealed class RequestStatistics : IDisposable
 {
     /// <summary>Routes beyond count together, or a cluster of many would make a scraper ill.</summary>
     private const int RoutesMax = 1_000;
 
     private const string Others = "others";
 
-    /// <summary>In seconds.</summary>
-    private static readonly double[] Limits = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+    /// <summary>The upper bounds of the duration buckets, in seconds.</summary>
+    private static readonly double[] DurationBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
     private readonly ConcurrentDictionary<string, long[]> byRoute = new(StringComparer.Ordinal);
-    private readonly long[] byTime = new long[Limits.Length + 1];
     private readonly ConcurrentDictionary<string, long> errors = new(StringComparer.Ordinal);
+    private readonly Histogram<double> durations;
+
+    public RequestStatistics()
+    {
+        Meter = CreateMeter();
+        durations = Meter.CreateHistogram(
+            "clarion_gateway_request_duration_seconds", "s",
+            "Time from receiving the request headers until the end of the response.",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBounds });
+    }
+
+    /// <summary>The metrics of the proxy.</summary>
+    public Meter Meter { get; }
 
     /// <summary>How often connections were broken off, by reason.</summary>
     public IReadOnlyDictionary<string, long> Errors => errors;
@@ -34,12 +46,12 @@ internal sealed class RequestStatistics
         if (!byRoute.TryGetValue(route, out var counts))
             counts = byRoute.GetOrAdd(byRoute.Count < RoutesMax ? route : Others, _ => new long[6]);
         Interlocked.Increment(ref counts[Math.Clamp(exchange.Context.Response.StatusCode / 100, 0, 5)]);
-        var time = TimeProvider.System.GetElapsedTime(exchange.Begin).TotalSeconds;
-        var slot = Limits.AsSpan().BinarySearch(time);
-        Interlocked.Increment(ref byTime[slot < 0 ? ~slot : slot]);
+        durations.Record(TimeProvider.System.GetElapsedTime(exchange.Begin).TotalSeconds);
     }
 
-    public Meter CreateMeter()
+    public void Dispose() => Meter.Dispose();
+
+    private Meter CreateMeter()
     {
         var meter = new Meter("Clarion.Gateway.Proxy");
         meter.CreateObservableCounter(
@@ -49,12 +61,6 @@ internal sealed class RequestStatistics
                     one.Item, new KeyValuePair<string, object?>("route", route.Key),
                     new KeyValuePair<string, object?>("code", $"{one.Index}xx")))),
             null, "Requests by route (empty: none was for them) and the class of their answer.");
-        meter.CreateObservableCounter(
-            "clarion_gateway_request_duration_seconds_bucket",
-            () => Limits.Append(double.PositiveInfinity).Select((limit, number) => new Measurement<long>(
-                byTime.Take(number + 1).Sum(), new KeyValuePair<string, object?>(
-                    "le", double.IsFinite(limit) ? $"{limit}" : "+Inf"))),
-            null, "Requests that took no longer, from their head until the end of the answer.");
         meter.CreateObservableCounter(
             "clarion_gateway_connection_errors_total",
             () => errors.Select(error => new Measurement<long>(

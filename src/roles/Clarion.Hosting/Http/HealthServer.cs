@@ -1,7 +1,7 @@
-using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Hosting.Metrics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
@@ -18,7 +18,7 @@ namespace Clarion.Hosting.Http;
 /// <param name="open">
 /// Told to everybody at <c>/metrics</c>, by a role that cannot find out who asks; null: nothing is.
 /// </param>
-public sealed class HealthServer(Func<string?> live, Func<string?> ready, ILogger logger, Meter? open = null)
+public sealed class HealthServer(Func<string?> live, Func<string?> ready, ILogger logger, MetricsText? open = null)
 {
     /// <summary>The kubelet and a few scrapers. Anybody may connect, and each connection takes memory.</summary>
     internal const int ConnectionsMax = 16;

@@ -25,19 +25,20 @@ public sealed class MetricsServer(IPAddress? address, int port, TokenGate gate, 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var certificate = MakeCertificate();
+        using var metrics = new MetricsText(meter);
         var endpoint = new HttpsEndpoint(address, port, new() { ServerCertificate = certificate });
         var server = new GuardedServer(
             gate,
-            new Dictionary<string, RequestDelegate> { [Path] = context => AnswerAsync(context, meter) },
+            new Dictionary<string, RequestDelegate> { [Path] = context => AnswerAsync(context, metrics) },
             endpoint.Listen,
             problem => Log.MetricsNotServed(logger, address?.ToString() ?? "any address", port, problem));
         await server.RunAsync(cancellationToken);
     }
 
-    internal static async Task AnswerAsync(HttpContext context, Meter meter)
+    internal static async Task AnswerAsync(HttpContext context, MetricsText metrics)
     {
         context.Response.ContentType = MetricsText.ContentType;
-        MetricsText.Write(meter, context.Response.BodyWriter);
+        metrics.Write(context.Response.BodyWriter);
         await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
     }
 

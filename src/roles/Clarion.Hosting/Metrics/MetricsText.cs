@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
@@ -6,19 +7,41 @@ using System.Text;
 namespace Clarion.Hosting.Metrics;
 
 /// <summary>
-/// The observable instruments of a Meter in Prometheus' text format. Whoever counts keeps the number, so that nothing
-/// is collected while nobody asks.
+/// Writes the instruments of a Meter in the Prometheus text format. Observable counters and gauges are read at each
+/// scrape. Histograms of <c>double</c> are aggregated from the time this object is created. Thread-safe.
 /// </summary>
-public static class MetricsText
+public sealed class MetricsText : IDisposable
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
-    /// <summary>Writes all as it is now. An instrument's name is the metric's, letter by letter.</summary>
-    public static void Write(Meter meter, IBufferWriter<byte> output)
+    private readonly Meter meter;
+    private readonly MeterListener histogramListener = new();
+    private readonly ConcurrentQueue<HistogramAggregator> histograms = new();
+
+    public MetricsText(Meter meter)
     {
-        // Several instruments may tell of one metric, which must stand in one place.
+        this.meter = meter;
+        histogramListener.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument.Meter != meter || instrument is not Histogram<double> histogram)
+                return;
+            var aggregator = new HistogramAggregator(histogram);
+            histograms.Enqueue(aggregator);
+            listener.EnableMeasurementEvents(histogram, aggregator);
+        };
+        histogramListener.SetMeasurementEventCallback<double>(
+            (_, value, labels, aggregator) => ((HistogramAggregator)aggregator!).Record(value, FormatLabels(labels)));
+        histogramListener.Start();
+    }
+
+    /// <summary>Writes the current values. Each metric has exactly the name of its instrument.</summary>
+    public void Write(IBufferWriter<byte> output)
+    {
+        // Several instruments may share a name, and the format requires all samples of a metric to be adjacent.
         var metrics = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
-        Observations.Read(meter, instrument => TextOf(instrument, metrics), Append);
+        AppendObservables(metrics);
+        foreach (var histogram in histograms)
+            histogram.AppendTo(GetOrAddMetric(metrics, histogram.Instrument));
         foreach (var text in metrics.Values)
         {
             foreach (var chunk in text.GetChunks())
@@ -26,11 +49,44 @@ public static class MetricsText
         }
     }
 
-    private static StringBuilder TextOf(Instrument instrument, SortedDictionary<string, StringBuilder> metrics)
+    public void Dispose() => histogramListener.Dispose();
+
+    /// <summary>Appends one line of the format.</summary>
+    /// <param name="labels">The formatted labels without braces, or an empty string.</param>
+    internal static void AppendSample(StringBuilder text, string name, string labels, double value)
+    {
+        text.Append(name);
+        if (labels.Length > 0)
+            text.Append('{').Append(labels).Append('}');
+        text.Append(CultureInfo.InvariantCulture, $" {value}\n");
+    }
+
+    private void AppendObservables(SortedDictionary<string, StringBuilder> metrics)
+    {
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Meter == meter && instrument.IsObservable)
+                self.EnableMeasurementEvents(instrument, GetOrAddMetric(metrics, instrument));
+        };
+        listener.SetMeasurementEventCallback<long>((instrument, value, labels, text) =>
+            AppendSample((StringBuilder)text!, instrument.Name, FormatLabels(labels), value));
+        listener.SetMeasurementEventCallback<double>((instrument, value, labels, text) =>
+            AppendSample((StringBuilder)text!, instrument.Name, FormatLabels(labels), value));
+        listener.Start();
+        listener.RecordObservableInstruments();
+    }
+
+    private static StringBuilder GetOrAddMetric(SortedDictionary<string, StringBuilder> metrics, Instrument instrument)
     {
         if (metrics.TryGetValue(instrument.Name, out var text))
             return text;
-        var type = Observations.IsCounter(instrument) ? "counter" : "gauge";
+        var type = instrument switch
+        {
+            ObservableCounter<long> or ObservableCounter<double> => "counter",
+            Histogram<double> => "histogram",
+            _ => "gauge",
+        };
         text = new StringBuilder()
             .Append(CultureInfo.InvariantCulture, $"# HELP {instrument.Name} {instrument.Description}\n")
             .Append(CultureInfo.InvariantCulture, $"# TYPE {instrument.Name} {type}\n");
@@ -38,17 +94,19 @@ public static class MetricsText
         return text;
     }
 
-    private static void Append(
-        Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> labels, object? metric)
+    private static string FormatLabels(ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
-        var text = ((StringBuilder)metric!).Append(instrument.Name);
-        for (var i = 0; i < labels.Length; i++)
+        if (labels.IsEmpty)
+            return "";
+        var text = new StringBuilder();
+        foreach (var (name, value) in labels)
         {
-            text.Append(i == 0 ? '{' : ',').Append(labels[i].Key).Append("=\"")
-                .Append(Escape(labels[i].Value?.ToString() ?? "")).Append('"');
+            if (text.Length > 0)
+                text.Append(',');
+            text.Append(name).Append("=\"").Append(Escape(value?.ToString() ?? "")).Append('"');
         }
 
-        text.Append(labels.IsEmpty ? "" : "}").Append(CultureInfo.InvariantCulture, $" {value}\n");
+        return text.ToString();
     }
 
     private static string Escape(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal)

@@ -1,100 +1,83 @@
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Net.Http.Headers;
-using System.Security.Cryptography;
-using System.Threading.Channels;
-using Clarion.Hosting.Loops;
 using Microsoft.Extensions.Logging;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
 
 namespace Clarion.Hosting.Otlp;
 
-/// <summary>Sends a role's metrics and spans to a collector over HTTP. What it does not take is lost.</summary>
-public sealed partial class OtlpExporter : IAsyncDisposable
+/// <summary>Exports the metrics and spans of a component with the OpenTelemetry SDK, using OTLP over HTTP.</summary>
+public sealed class OtlpExporter : IDisposable
 {
-    /// <summary>Of one second; more are dropped, so that no request waits for a collector.</summary>
-    private const int SpansMax = 2_048;
+    /// <summary>
+    /// The number of label sets per metric. The SDK's default of 2,000 is too low for metrics that have one series per
+    /// load balancer IP, or one per route and status class.
+    /// </summary>
+    private const int CardinalityLimit = 10_000;
 
-    private const int MetricsIntervalSeconds = 60;
+    /// <summary>The timeout of one export. It limits how long an unresponsive collector delays shutdown.</summary>
+    private static readonly TimeSpan ExportTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>A process that ends waits as long for a collector that does not answer.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private readonly MeterProvider metrics;
+    private readonly TracerProvider? traces;
 
-    private readonly Channel<Activity> spans = Channel.CreateBounded<Activity>(SpansMax);
-    private readonly Dictionary<string, string?> problems = [];
-    private readonly CancellationTokenSource end = new();
-    private readonly ActivityListener listener;
-    private readonly HttpClient client;
-    private readonly ILogger logger;
-    private readonly Task running;
-
-    private OtlpExporter(string endpoint, OtlpJson json, Meter meter, int tracePercent, ILogger logger)
+    private OtlpExporter(OtlpOptions options, Meter meter, ILogger logger)
     {
-        this.logger = logger;
-        client = new(new SocketsHttpHandler()) { BaseAddress = new($"{endpoint}/v1/"), Timeout = Timeout };
-        ActivitySource.AddActivityListener(listener = new()
+        var resource = ResourceBuilder.CreateEmpty()
+            .AddService(
+                $"clarion-{options.Component}",
+                serviceVersion: options.Version,
+                serviceInstanceId: Environment.MachineName)
+            .AddTelemetrySdk()
+            .AddEnvironmentVariableDetector();
+        metrics = Sdk.CreateMeterProviderBuilder()
+            .SetResourceBuilder(resource)
+            .AddMeter(meter.Name)
+            .AddView("*", new MetricStreamConfiguration { CardinalityLimit = CardinalityLimit })
+            .AddOtlpExporter(exporter => Configure(exporter, options.Endpoint, "metrics", logger))
+            .Build();
+        if (options.TracePercent is { } percent)
         {
-            ShouldListenTo = source => source.Name.StartsWith("Clarion.", StringComparison.Ordinal),
-            Sample = (ref span) => (span.Parent == default ? RandomNumberGenerator.GetInt32(100) < tracePercent
-                : span.Parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded))
-                ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
-            ActivityStopped = span => spans.Writer.TryWrite(span),
-        });
-        running = Supervisor.RunAsync(
-            "OTLP export", token => RunAsync(json, meter, token), TimeProvider.System, logger, end.Token);
-    }
-
-    /// <param name="endpoint">The collector's URL, without <c>/v1</c>; empty: nothing is started.</param>
-    /// <param name="tracePercent">Of the spans whose parent has not decided it, 0 to 100.</param>
-    public static OtlpExporter? Start(string endpoint, OtlpJson json, Meter meter, int tracePercent, ILogger logger) =>
-        endpoint.Length == 0 ? null : new(endpoint, json, meter, tracePercent, logger);
-
-    /// <summary>Sends once more.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        listener.Dispose();
-        await end.CancelAsync();
-        await running;
-        client.Dispose();
-        end.Dispose();
-    }
-
-    private async Task RunAsync(OtlpJson json, Meter meter, CancellationToken cancellationToken)
-    {
-        for (var (second, isLast) = (1L, false); !isLast; second++)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            isLast = cancellationToken.IsCancellationRequested;
-            var batch = new List<Activity>();
-            while (batch.Count < SpansMax && spans.Reader.TryRead(out var span))
-                batch.Add(span);
-            if (batch.Count > 0)
-                await PostAsync("traces", json.Of(batch));
-            if (isLast || second % MetricsIntervalSeconds == 0)
-                await PostAsync("metrics", json.Of(meter));
+            traces = Sdk.CreateTracerProviderBuilder()
+                .SetResourceBuilder(resource)
+                .AddSource("Clarion.*")
+                .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(percent / 100.0)))
+                .AddOtlpExporter(exporter => Configure(exporter, options.Endpoint, "traces", logger))
+                .Build();
         }
     }
 
-    private async Task PostAsync(string signal, string text)
-    {
-        string? problem;
-        try
-        {
-            using var body = new StringContent(text, new MediaTypeHeaderValue("application/json"));
-            using var answer = await client.PostAsync(signal, body);
-            problem = answer.IsSuccessStatusCode ? null : $"it answers {(int)answer.StatusCode}";
-        }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
-        {
-            problem = failure is HttpRequestException ? failure.Message : "it does not answer";
-        }
+    /// <summary>Starts exporting in the background. Failed exports are logged, and their data is dropped.</summary>
+    /// <returns>The running exporter, or null if the endpoint is empty.</returns>
+    public static OtlpExporter? Start(OtlpOptions options, Meter meter, ILogger logger) =>
+        options.Endpoint.Length == 0 ? null : new OtlpExporter(options, meter, logger);
 
-        if (problem is not null && problem != problems.GetValueOrDefault(signal))
-            NotExported(logger, signal, problem);
-        problems[signal] = problem;
+    /// <summary>Exports the pending spans and the current metrics, and then stops.</summary>
+    public void Dispose()
+    {
+        traces?.Dispose();
+        metrics.Dispose();
     }
 
-    [LoggerMessage(1490, LogLevel.Warning,
-        "Cannot send {Signal} to the collector: {Problem}; --otlp-endpoint must name its HTTP port, usually 4318")]
-    private static partial void NotExported(ILogger logger, string signal, string problem);
+    private static void Configure(OtlpExporterOptions exporter, string endpoint, string signal, ILogger logger)
+    {
+        exporter.Protocol = OtlpExportProtocol.HttpProtobuf;
+        exporter.Endpoint = new Uri($"{endpoint}/v1/{signal}");
+        exporter.HttpClientFactory = () => new HttpClient(new ExportFailureLogger(signal, logger))
+        {
+            Timeout = ExportTimeout,
+        };
+    }
+}
+
+/// <summary>The settings of an <see cref="OtlpExporter"/>.</summary>
+/// <param name="Endpoint">The URL of the collector without <c>/v1</c>. An empty string disables the export.</param>
+/// <param name="Component">The name of the component, such as <c>speaker</c>.</param>
+/// <param name="Version">The version of Clarion.</param>
+public sealed record OtlpOptions(string Endpoint, string Component, string Version)
+{
+    /// <summary>The share of root spans to sample, from 0 to 100, or null for a component without spans.</summary>
+    public int? TracePercent { get; init; }
 }

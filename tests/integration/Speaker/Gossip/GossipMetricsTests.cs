@@ -58,7 +58,8 @@ public sealed class GossipMetricsTests : IDisposable
         using var meter = new Meter("test");
         GossipMetrics.AddTo(meter, gossip);
         var output = new ArrayBufferWriter<byte>();
-        MetricsText.Write(meter, output);
+        using var text = new MetricsText(meter);
+        text.Write(output);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 }
