@@ -38,5 +38,11 @@ public static class RoleMetrics
             "process_resident_memory_bytes", () => Environment.WorkingSet, null, "Memory that the process has.");
         meter.CreateObservableGauge(
             "process_start_time_seconds", () => start, null, "When the process began, in Unix time.");
+        meter.CreateObservableCounter(
+            "clarion_gc_collections_total", () => (long)GC.CollectionCount(0), null,
+            "Garbage collections of all generations.");
+        meter.CreateObservableCounter(
+            "clarion_gc_pause_seconds_total", () => GC.GetTotalPauseDuration().TotalSeconds, null,
+            "Time for which garbage collections paused the process.");
     }
 }
