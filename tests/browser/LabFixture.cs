@@ -43,7 +43,7 @@ public sealed class LabFixture : IAsyncLifetime
     }
 
     /// <param name="words">What follows <c>clarion lab</c>.</param>
-    public Command Lab(params string[] words) => new(SourceTree.Program, ["lab", .. words, "--name", name]);
+    public Command Lab(params string[] words) => new(SourceTree.LabProgram, ["lab", .. words, "--name", name]);
 
     internal async Task CreateAsync(ObjectKind<WrittenObject> kind, string yaml)
     {

@@ -1,7 +1,6 @@
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Network;
+using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Release;
 
@@ -45,15 +44,13 @@ public sealed class PlatformTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_hub_on_arm64_answers_a_client_on_arm64()
+    public async Task The_program_for_arm64_reads_from_an_API_server()
     {
         var root = await archive.UnpackAsync(Arm, Cancel);
-        var port = $"{FreePorts.Take(1)[0]}";
-        await using var hub = Program(root, "hub", "--directory", folder, "--port", port).Start();
-        await Eventually.HoldsAsync("the Hub serves", Patience, _ => !hub.HasExited
-            ? Task.FromResult(hub.Output.Contains("KUBECONFIG", StringComparison.Ordinal))
-            : throw new CommandFailedException(hub.Output + hub.Error), Cancel);
-        var result = await Program(root, "pools", "--kubeconfig", $"{folder}/admin.kubeconfig").RunAsync(Cancel);
+        await using var hub = await LocalHub.StartAsync(Cancel);
+        var kubeconfig = Path.Combine(folder, "kubeconfig");
+        await File.WriteAllTextAsync(kubeconfig, LocalKubeconfig.Of(hub), Cancel);
+        var result = await Program(root, "pools", "--kubeconfig", kubeconfig).RunAsync(Cancel);
         Assert.Equal((0, ""), (result.ExitCode, result.Error));
     }
 

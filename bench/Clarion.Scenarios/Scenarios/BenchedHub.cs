@@ -1,5 +1,6 @@
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Scenarios.Scenarios;
@@ -10,8 +11,8 @@ internal sealed class BenchedHub : IAsyncDisposable
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-bench-");
     private readonly RunningCommand process;
 
-    private BenchedHub(string program) => process = new Command(
-        program,
+    private BenchedHub() => process = new Command(
+        SourceTree.LabProgram,
         "hub", "--directory", folder.FullName, "--port", $"{FreePorts.Take(1)[0]}", "--log-level", "warn").Start();
 
     /// <summary>The kubeconfig file of an administrator.</summary>
@@ -20,9 +21,9 @@ internal sealed class BenchedHub : IAsyncDisposable
     public int ProcessId => process.Id;
 
     /// <summary>Starts it and waits until it serves.</summary>
-    public static async Task<BenchedHub> StartAsync(string program, CancellationToken cancellation)
+    public static async Task<BenchedHub> StartAsync(CancellationToken cancellation)
     {
-        var hub = new BenchedHub(program);
+        var hub = new BenchedHub();
         await Eventually.HoldsAsync("the Hub serves", TimeSpan.FromSeconds(30), _ => !hub.process.HasExited
             ? Task.FromResult(hub.process.Output.Contains("KUBECONFIG", StringComparison.Ordinal))
             : throw new CommandFailedException(hub.process.Output + hub.process.Error), cancellation);

@@ -1,9 +1,12 @@
+using Clarion.Lab;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Scenarios.Scenarios;
 
 /// <summary><c>clarion lab</c> with two nodes; it starts at once.</summary>
+/// <param name="program">The <c>clarion</c> executable that runs the components.</param>
 internal sealed class BenchedLab(string program) : IAsyncDisposable
 {
     public const string Kubeconfig = $"/run/clarion-lab/{Name}/kubeconfig";
@@ -35,5 +38,8 @@ internal sealed class BenchedLab(string program) : IAsyncDisposable
     }
 
     private static Command Verb(string program, params string[] words) =>
-        new(program, ["lab", .. words, "--name", Name]);
+        new(SourceTree.LabProgram, ["lab", .. words, "--name", Name])
+        {
+            Environment = new Dictionary<string, string> { [Executables.ClarionVariable] = program },
+        };
 }

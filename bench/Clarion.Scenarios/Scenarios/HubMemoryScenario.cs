@@ -1,6 +1,5 @@
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
-using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -38,7 +37,7 @@ internal static class HubMemoryScenario
 
     public static async Task<IReadOnlyList<Figure>> MeasureAsync(CancellationToken cancellation)
     {
-        await using var hub = await BenchedHub.StartAsync(SourceTree.Program, cancellation);
+        await using var hub = await BenchedHub.StartAsync(cancellation);
         using var api = ApiSession.Open(hub.Kubeconfig);
         await api.CreateAsync("api/v1/namespaces", """{"metadata":{"name":"bench"}}""", cancellation);
         var empty = Resident.Bytes(hub.ProcessId);

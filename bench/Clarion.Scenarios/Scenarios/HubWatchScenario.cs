@@ -1,7 +1,6 @@
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -20,7 +19,7 @@ internal sealed class HubWatchScenario(string kubeconfig)
 
     public static async Task<IReadOnlyList<Figure>> MeasureAsync(CancellationToken cancellation)
     {
-        List<Figure> figures = [.. await MeasureHubAsync(SourceTree.Program, cancellation)];
+        List<Figure> figures = [.. await MeasureHubAsync(cancellation)];
         if (!KubeFiles.TryUnpack(out var programs))
             return figures;
         await using var server = await LocalApiServer.StartAsync(programs);
@@ -39,9 +38,9 @@ internal sealed class HubWatchScenario(string kubeconfig)
         return figures;
     }
 
-    public static async Task<IReadOnlyList<Figure>> MeasureHubAsync(string program, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<Figure>> MeasureHubAsync(CancellationToken cancellation)
     {
-        await using var hub = await BenchedHub.StartAsync(program, cancellation);
+        await using var hub = await BenchedHub.StartAsync(cancellation);
         return await new HubWatchScenario(hub.Kubeconfig).RunAsync("Hub", "<= 50 ms", cancellation);
     }
 

@@ -23,7 +23,6 @@ internal static class JitScenario
     [
         await MeasureArpAsync(program, cancellation),
         .. await BurstScenario.MeasureAsync(program, cancellation),
-        .. await HubWatchScenario.MeasureHubAsync(program, cancellation),
     ];
 
     private static async Task<Figure> MeasureArpAsync(string program, CancellationToken cancellation)

@@ -1,11 +1,9 @@
-using System.CommandLine.Help;
 using Clarion.Gateway.Proxy;
 using Clarion.Verbs;
 using Clarion.Verbs.Bgp;
 using Clarion.Verbs.Diag;
 using Clarion.Verbs.Explain;
 using Clarion.Verbs.Gateways;
-using Clarion.Verbs.Lab;
 using Clarion.Verbs.Layer2;
 using Clarion.Verbs.Page;
 using Clarion.Verbs.Plan;
@@ -27,9 +25,15 @@ internal static class Entry
     /// <summary>Parses and runs; the result is an <see cref="ExitCode"/>.</summary>
     /// <param name="args">Without the program's name.</param>
     /// <param name="cancellationToken">Ends it, as an interrupt does.</param>
-    public static async Task<int> RunAsync(string[] args, Invocation invocation, CancellationToken cancellationToken)
+    public static Task<int> RunAsync(string[] args, Invocation invocation, CancellationToken cancellationToken) =>
+        RunAsync(Root(invocation), args, invocation, cancellationToken);
+
+    /// <summary>Parses the arguments for the given command tree and runs the selected command.</summary>
+    /// <returns>An <see cref="ExitCode"/>.</returns>
+    public static async Task<int> RunAsync(
+        RootCommand root, string[] args, Invocation invocation, CancellationToken cancellationToken)
     {
-        var parsed = Root(invocation).Parse(args);
+        var parsed = root.Parse(args);
         if (parsed.Errors.Count == 0 || parsed.Action is HelpPage)
             return await InvokeAsync(parsed, invocation, cancellationToken);
         foreach (var error in parsed.Errors)
@@ -67,10 +71,10 @@ internal static class Entry
             new SpeakerVerb(),
             new GatewayControllerVerb(),
             new GatewayProxyVerb(),
-            new HubVerb(),
-            new LabVerb(invocation),
+            LabNotice.CreateVerb("hub", invocation),
+            LabNotice.CreateVerb("lab", invocation),
         };
-        root.Options.OfType<HelpOption>().Single().Action = new HelpPage(invocation);
+        HelpPage.AttachTo(root, invocation);
         return root;
     }
 

@@ -1,3 +1,4 @@
+using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 
 namespace Clarion.CommandLine;
@@ -7,6 +8,10 @@ internal sealed class HelpPage(Invocation invocation) : SynchronousCommandLineAc
 {
     /// <summary>For a terminal whose width nobody knows, and where there is none.</summary>
     private const int UsualWidth = 100;
+
+    /// <summary>Replaces the library's help for all commands below the root.</summary>
+    public static void AttachTo(RootCommand root, Invocation invocation) =>
+        root.Options.OfType<HelpOption>().Single().Action = new HelpPage(invocation);
 
     public override int Invoke(ParseResult parseResult)
     {

@@ -19,6 +19,8 @@ public static class LabTools
     {
         if (!OperatingSystem.IsLinux())
             return "the lab requires Linux: it builds its network from network namespaces";
+        if (!File.Exists(Executables.Clarion))
+            return $"{Executables.Clarion} not found. Set {Executables.ClarionVariable} to the clarion executable.";
         if (!Environment.IsPrivilegedProcess)
             return "the lab requires root to create network namespaces: use sudo";
         Environment.SetEnvironmentVariable("PATH", string.Join(':', [.. Folders(), RootFolders]));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Clarion.CommandLine;
+using Clarion.LabCli;
 
 namespace Clarion.Tests.Architecture.Documents;
 
@@ -11,16 +12,19 @@ public sealed partial class OptionDocumentTests
     [Fact]
     public void Every_option_stands_in_the_reference_and_the_other_way_round() =>
         Assert.Equal(
-            Verbs(Entry.Root()).SelectMany(verb => verb.Options).Select(option => option.Name)
+            AllVerbs().SelectMany(verb => verb.Options).Select(option => option.Name)
                 .Except(EverywhereByTheLibrary).Distinct().Order(StringComparer.Ordinal),
             Documented(OptionRow()));
 
     [Fact]
     public void Every_environment_variable_stands_in_the_reference_and_the_other_way_round() =>
         Assert.Equal(
-            Verbs(Entry.Root()).SelectMany(verb => verb.Options).OfType<ISetting>()
+            AllVerbs().SelectMany(verb => verb.Options).OfType<ISetting>()
                 .Select(setting => setting.Variable).OfType<string>().Distinct().Order(StringComparer.Ordinal),
             Documented(VariableRow()));
+
+    private static IEnumerable<Command> AllVerbs() =>
+        Verbs(Entry.Root()).Concat(Verbs(LabEntry.CreateRoot(Invocation.OfThisProcess())));
 
     private static IEnumerable<Command> Verbs(Command root) => root.Subcommands.SelectMany(Verbs).Prepend(root);
 

@@ -44,8 +44,11 @@ internal static class ReferenceRules
 
     public const string Program = "clarion";
 
+    /// <summary>The executable for the lab and the embedded API server. It may use every other assembly.</summary>
+    public const string LabProgram = "clarion-lab";
+
     public static IEnumerable<string> All =>
-        [.. Core.Keys, .. Platform.Keys, .. Shared.Keys, .. Roles, .. Lab, Program];
+        [.. Core.Keys, .. Platform.Keys, .. Shared.Keys, .. Roles, .. Lab, Program, LabProgram];
 
     /// <summary>One line per reference that points the wrong way.</summary>
     public static IEnumerable<string> Breaches(AssemblyFacts facts) =>
@@ -61,8 +64,8 @@ internal static class ReferenceRules
             return allowed.Contains(to);
         if (Roles.Contains(from))
             return Core.ContainsKey(to) || Platform.ContainsKey(to) || Shared.ContainsKey(to);
-        if (Lab.Contains(from))
-            return !Lab.Contains(to) && to != Program;
-        return from == Program && to != Program;
+        if (Lab.Contains(from) || from == Program)
+            return !Lab.Contains(to) && to != Program && to != LabProgram;
+        return from == LabProgram;
     }
 }

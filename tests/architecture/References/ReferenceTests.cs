@@ -15,7 +15,12 @@ public sealed class ReferenceTests
         Assert.Equal(
             ReferenceRules.All.Order(StringComparer.OrdinalIgnoreCase),
             Repository.Files("src", "*.csproj").Select(Path.GetFileNameWithoutExtension)
-                .Select(name => name == "Clarion" ? ReferenceRules.Program : name!)
+                .Select(name => name switch
+                {
+                    "Clarion" => ReferenceRules.Program,
+                    "Clarion.LabCli" => ReferenceRules.LabProgram,
+                    _ => name!,
+                })
                 .Order(StringComparer.OrdinalIgnoreCase));
 
     [Theory]
@@ -41,6 +46,14 @@ public sealed class ReferenceTests
         Assert.Contains(
             "Clarion.Ipam refers to Clarion.Api",
             ReferenceRules.Breaches(Breaches() with { Name = "Clarion.Ipam" }));
+
+    [Theory]
+    [InlineData("Clarion.Hub")]
+    [InlineData("Clarion.Lab")]
+    public void A_reference_from_the_product_to_the_lab_is_reported(string assembly) =>
+        Assert.Contains(
+            $"clarion refers to {assembly}",
+            ReferenceRules.Breaches(Facts(ReferenceRules.LabProgram) with { Name = ReferenceRules.Program }));
 
     private static AssemblyFacts Facts(string name) =>
         AssemblyFacts.Of(Path.Combine(AppContext.BaseDirectory, $"{name}.dll"));

@@ -1,4 +1,6 @@
 using Clarion.CommandLine;
+using Clarion.LabCli;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Verbs;
 
@@ -15,6 +17,33 @@ public sealed class HelpTests
         Assert.Equal(0, run.ExitCode);
         Assert.Contains($"clarion {verb}", run.Output, StringComparison.Ordinal);
         Golden.Verify($"{verb}.help", run.ToString());
+    }
+
+    [Theory]
+    [InlineData("hub")]
+    [InlineData("lab")]
+    public async Task The_commands_of_the_lab_executable_have_help(string verb)
+    {
+        var output = new StringWriter();
+        var terminal = new Terminal(TextReader.Null, output, output);
+        var invocation = new Invocation(terminal, TimeProvider.System, Invocation.OwnName);
+
+        var exitCode = await Entry.RunAsync(
+            LabEntry.CreateRoot(invocation), [verb, "--help"], invocation, TestContext.Current.CancellationToken);
+
+        Golden.Verify($"{verb}.help", $"{output}exit {exitCode}\n");
+    }
+
+    [Theory]
+    [InlineData("hub", "--port 6443")]
+    [InlineData("lab", "crash n2 --name second")]
+    public async Task The_product_explains_where_the_commands_of_the_lab_executable_are(string verb, string arguments)
+    {
+        var run = await ProgramRun.OfAsync($"{verb} {arguments}");
+
+        var notice = $"clarion: '{verb}' belongs to the separate executable clarion-lab. "
+            + $"Run ./clarion {verb} in a clone of the Clarion repository.\n";
+        Assert.Equal(new ProgramRun(2, "", notice), run);
     }
 
     [Fact]

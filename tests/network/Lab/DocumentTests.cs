@@ -44,7 +44,7 @@ public sealed partial class DocumentTests
         // The name may stand before the verb, too.
         Assert.Contains(
             "Service web 10.0.",
-            (await new Command(SourceTree.Program, "lab", "--name", name, "status")
+            (await new Command(SourceTree.LabProgram, "lab", "--name", name, "status")
                 .RunAsync(TestContext.Current.CancellationToken)).Output, StringComparison.Ordinal);
         foreach (var (command, answer) in Control)
         {

@@ -34,7 +34,7 @@ internal static partial class LabProgram
     /// themselves ignore that (nohup, a job of a script).
     /// </summary>
     public static Command Command(string name, params IEnumerable<string> words) =>
-        new("env", ["--default-signal=HUP,INT", SourceTree.Program, "lab", .. words, "--name", name])
+        new("env", ["--default-signal=HUP,INT", SourceTree.LabProgram, "lab", .. words, "--name", name])
         {
             TimeLimit = TimeSpan.FromMinutes(3),
         };

@@ -16,6 +16,12 @@ public static class SourceTree
     public static string Program =>
         Environment.GetEnvironmentVariable("CLARION_EXECUTABLE") ?? Built("src/Clarion", "clarion");
 
+    /// <summary>
+    /// The path of the <c>clarion-lab</c> executable, which has the commands <c>lab</c> and <c>hub</c>. A lab also
+    /// reads <c>CLARION_EXECUTABLE</c> to select the executable for the components.
+    /// </summary>
+    public static string LabProgram => Built("src/lab/Clarion.LabCli", "clarion-lab");
+
     /// <summary>A program of this clone, built in the configuration of the program that asks.</summary>
     /// <param name="project">The folder of its project, below the root.</param>
     /// <param name="name">Its file name.</param>

@@ -19,7 +19,7 @@ internal sealed class LabKeeper : IDisposable
     /// <summary>Starts it; it runs this program's hidden verb <c>lab sweep</c>.</summary>
     /// <exception cref="LabException">It cannot be started.</exception>
     public static LabKeeper Start(string name) => new(Tool.Start(
-        ["setsid", "sh", "-c", Script, "clarion-lab-keeper", .. LabPrograms.OwnWords, "lab", "sweep", "--name", name]));
+        ["setsid", "sh", "-c", Script, "clarion-lab-keeper", Executables.Lab, "lab", "sweep", "--name", name]));
 
     /// <summary>Nothing is left to be removed: it ends.</summary>
     public async Task ReleaseAsync()

@@ -15,46 +15,37 @@ internal enum HubUser
     Speaker,
 }
 
-/// <summary>How the processes of a lab are started: each is this program once more.</summary>
+/// <summary>
+/// Starts the processes of a lab. Clarion's components run the <c>clarion</c> executable. The API server and the web
+/// servers run <c>clarion-lab</c>.
+/// </summary>
 internal sealed class LabPrograms(LabFolder folder)
 {
-    /// <summary>This program, and what comes before a verb: it may be <c>dotnet</c> that runs it.</summary>
-    public static IReadOnlyList<string> OwnWords
-    {
-        get
-        {
-            var path = Environment.ProcessPath ?? throw new LabException("cannot find this process's executable");
-            return Path.GetFileName(path) == "dotnet"
-                ? [path, Path.Combine(AppContext.BaseDirectory, "clarion.dll")]
-                : [path];
-        }
-    }
-
-    public LabProcess StartHub(Machine machine, int port) => Start(machine, "hub", [
+    public LabProcess StartHub(Machine machine, int port) => Start(machine, "hub", Executables.Lab, [
         "hub", "--listen", LabAddresses.Control, "--port", port.ToString(CultureInfo.InvariantCulture),
         "--directory", folder.HubData, "--log-level", folder.LogLevel,
     ]);
 
     public LabProcess StartController(Machine machine) =>
-        Start(machine, "controller", ["controller", .. RoleOptions("controller", HubUser.Controller)]);
+        Start(machine, "controller", Executables.Clarion, ["controller", .. RoleOptions("controller", HubUser.Controller)]);
 
     public LabProcess StartSpeaker(LabNode node)
     {
         var name = $"speaker-{node.Name}";
-        return Start(node.Machine, name, [
+        return Start(node.Machine, name, Executables.Clarion, [
             "speaker", "--node-name", node.Name, "--host", LabAddresses.Node(node.Number), "--stable-flows",
             .. RoleOptions(name, HubUser.Speaker),
         ]);
     }
 
     public LabProcess StartApplication(LabNode node) =>
-        Start(node.Machine, $"web-{node.Name}", ["lab", "web", node.Name]);
+        Start(node.Machine, $"web-{node.Name}", Executables.Lab, ["lab", "web", node.Name]);
 
     /// <summary>It serves a snapshot as it does after a restart while no controller answers.</summary>
     public LabProcess StartGatewayProxy(Machine machine, RoutingSnapshot snapshot)
     {
         File.WriteAllBytes(folder.GatewaySnapshot, SnapshotMessages.Write(new DividedSnapshot(snapshot).Whole));
-        return Start(machine, "gateway-proxy", [
+        return Start(machine, "gateway-proxy", Executables.Clarion, [
             "gateway-proxy", "--snapshot-file", folder.GatewaySnapshot, "--controller=127.0.0.1:1",
             "--health-probe-port=17473", "--access-log", "--log-level", folder.LogLevel,
         ]);
@@ -66,6 +57,6 @@ internal sealed class LabPrograms(LabFolder folder)
         "--log-level", folder.LogLevel,
     ];
 
-    private LabProcess Start(Machine machine, string name, string[] words) =>
-        LabProcess.Start(machine, folder.Log(name), [.. OwnWords, .. words]);
+    private LabProcess Start(Machine machine, string name, string executable, string[] words) =>
+        LabProcess.Start(machine, folder.Log(name), [executable, .. words]);
 }

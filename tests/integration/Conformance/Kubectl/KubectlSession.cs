@@ -9,14 +9,12 @@ internal sealed class KubectlSession : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-kubectl-");
     private readonly Dictionary<string, string> environment;
-    private readonly string inNamespace;
 
     /// <param name="server">The server.</param>
     /// <param name="programs">The folder that kubectl is in.</param>
     /// <param name="inNamespace">The namespace of all commands that name none.</param>
     public KubectlSession(TestServer server, string programs, string inNamespace)
     {
-        this.inNamespace = inNamespace;
         var config = Path.Combine(folder.FullName, "config");
         File.WriteAllText(config, $$$"""
             apiVersion: v1
@@ -37,20 +35,16 @@ internal sealed class KubectlSession : IDisposable
             ["KUBECONFIG"] = config,
             ["KUBECACHEDIR"] = Path.Combine(Path.GetDirectoryName(server.AuthorityFile)!, "kubectl-cache"),
             ["PATH"] = $"{programs}:{Environment.GetEnvironmentVariable("PATH")}",
-            ["NAMESPACE"] = inNamespace,
         };
     }
 
-    /// <summary>The folder of the transcripts and the objects that they apply.</summary>
+    /// <summary>The folder of the objects that the tests apply.</summary>
     public static string Scripts { get; } =
         Path.Combine(LabFolder.Repository, "tests", "integration", "Conformance", "Kubectl", "Scripts");
 
-    /// <summary>Runs a line of shell and gives what it printed, masked, and its exit code.</summary>
-    public async Task<(string Output, int Code)> RunAsync(string line)
-    {
-        var result = await Shell($"exec 2>&1; {line}").RunAsync(TestContext.Current.CancellationToken);
-        return (Mask.Apply(result.Output, inNamespace), result.ExitCode);
-    }
+    /// <summary>Runs a shell command and returns its standard output.</summary>
+    /// <exception cref="CommandFailedException">The command failed.</exception>
+    public Task<string> RunAsync(string line) => Shell(line).RunOrThrowAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Starts a line of shell that goes on.</summary>
     public RunningCommand Start(string line) => Shell($"exec {line}").Start();

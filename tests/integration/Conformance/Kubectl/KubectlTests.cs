@@ -7,7 +7,8 @@ using Clarion.Tests.Integration.Kubernetes;
 namespace Clarion.Tests.Integration.Conformance.Kubectl;
 
 /// <summary>
-/// Everyday kubectl, word for word: each transcript in <c>Scripts/</c> is repeated and must come out the same.
+/// Users of the lab work with kubectl, so its everyday commands must work on the embedded API server. The tests check
+/// effects and values, because kubectl's wording changes between versions.
 /// </summary>
 public abstract class KubectlTests(ServerFixture fixture) : Behaviour(fixture)
 {
@@ -18,9 +19,6 @@ public abstract class KubectlTests(ServerFixture fixture) : Behaviour(fixture)
 
     [NeedsApiServer]
     public sealed class OnApiServer(ApiServerFixture server) : KubectlTests(server);
-
-    public static TheoryData<string> Transcripts => [.. Directory.EnumerateFiles(KubectlSession.Scripts, "*.txt")
-        .Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)];
 
     public override async ValueTask InitializeAsync()
     {
@@ -37,14 +35,29 @@ public abstract class KubectlTests(ServerFixture fixture) : Behaviour(fixture)
         return base.DisposeAsync();
     }
 
-    [Theory]
-    [MemberData(nameof(Transcripts))]
-    public async Task A_transcript_comes_out_the_same(string name)
+    [Fact]
+    public async Task Apply_creates_and_updates_built_in_and_custom_resources()
     {
-        var expected = await File.ReadAllTextAsync(
-            Path.Combine(KubectlSession.Scripts, $"{name}.txt"), TestContext.Current.CancellationToken);
-        var actual = await Transcript.RepeatAsync(expected, kubectl.RunAsync);
-        Assert.True(expected == actual, $"{name}.txt is not what happened, which is:\n{actual}");
+        await kubectl.RunAsync("kubectl apply -f web.yaml -f pool.yaml");
+        await kubectl.RunAsync("sed 's/port: 80$/port: 81/' web.yaml | kubectl apply -f -");
+        await kubectl.RunAsync("sed 's,/25,/26,' pool.yaml | kubectl apply -f -");
+
+        Assert.Equal("81", await kubectl.RunAsync("kubectl get svc web -o jsonpath='{.spec.ports[*].port}'"));
+        Assert.Equal(
+            "192.0.2.0/26",
+            await kubectl.RunAsync("kubectl get ipaddresspool first -o jsonpath='{.spec.addresses[*]}'"));
+    }
+
+    [Fact]
+    public async Task A_service_can_be_created_labeled_described_and_deleted()
+    {
+        await kubectl.RunAsync("kubectl create service clusterip web --tcp=80:8080");
+        await kubectl.RunAsync("kubectl label service web tier=front");
+
+        Assert.Contains("tier=front", await kubectl.RunAsync("kubectl describe service web"), StringComparison.Ordinal);
+
+        await kubectl.RunAsync("kubectl delete service web");
+        Assert.Equal("", await kubectl.RunAsync("kubectl get services -o name"));
     }
 
     [Theory]
@@ -62,14 +75,7 @@ public abstract class KubectlTests(ServerFixture fixture) : Behaviour(fixture)
             await PrintsAsync(watch, name);
         }
 
-        Assert.Equal(
-            """
-            web  ExternalName  <none>  one.example.org  <none>  AGO
-            web  ExternalName  <none>  two.example.org  <none>  AGO
-            web  ExternalName  <none>  three.example.org  <none>  AGO
-
-            """,
-            Mask.Apply(watch.Output, Namespace));
+        Assert.Equal(3, watch.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
     }
 
     private static Task<bool> PrintsAsync(RunningCommand command, string text) => Eventually.HoldsAsync(

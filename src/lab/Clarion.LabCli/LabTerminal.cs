@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
 
-namespace Clarion.Verbs.Lab;
+namespace Clarion.LabCli;
 
 /// <summary>The keys of the terminal that a lab runs on, and its end.</summary>
 internal static class LabTerminal

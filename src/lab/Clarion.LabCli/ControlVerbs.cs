@@ -1,7 +1,7 @@
 using Clarion.Lab;
 using Clarion.Lab.Control;
 
-namespace Clarion.Verbs.Lab;
+namespace Clarion.LabCli;
 
 /// <summary>The verbs that tell a running lab what to do, or end what is left of one.</summary>
 internal sealed class ControlVerbs(Invocation invocation, Setting<string> lab)

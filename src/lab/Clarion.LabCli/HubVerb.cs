@@ -1,8 +1,9 @@
 using System.Net;
 using Clarion.Hub;
+using Clarion.Verbs;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Verbs;
+namespace Clarion.LabCli;
 
 /// <summary><c>clarion hub</c>.</summary>
 internal sealed class HubVerb : Command

@@ -2,7 +2,7 @@ using Clarion.Lab;
 using Clarion.Lab.Display;
 using Clarion.Lab.Pages;
 
-namespace Clarion.Verbs.Lab;
+namespace Clarion.LabCli;
 
 /// <summary><c>clarion lab</c>, and the verbs that act on one that runs.</summary>
 internal sealed class LabVerb : Verb
