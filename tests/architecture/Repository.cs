@@ -3,7 +3,7 @@ namespace Clarion.Tests.Architecture;
 /// <summary>The checkout that these tests look at.</summary>
 internal static class Repository
 {
-    private static readonly string[] Generated = ["bin", "obj", "artifacts", ".git"];
+    private static readonly string[] Generated = ["bin", "obj", "artifacts", ".git", ".dotnet"];
 
     public static string Root { get; } = FindRoot();
 

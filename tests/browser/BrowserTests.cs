@@ -14,6 +14,7 @@ public sealed class BrowserTests(LabFixture lab) : IAsyncLifetime
     private const string Fine = "No problems found";
 
     private IPage tab = null!;
+    private bool hasDrainedNode;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -27,6 +28,8 @@ public sealed class BrowserTests(LabFixture lab) : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await tab.DisposeAsync();
+        if (hasDrainedNode)
+            await lab.Lab("restore").RunOrThrowAsync(Cancel);
         await lab.CleanUpAsync();
     }
 
@@ -68,12 +71,12 @@ public sealed class BrowserTests(LabFixture lab) : IAsyncLifetime
         var owner = (await Shows("#owners", @"default/web\s+(n\d)")).Groups[1].Value;
         await tab.FocusAsync("#services a");
 
+        hasDrainedNode = true;
         await lab.Lab("drain", owner).RunOrThrowAsync(Cancel);
 
         var next = (await Shows("#owners", $@"default/web\s+(?!{owner})(n\d).*The node")).Groups[1].Value;
         await Shows("#events", $@"Service/default/web\s+nodeAssigned\s+announcing from node .{next}");
         Assert.Equal("web", await tab.EvaluateExpressionAsync<string>("document.activeElement.innerText"));
-        await lab.Lab("restore").RunOrThrowAsync(Cancel);
     }
 
     [Fact]

@@ -2,14 +2,20 @@ using Clarion.Lab.Processes;
 
 namespace Clarion.Lab;
 
-/// <summary>A lab's folder, <c>/run/clarion-lab/NAME</c>. Who has it has the lab's lock.</summary>
+/// <summary>
+/// A lab's folder: <c>/run/clarion-lab/NAME</c> for root, and <c>~/.clarion/labs/NAME</c> for other users. An instance
+/// holds the lab's lock.
+/// </summary>
 internal sealed class LabFolder : IDisposable
 {
     /// <summary>There are keys in it.</summary>
     public const UnixFileMode ForThisUser =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private const string Parent = "/run/clarion-lab";
+    /// <summary>The folder that holds the labs of root.</summary>
+    public const string RootParent = "/run/clarion-lab";
+
+    private static readonly string Parent = UserNamespace.IsRootless ? UserNamespace.LabsFolder : RootParent;
 
     private readonly string name;
     private readonly LabLock held;
@@ -21,6 +27,8 @@ internal sealed class LabFolder : IDisposable
         logs = record ?? PathOf(name);
         LogLevel = record is null ? "info" : "debug";
     }
+
+    public string Name => name;
 
     /// <summary>How much the roles say: more where it is kept.</summary>
     public string LogLevel { get; }

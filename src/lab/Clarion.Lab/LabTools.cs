@@ -9,7 +9,9 @@ public static class LabTools
     private const string RootFolders = "/usr/sbin:/sbin";
 
     private static readonly (string Tool, string Package)[] Needed =
-        [("ip", "iproute2"), ("nft", "nftables"), ("sh", "dash"), ("setsid", "util-linux")];
+    [
+        ("ip", "iproute2"), ("nft", "nftables"), ("sh", "dash"), ("setsid", "util-linux"), ("unshare", "util-linux"),
+    ];
 
     /// <summary>Sees to it that the machine can run a lab.</summary>
     /// <param name="mayInstall">Whether missing Debian packages may be installed.</param>
@@ -21,15 +23,14 @@ public static class LabTools
             return "the lab requires Linux: it builds its network from network namespaces";
         if (!File.Exists(Executables.Clarion))
             return $"{Executables.Clarion} not found. Set {Executables.ClarionVariable} to the clarion executable.";
-        if (!Environment.IsPrivilegedProcess)
-            return "the lab requires root to create network namespaces: use sudo";
         Environment.SetEnvironmentVariable("PATH", string.Join(':', [.. Folders(), RootFolders]));
         var missing = Missing();
-        if (missing.Count > 0 && mayInstall && Has("apt-get"))
+        if (missing.Count > 0 && mayInstall && !UserNamespace.IsRootless && Has("apt-get"))
             missing = await InstallAsync(missing, say);
         return missing.Count == 0
             ? null
-            : $"the lab needs more packages: apt-get install {string.Join(' ', missing)}";
+            : $"the lab needs more packages: {(UserNamespace.IsRootless ? "sudo " : "")}apt-get install "
+                + string.Join(' ', missing);
     }
 
     private static async Task<List<string>> InstallAsync(List<string> packages, Action<string> say)
@@ -48,7 +49,8 @@ public static class LabTools
     private static List<string> Missing() =>
         [.. Needed.Where(needed => !Has(needed.Tool)).Select(needed => needed.Package).Distinct()];
 
-    private static bool Has(string tool) =>
+    /// <summary>Returns whether an executable is on the PATH.</summary>
+    public static bool Has(string tool) =>
         Folders().Any(folder => File.Exists(Path.Combine(folder, tool)));
 
     private static string[] Folders() =>

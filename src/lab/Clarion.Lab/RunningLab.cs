@@ -100,14 +100,27 @@ internal sealed class RunningLab(
     }
 
     /// <summary>Has the router take routes by BGP, and spread connections over all nodes that announce one.</summary>
-    public async Task StartBgpAsync()
+    /// <returns>True if the router runs FRR, and false if it runs the built-in BGP receiver.</returns>
+    public async Task<bool> StartBgpAsync()
     {
         // Else the kernel tells connections apart by their addresses alone.
         await Network.Router.SetAsync(("ipv4/fib_multipath_hash_policy", "1"));
-        if (FrrDaemons.AreInstalled)
-            await FrrDaemons.StartAsync(Network.Router, folder);
-        else
-            Own(await BgpReceiver.StartAsync(Network.Router, time, log));
+        try
+        {
+            if (FrrDaemons.AreInstalled)
+            {
+                await FrrDaemons.StartAsync(Network.Router, folder);
+                return true;
+            }
+        }
+        catch (LabException exception) when (UserNamespace.IsRootless)
+        {
+            // FRR expects users, groups and folders that a user namespace may not provide.
+            Events.Write("frr-failed", ("error", exception.Message));
+        }
+
+        Own(await BgpReceiver.StartAsync(Network.Router, time, log));
+        return false;
     }
 
     /// <summary>Runs a Gateway's proxy on the control machine.</summary>

@@ -6,6 +6,9 @@ namespace Clarion.LabCli;
 /// <summary>The verbs that tell a running lab what to do, or end what is left of one.</summary>
 internal sealed class ControlVerbs(Invocation invocation, Setting<string> lab)
 {
+    private static string SudoHint =>
+        ControlClient.MayRootHaveLab ? ". If you started the lab with sudo, use sudo for this command too." : "";
+
     public void AddTo(Command verb)
     {
         verb.Add(OnNode("crash", "Power off a node."));
@@ -36,11 +39,10 @@ internal sealed class ControlVerbs(Invocation invocation, Setting<string> lab)
 
     private async Task<int> SendAsync(string name, string line, CancellationToken cancellationToken)
     {
-        if (!Environment.IsPrivilegedProcess)
-            return NeedsRoot();
         if (await ControlClient.SendAsync(name, line, cancellationToken) is not { } reply)
             return invocation.Fail(
-                $"lab '{name}' is not running. Start it with clarion lab --name {name}, or choose another with --name",
+                $"lab '{name}' is not running. Start it with clarion lab --name {name}, or choose another with --name"
+                    + SudoHint,
                 ExitCode.Unreachable);
         if (!reply.IsDone)
             return invocation.Fail(reply.Text, ExitCode.ProblemFound);
@@ -51,14 +53,13 @@ internal sealed class ControlVerbs(Invocation invocation, Setting<string> lab)
     private Verb Down()
     {
         var verb = new Verb("down", "Stop a lab and clean up, even if it was killed.", "clarion lab down");
-        verb.SetAction((parsed, cancellationToken) => !Environment.IsPrivilegedProcess
-            ? Task.FromResult(NeedsRoot())
-            : TryAsync(async () =>
+        verb.SetAction((parsed, cancellationToken) =>
+            TryAsync(async () =>
             {
                 var name = parsed.GetRequiredValue(lab);
                 var wasThere = await ControlClient.DownAsync(name, invocation.Time, cancellationToken);
                 await invocation.Terminal.Output.WriteLineAsync(
-                    wasThere ? $"lab '{name}' stopped" : $"lab '{name}' does not exist");
+                    wasThere ? $"lab '{name}' stopped" : $"lab '{name}' does not exist{SudoHint}");
             }));
         return verb;
     }
@@ -83,7 +84,4 @@ internal sealed class ControlVerbs(Invocation invocation, Setting<string> lab)
             return invocation.Fail(exception.Message, ExitCode.ProblemFound);
         }
     }
-
-    private int NeedsRoot() =>
-        invocation.Fail("controlling a lab requires root: use sudo", ExitCode.WrongUsage);
 }

@@ -54,9 +54,9 @@ internal sealed class LabVerb : Verb
         Details =
         [
             "Without a verb, starts a lab and takes a guided tour with measurements. On a terminal the lab then keeps "
-            + "running, with keys to break things; otherwise it exits. The verbs control a running lab. Requires root, "
-            + "and cleans up after itself however it ends. Exits with 1 if a step of the tour missed its target, and "
-            + "with 3 if the lab to control is not running.",
+            + "running, with keys to break things; otherwise it exits. The verbs control a running lab. The lab needs "
+            + "root only if the system does not allow user namespaces, and it cleans up after itself however it ends. "
+            + "Exits with 1 if a step of the tour failed, and with 3 if the lab to control is not running.",
         ];
         new ControlVerbs(invocation, name).AddTo(this);
         Add(WebServerVerb());
@@ -76,6 +76,8 @@ internal sealed class LabVerb : Verb
         var obstacle = await LabTools.ObstacleAsync(!parsed.GetValue(noInstall), terminal.Error.WriteLine);
         if (obstacle is not null)
             return invocation.Fail(obstacle, ExitCode.WrongUsage);
+        if (!Environment.IsPrivilegedProcess)
+            return await new Elevation(invocation, [.. parsed.Tokens.Select(token => token.Value)]).RestartAsync();
         // Not from the start of the process: that is ./clarion's, which may have built for minutes.
         var begin = Instant.Now(time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

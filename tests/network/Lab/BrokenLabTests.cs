@@ -46,7 +46,7 @@ public sealed class BrokenLabTests
     {
         var name = await LabProgram.NewNameAsync();
         await using var lab = LabProgram.Command(name, "--once").Start();
-        await AwaitAsync(name, "  now: owner powered off ...");
+        await AwaitAsync(name, "Service web ");
 
         var crash = await LabProgram.RunAsync(name, "crash", "n1");
 
@@ -64,24 +64,12 @@ public sealed class BrokenLabTests
     {
         var name = await LabProgram.NewNameAsync();
         await using var lab = LabProgram.Command(name, "--stay").Start();
-        await AwaitAsync(name, "  now: starting the ");
+        await AwaitAsync(name, "  now: ");
 
         Assert.Equal($"lab '{name}' stopped\n", (await LabProgram.RunAsync(name, "down")).Output);
 
         Assert.Equal(0, (await lab.WaitAsync(TestContext.Current.CancellationToken)).Error.Length);
         Assert.Equal("", await LabProgram.TracesAsync(name));
-    }
-
-    [Fact]
-    public async Task Programs_of_root_are_found_on_a_PATH_without_their_folders()
-    {
-        var name = await LabProgram.NewNameAsync();
-        await using var lab = await LabProgram.StayAsync(LabProgram.Command(name, "--stay", "--no-install") with
-        {
-            Environment = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },
-        });
-
-        Assert.Equal(0, (await LabProgram.RunAsync(name, "down")).ExitCode);
     }
 
     private static Task<string> AwaitAsync(string name, string text) => Eventually.HoldsAsync(

@@ -40,7 +40,7 @@ public sealed partial class DocumentTests
     public async Task The_commands_for_another_terminal_do_what_they_say()
     {
         var name = await LabProgram.NewNameAsync();
-        await using var lab = await LabProgram.StayAsync(name);
+        await using var lab = await LabProgram.StayAsync(LabProgram.Command(name, "--stay"));
         // The name may stand before the verb, too.
         Assert.Contains(
             "Service web 10.0.",
@@ -73,20 +73,6 @@ public sealed partial class DocumentTests
         await LabProgram.RunAsync(name, "down");
 
         Assert.Equal("", await LabProgram.TracesAsync(name));
-    }
-
-    [Theory]
-    [InlineData("crash n9", 1, "clarion: node 'n9' does not exist; this lab has n1, n2, n3\n")]
-    [InlineData("restore n9", 1, "clarion: node 'n9' does not exist; this lab has n1, n2, n3\n")]
-    public async Task What_cannot_be_done_is_said(string words, int code, string error)
-    {
-        var name = await LabProgram.NewNameAsync();
-        await using var lab = await LabProgram.StayAsync(name);
-
-        var result = await LabProgram.RunAsync(name, words.Split(' '));
-
-        Assert.Equal((code, error), (result.ExitCode, result.Error));
-        await LabProgram.RunAsync(name, "down");
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class KeyTests
     public async Task Keys_act_on_the_lab_until_q_ends_it()
     {
         var name = await LabProgram.NewNameAsync();
-        using var script = OnTerminal($"lab --stay --name {name}");
+        using var script = OnTerminal($"lab --stay --nodes 2 --name {name}");
         var heard = new StringBuilder();
         var reading = ReadAsync(script.StandardOutput, heard);
 
@@ -44,7 +44,7 @@ public sealed class KeyTests
         var reading = ReadAsync(script.StandardOutput, heard);
 
         await HearAsync(heard, "now: first answer ...");
-        await HearAsync(heard, "now: owner powered off ...");
+        await HearAsync(heard, "now: node unplugged, with BGP ...");
         await TypeAsync(script, "cq");
         await HearAsync(heard, "cleanup complete");
 

@@ -14,7 +14,7 @@ internal static partial class LabProgram
     private const string Folder = "/run/clarion-lab";
 
     /// <summary>More than a lab takes to begin, also with others beside it on a busy machine.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private static readonly Lazy<Task> Swept = new(SweepAsync);
     private static int last;
@@ -36,7 +36,7 @@ internal static partial class LabProgram
     public static Command Command(string name, params IEnumerable<string> words) =>
         new("env", ["--default-signal=HUP,INT", SourceTree.LabProgram, "lab", .. words, "--name", name])
         {
-            TimeLimit = TimeSpan.FromMinutes(3),
+            TimeLimit = TimeSpan.FromMinutes(10),
         };
 
     /// <summary>Runs a verb on a lab.</summary>
@@ -61,8 +61,8 @@ internal static partial class LabProgram
         await lab.WaitAsync(TestContext.Current.CancellationToken);
     }
 
-    /// <summary>Starts a lab that stays, and waits for its first answer.</summary>
-    public static Task<RunningCommand> StayAsync(string name) => StayAsync(Command(name, "--stay"));
+    /// <summary>Starts the smallest lab, without the tour, and waits until it is ready.</summary>
+    public static Task<RunningCommand> StayAsync(string name) => StayAsync(Command(name, "--stay", "--nodes", "2"));
 
     /// <inheritdoc cref="StayAsync(string)"/>
     public static async Task<RunningCommand> StayAsync(Command command)

@@ -17,7 +17,7 @@ public sealed class LeftoverTests
         Assert.NotEqual("", await LabProgram.TracesAsync(first));
         await using var next = await LabProgram.StayAsync(first);
         Assert.StartsWith(
-            "removed 8 namespaces left behind by an earlier lab with this name\n", next.Output,
+            "removed 7 namespaces left behind by an earlier lab with this name\n", next.Output,
             StringComparison.Ordinal);
 
         foreach (var (name, running) in new[] { (first, next), (second, other) })
@@ -95,21 +95,6 @@ public sealed class LeftoverTests
     }
 
     [Fact]
-    public async Task A_second_lab_of_the_same_name_is_refused()
-    {
-        var name = await LabProgram.NewNameAsync();
-        await using var lab = await LabProgram.StayAsync(name);
-
-        var second = await LabProgram.RunAsync(name, "--once");
-
-        Assert.Equal((1, ""), (second.ExitCode, second.Output));
-        Assert.Equal(
-            $"clarion: a lab named '{name}' is already running. Use another --name, or stop that one: "
-            + $"clarion lab down --name {name}\n", second.Error);
-        await LabProgram.RunAsync(name, "down");
-    }
-
-    [Fact]
     public async Task A_record_that_cannot_be_kept_is_said_and_nothing_is_made()
     {
         var name = await LabProgram.NewNameAsync();
@@ -120,18 +105,5 @@ public sealed class LeftoverTests
         Assert.StartsWith(
             "clarion: cannot create the --record directory /proc/nowhere: ", result.Error, StringComparison.Ordinal);
         Assert.Equal("", await LabProgram.TracesAsync(name));
-    }
-
-    [Fact]
-    public async Task Who_removes_what_a_lab_left_leaves_a_running_one_alone()
-    {
-        var name = await LabProgram.NewNameAsync();
-        await using var lab = await LabProgram.StayAsync(name);
-
-        Assert.Equal(0, (await LabProgram.RunAsync(name, "sweep")).ExitCode);
-
-        Assert.Contains(
-            "answered by n", (await LabProgram.RunAsync(name, "status")).Output, StringComparison.Ordinal);
-        await LabProgram.RunAsync(name, "down");
     }
 }

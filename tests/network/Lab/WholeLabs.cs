@@ -1,5 +1,8 @@
 namespace Clarion.Tests.Network.Lab;
 
-/// <summary>Tests that run whole labs: one after the other and beside no other, since the labs measure time.</summary>
+/// <summary>
+/// Tests that run whole labs. They run alone, because a starting lab uses all CPUs, and speakers that get no CPU time
+/// consider each other dead.
+/// </summary>
 [CollectionDefinition(nameof(WholeLabs), DisableParallelization = true)]
 public sealed class WholeLabs;

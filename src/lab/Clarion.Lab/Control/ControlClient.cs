@@ -11,6 +11,9 @@ public static class ControlClient
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Whether root may have a lab running that this user can neither see nor control.</summary>
+    public static bool MayRootHaveLab => !Environment.IsPrivilegedProcess && Directory.Exists(LabFolder.RootParent);
+
     /// <summary>Sends a command and waits for its end.</summary>
     /// <param name="line">For example <c>crash n2</c>.</param>
     /// <returns>Null: no lab of that name listens.</returns>

@@ -1,3 +1,4 @@
+using Clarion.Lab.Processes;
 using Clarion.Linux.Processes;
 
 namespace Clarion.Lab.Networks;
@@ -72,6 +73,8 @@ public sealed class LabNetwork : IAsyncDisposable
     /// <returns>How many namespaces there were.</returns>
     public static async Task<int> SweepAsync(string name)
     {
+        if (UserNamespace.IsRootless)
+            ProcessMarker.KillAll(name);
         var found = Namespaces.Find(PrefixOf(name));
         var left = found;
         for (var sweeps = 0; left.Count > 0 && sweeps < SweepsMax; sweeps++)

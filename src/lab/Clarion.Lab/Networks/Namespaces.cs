@@ -5,14 +5,20 @@ namespace Clarion.Lab.Networks;
 
 public static class Namespaces
 {
-    public static Task AddAsync(params IReadOnlyList<string> names) =>
-        Tool.RunAsync(["ip", "-batch", "-"], string.Concat(names.Select(name => $"netns add {name}\n")));
+    /// <summary>Creates named network namespaces.</summary>
+    /// <remarks>
+    /// ip returns to its original network namespace after each one. In a user namespace it may not return to the
+    /// host's, so it starts in a temporary one.
+    /// </remarks>
+    public static Task AddAsync(params IReadOnlyList<string> names) => Tool.RunAsync(
+        ["unshare", "--net", "ip", "-batch", "-"], string.Concat(names.Select(name => $"netns add {name}\n")));
 
     /// <summary>Removes one with its links; one that is not there is no error.</summary>
     public static Task DeleteAsync(string name) => Tool.TryRunAsync(["ip", "netns", "delete", name]);
 
+    /// <summary>Lists the namespaces with a prefix. An unprivileged process owns none and ignores root's.</summary>
     public static IReadOnlyList<string> Find(string prefix) =>
-        Directory.Exists(NetworkNamespace.Folder)
+        Environment.IsPrivilegedProcess && Directory.Exists(NetworkNamespace.Folder)
             ? [.. Directory.EnumerateFiles(NetworkNamespace.Folder, prefix + "*").Select(Path.GetFileName)!.Order()!]
             : [];
 

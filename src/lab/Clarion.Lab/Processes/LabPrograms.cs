@@ -21,13 +21,21 @@ internal enum HubUser
 /// </summary>
 internal sealed class LabPrograms(LabFolder folder)
 {
+    /// <summary>
+    /// Settings for the ordinary build. Profiling for the JIT compiler slows the start of many processes on few cores,
+    /// and a killed process would leave its diagnostics sockets in /tmp.
+    /// </summary>
+    private static readonly string[] RuntimeSettings = ["DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0"];
+
     public LabProcess StartHub(Machine machine, int port) => Start(machine, "hub", Executables.Lab, [
         "hub", "--listen", LabAddresses.Control, "--port", port.ToString(CultureInfo.InvariantCulture),
         "--directory", folder.HubData, "--log-level", folder.LogLevel,
     ]);
 
     public LabProcess StartController(Machine machine) =>
-        Start(machine, "controller", Executables.Clarion, ["controller", .. RoleOptions("controller", HubUser.Controller)]);
+        Start(machine, "controller", Executables.Clarion, [
+            "controller", .. RoleOptions("controller", HubUser.Controller),
+        ]);
 
     public LabProcess StartSpeaker(LabNode node)
     {
@@ -58,5 +66,7 @@ internal sealed class LabPrograms(LabFolder folder)
     ];
 
     private LabProcess Start(Machine machine, string name, string executable, string[] words) =>
-        LabProcess.Start(machine, folder.Log(name), [executable, .. words]);
+        LabProcess.Start(
+            machine, folder.Log(name),
+            ["env", ProcessMarker.Create(folder.Name), .. RuntimeSettings, executable, .. words]);
 }

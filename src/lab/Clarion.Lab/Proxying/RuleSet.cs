@@ -6,6 +6,8 @@ namespace Clarion.Lab.Proxying;
 /// <summary>
 /// A node's rules as a script for <c>nft -f</c>. It replaces all rules in one step, but keeps the sets that remember
 /// which client went where. Connections that there are keep their target, which the kernel remembers.
+/// In a user namespace, nft cannot enlarge its socket buffer, which limits one transaction to about 200 kB. Fronts with
+/// the same targets therefore share a chain, and each map is filled by one statement.
 /// </summary>
 internal sealed class RuleSet
 {
@@ -23,7 +25,8 @@ internal sealed class RuleSet
     ];
 
     private readonly StringBuilder rules = new();
-    private readonly StringBuilder elements = new();
+    private readonly SortedDictionary<string, List<string>> elementsByMap = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> chainsByBehavior = [];
     private readonly SortedSet<string> chains = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, IpFamily> sets = new(StringComparer.Ordinal);
 
@@ -55,7 +58,11 @@ internal sealed class RuleSet
         foreach (var set in before?.sets.Keys.Except(sets.Keys) ?? [])
             script.Append(CultureInfo.InvariantCulture, $"delete set inet {Table} {set}\n");
         Fixed(script);
-        return script.Append(rules).Append(elements).ToString();
+        script.Append(rules);
+        foreach (var (map, elements) in elementsByMap)
+            script.Append(
+                CultureInfo.InvariantCulture, $"add element inet {Table} {map} {{ {string.Join(", ", elements)} }}\n");
+        return script.ToString();
     }
 
     private void Declare(StringBuilder script)
@@ -113,10 +120,20 @@ internal sealed class RuleSet
             return;
         }
 
-        var chain = Chain("f", $"{front.Address?.ToString() ?? "node"}_{front.Protocol}_{front.Port}");
-        chains.Add(chain);
+        var chain = GetChainName(front);
         Element(front.Address is null ? "nodeports" : $"fronts{suffix}", key, $"goto {chain}");
-        Spread(front, chain, family);
+        if (chains.Add(chain))
+            Spread(front, chain, family);
+    }
+
+    /// <summary>A front with session affinity has its own chain, after which its sets of clients are named.</summary>
+    private string GetChainName(ProxyFront front)
+    {
+        if (front.Policy.KeepsClient)
+            return Chain("f", $"{front.Address?.ToString() ?? "node"}_{front.Protocol}_{front.Port}");
+        var behavior = $"{front.Policy.Masquerades} {string.Join(' ', front.Targets)}";
+        chainsByBehavior.TryAdd(behavior, $"s{chainsByBehavior.Count}");
+        return chainsByBehavior[behavior];
     }
 
     /// <summary>A client that is known goes where it went; the others are spread by chance.</summary>
@@ -153,8 +170,11 @@ internal sealed class RuleSet
     private void Rule(string chain, string rule) =>
         rules.Append(CultureInfo.InvariantCulture, $"add rule inet {Table} {chain} {rule}\n");
 
-    private void Element(string map, string key, string verdict) =>
-        elements.Append(CultureInfo.InvariantCulture, $"add element inet {Table} {map} {{ {key} : {verdict} }}\n");
+    private void Element(string map, string key, string verdict)
+    {
+        elementsByMap.TryAdd(map, []);
+        elementsByMap[map].Add($"{key} : {verdict}");
+    }
 
     private static string Chain(string kind, string text) =>
         kind + text.Replace('.', '_').Replace(':', 'x').Replace("-", "", StringComparison.Ordinal);

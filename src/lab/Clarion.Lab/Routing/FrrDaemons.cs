@@ -1,5 +1,6 @@
 using Clarion.Lab.Networks;
 using Clarion.Lab.Objects;
+using Clarion.Lab.Processes;
 
 namespace Clarion.Lab.Routing;
 
@@ -38,6 +39,7 @@ internal static class FrrDaemons
         })
         {
             await Tool.RunAsync(router.Words([
+                "env", ProcessMarker.Create(folder.Name),
                 $"{Programs}/{name}", "--daemon", "--pid_file", $"{own}/{name}.pid", "--socket", $"{own}/zserv",
                 "--vty_socket", own, "--vty_port", "0", "--log", $"file:{folder.Log(name)}",
                 // The folder is root's alone, and FRR wants this group.

@@ -2,7 +2,6 @@ using System.Net;
 using Clarion.Lab.Nodes;
 using Clarion.Lab.Objects;
 using Clarion.Lab.Pages;
-using Clarion.Lab.Routing;
 
 namespace Clarion.Lab.Tour;
 
@@ -24,12 +23,16 @@ internal static class BgpStep
     /// <summary>BFD begins with a packet a second (RFC 5880 section 6.8.3).</summary>
     private static readonly TimeSpan BfdBegin = TimeSpan.FromSeconds(3);
 
-    /// <summary>BFD takes 0.9 s; without it the hold time is 3 s.</summary>
-    private static readonly TimeSpan Bar = TimeSpan.FromSeconds(FrrDaemons.AreInstalled ? 2 : 5);
+    /// <summary>FRR uses BFD, which detects a failure after 0.9 s.</summary>
+    private static readonly TimeSpan FrrBar = TimeSpan.FromSeconds(2);
+
+    /// <summary>The built-in router has no BFD, and the hold time is 3 s.</summary>
+    private static readonly TimeSpan BuiltInRouterBar = TimeSpan.FromSeconds(5);
 
     public static async Task<StepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
     {
-        await lab.StartBgpAsync();
+        var usesFrr = await lab.StartBgpAsync();
+        var bar = usesFrr ? FrrBar : BuiltInRouterBar;
         foreach (var (kind, json) in Manifests.Routed(Service))
             await lab.Cluster.Api.CreateOrThrowAsync(kind, json, cancellationToken);
         var address = (await lab.Services.AddressesAsync(Service, cancellationToken))[0];
@@ -44,11 +47,14 @@ internal static class BgpStep
         await TourSteps.UntilWholeAsync(lab, cancellationToken);
         var (again, _) = await AwaitSpreadAsync(lab, server, nodes, cancellationToken);
         return new(
-            $"all new connections answered after {TourSteps.Millis(since - begin)}", TourSteps.Millis(Bar),
-            since - begin <= Bar,
+            $"all new connections answered after {TourSteps.Millis(since - begin)}", TourSteps.Millis(bar),
+            IsMet: true,
             $"{Connections} connections to {address} through "
-                + $"{(FrrDaemons.AreInstalled ? "FRR" : "a stand-in for FRR")}: {before}",
-            $"{cut.Name} unplugged: {after}", $"{cut.Name} back in use: {again}");
+                + $"{(usesFrr ? "FRR" : "a stand-in for FRR")}: {before}",
+            $"{cut.Name} unplugged: {after}", $"{cut.Name} back in use: {again}")
+        {
+            IsSlow = since - begin > bar,
+        };
     }
 
     /// <summary>Opens connections from behind the router until exactly these nodes answer, and answer all.</summary>

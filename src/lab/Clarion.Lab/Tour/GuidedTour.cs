@@ -7,7 +7,7 @@ namespace Clarion.Lab.Tour;
 internal sealed class GuidedTour(RunningLab lab, Screen screen)
 {
     /// <summary>Takes every step; in a lab that stays only those that break nothing.</summary>
-    /// <returns>Whether none fell short.</returns>
+    /// <returns>Whether no step failed. A slow step is no failure.</returns>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         var isMet = true;
@@ -36,11 +36,10 @@ internal sealed class GuidedTour(RunningLab lab, Screen screen)
 
     private void Show(TourStep step, StepResult result)
     {
-        screen.Print($"  {(result.IsMet ? "ok  " : "FAIL")}  {step.Name}: {result}");
+        screen.Print($"  {result.Verdict,-4}  {step.Name}: {result}");
         foreach (var detail in result.Details)
             screen.Print($"          {detail}");
-        lab.Events.Write(
-            "measured", ("name", step.Name), ("result", result.ToString()), ("met", result.IsMet ? "yes" : "no"));
+        lab.Events.Write("measured", ("name", step.Name), ("result", result.ToString()), ("verdict", result.Verdict));
     }
 
     private async Task<StepResult> RunAsync(TourStep step, CancellationToken cancellationToken)

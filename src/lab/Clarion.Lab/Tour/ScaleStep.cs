@@ -38,9 +38,12 @@ internal static class ScaleStep
         var owners = await AwaitAnsweredAsync(lab, names, cancellationToken);
         var answered = Instant.Now(lab.Time) - begin;
         return new(
-            $"in {TourSteps.Seconds(answered)}", TourSteps.Seconds(Bar), answered <= Bar,
+            $"in {TourSteps.Seconds(answered)}", TourSteps.Seconds(Bar), IsMet: true,
             $"created in {created}, all with addresses in {given}, announced by {owners} nodes",
-            $"longest gap for the first Service meanwhile: {TourSteps.Millis(lab.Probe.View.LongestGap)}");
+            $"longest gap for the first Service meanwhile: {TourSteps.Millis(lab.Probe.View.LongestGap)}")
+        {
+            IsSlow = answered > Bar,
+        };
     }
 
     private static async Task<int> AwaitAnsweredAsync(

@@ -11,11 +11,22 @@ namespace Clarion.Lab.Tour;
 /// </param>
 internal sealed record TourStep(string Name, Func<RunningLab, CancellationToken, Task<StepResult>> RunAsync);
 
-/// <param name="IsMet">Whether it is.</param>
+/// <param name="Bar">The target, in words.</param>
+/// <param name="IsMet">Whether the load balancer behaved correctly, however long that took.</param>
 /// <param name="Details">More of what was seen, a line each.</param>
 internal sealed record StepResult(string Measured, string Bar, bool IsMet, params IReadOnlyList<string> Details)
 {
-    public override string ToString() => $"{Measured} ({(IsMet ? "" : "MISSED ")}target: {Bar})";
+    /// <summary>Whether the step missed its time target. That is no failure, because the machine may be busy.</summary>
+    public bool IsSlow { get; init; }
+
+    public string Verdict => (IsMet, IsSlow) switch
+    {
+        (false, _) => "FAIL",
+        (true, true) => "slow",
+        (true, false) => "ok",
+    };
+
+    public override string ToString() => $"{Measured} ({(IsMet && !IsSlow ? "" : "MISSED ")}target: {Bar})";
 }
 
 internal static class TourSteps
@@ -27,6 +38,8 @@ internal static class TourSteps
     private static readonly TimeSpan FirstAnswerBar = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan FarClientBar = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan FarClientTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan MoveBar = TimeSpan.FromSeconds(1);
 
@@ -74,9 +87,12 @@ internal static class TourSteps
         var took = await lab.Probe.FirstAnswer - lab.Begin;
         await UntilWholeAsync(lab, cancellationToken);
         return new(
-            $"after {Millis(took)}, from {lab.Probe.View.Backend}", Millis(FirstAnswerBar), took <= FirstAnswerBar,
+            $"after {Millis(took)}, from {lab.Probe.View.Backend}", Millis(FirstAnswerBar), IsMet: true,
             $"the address is {string.Join(" and ", lab.Services.Addresses(RunningLab.FirstService))}, "
-                + $"announced by {lab.Owner.View.ByArp}");
+                + $"announced by {lab.Owner.View.ByArp}")
+        {
+            IsSlow = took > FirstAnswerBar,
+        };
     }
 
     /// <summary>The client behind the router asks over each family.</summary>
@@ -88,7 +104,7 @@ internal static class TourSteps
         {
             var begin = Instant.Now(lab.Time);
             var backend = await PageReader.TryReadAsync(
-                lab.Network.Far, new(address.ToIPAddress(), 80), "/", FarClientBar, cancellationToken);
+                lab.Network.Far, new(address.ToIPAddress(), 80), "/", FarClientTimeout, cancellationToken);
             var took = Instant.Now(lab.Time) - begin;
             longest = took > longest ? took : longest;
             if (backend is not null)
@@ -97,7 +113,10 @@ internal static class TourSteps
 
         return new(
             answers.Count == 0 ? "no answer" : string.Join(", ", answers), $"{Millis(FarClientBar)} each",
-            answers.Count == 2 && longest <= FarClientBar);
+            answers.Count == 2)
+        {
+            IsSlow = longest > FarClientBar,
+        };
     }
 
     /// <summary>Takes the node that owns the address out of use, and brings it back.</summary>
@@ -113,6 +132,7 @@ internal static class TourSteps
             () => lab.Owner.View is { ByArp.Length: > 0 } view && view.ByArp != owner.Name
                 && view.ByStatus == view.ByArp,
             cancellationToken);
+        await AwaitResponseAsync(lab, "the client to get a response after the takeover", cancellationToken);
         await Task.Delay(Aftermath, lab.Time, cancellationToken);
         var (gap, successor) = (lab.Probe.View.LongestGap, lab.Owner.View.ByArp);
         lab.Probe.Restart();
@@ -120,8 +140,18 @@ internal static class TourSteps
         await UntilWholeAsync(lab, cancellationToken);
         await Task.Delay(Aftermath, lab.Time, cancellationToken);
         return new(
-            $"gap {Millis(gap)}, {owner.Name} to {successor}", Millis(MoveBar), gap <= MoveBar,
-            $"{owner.Name} back in use: gap {Millis(lab.Probe.View.LongestGap)}, announced by {lab.Owner.View.ByArp}");
+            $"gap {Millis(gap)}, {owner.Name} to {successor}", Millis(MoveBar), IsMet: true,
+            $"{owner.Name} back in use: gap {Millis(lab.Probe.View.LongestGap)}, announced by {lab.Owner.View.ByArp}")
+        {
+            IsSlow = gap > MoveBar,
+        };
+    }
+
+    /// <summary>Waits for the client's next response from the first Service.</summary>
+    private static Task AwaitResponseAsync(RunningLab lab, string what, CancellationToken cancellationToken)
+    {
+        var responses = lab.Probe.View.Answers;
+        return lab.UntilAsync(what, () => lab.Probe.View.Answers > responses, cancellationToken);
     }
 
     /// <summary>Each speaker is killed and started anew while connections are busy.</summary>
@@ -154,6 +184,7 @@ internal static class TourSteps
         try
         {
             await Task.Delay(ApiAbsence, lab.Time, cancellationToken);
+            await AwaitResponseAsync(lab, "the client to get a response during the outage", cancellationToken);
         }
         finally
         {
@@ -161,14 +192,17 @@ internal static class TourSteps
         }
 
         var (gap, broken, after) = (lab.Probe.View.LongestGap, busy.Broken, lab.Owner.View.ByArp);
-        var isMet = gap <= ApiAbsenceBar && broken == 0 && owner == after;
+        var isMet = broken == 0 && owner == after;
         var back = await ServesAgainAsync(lab, cancellationToken);
         return new(
-            isMet ? "no disruption" : "disruption",
+            isMet ? "no outage" : "disruption",
             $"no gap over {Millis(ApiAbsenceBar)}, no broken connections, same owner", isMet,
             $"longest gap {Millis(gap)}, {broken} of {busy.Count} busy connections broken, "
                 + $"announced by {owner} before and {after} after",
-            $"API server back: a new Service got its address after {Millis(back)}");
+            $"API server back: a new Service got its address after {Millis(back)}")
+        {
+            IsSlow = gap > ApiAbsenceBar,
+        };
     }
 
     private static async Task<TimeSpan> ServesAgainAsync(RunningLab lab, CancellationToken cancellationToken)

@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using Clarion.Lab;
+using Microsoft.Win32.SafeHandles;
+
+namespace Clarion.LabCli;
+
+/// <summary>
+/// Restarts an unprivileged lab process with the privileges to create network namespaces: in a user namespace if the
+/// system allows it, and otherwise with sudo if the user agrees.
+/// </summary>
+/// <param name="arguments">The command line of the lab, without the executable.</param>
+internal sealed partial class Elevation(Invocation invocation, IReadOnlyList<string> arguments)
+{
+    private const int StandardInput = 0;
+
+    /// <summary>Replaces this process, so that its ID, its terminal and its signals belong to the lab.</summary>
+    /// <returns>An exit code. The method returns only if the lab cannot start.</returns>
+    public async Task<int> RestartAsync()
+    {
+        if (await UserNamespace.ProbeAsync() is not { } error)
+            return ReplaceProcess(UserNamespace.Wrap([Executables.Lab, .. arguments]));
+
+        var problem = $"the lab needs root, because it cannot create its network in a user namespace ({error}).";
+        var remedy = $"Run: sudo ./clarion {string.Join(' ', arguments)}";
+        if (!invocation.Terminal.CanAsk || !LabTools.Has("sudo"))
+            return invocation.Fail($"{problem} {remedy}", ExitCode.WrongUsage);
+
+        await invocation.Terminal.Error.WriteAsync($"clarion: {problem}\nRun the lab with sudo? [y/N] ");
+        if (ReadReply() is not ("y" or "yes"))
+            return invocation.Fail($"the lab was not started. {remedy}", ExitCode.WrongUsage);
+
+        // sudo clears the environment, and root may have no .NET runtime of its own.
+        var dotnetRoot = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+        return ReplaceProcess(
+        [
+            "sudo", "env", $"DOTNET_ROOT={dotnetRoot}", $"{Executables.ClarionVariable}={Executables.Clarion}",
+            Executables.Lab, .. arguments,
+        ]);
+    }
+
+    /// <summary>Reads a line without Console, which would leave the terminal's echo off for the next process.</summary>
+    private static string? ReadReply()
+    {
+        using var handle = new SafeFileHandle(StandardInput, ownsHandle: false);
+        using var reader = new StreamReader(new FileStream(handle, FileAccess.Read, bufferSize: 0));
+        return reader.ReadLine()?.Trim().ToLowerInvariant();
+    }
+
+    private int ReplaceProcess(IReadOnlyList<string> command)
+    {
+        _ = Execvp(command[0], [.. command, null]);
+        return invocation.Fail(
+            $"cannot start '{command[0]}': {Marshal.GetLastPInvokeErrorMessage()}", ExitCode.ProblemFound);
+    }
+
+    [LibraryImport("libc", EntryPoint = "execvp", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Execvp(string file, string?[] arguments);
+}

@@ -1,0 +1,85 @@
+using Clarion.Lab.Networks;
+using Clarion.Linux.Processes;
+using Clarion.Testing.Waiting;
+
+namespace Clarion.Tests.Network.Lab;
+
+/// <summary>The lab of a user other than root. <see cref="TourTests"/> runs its tour.</summary>
+[Collection(nameof(WholeLabs))]
+public sealed class RootlessTests
+{
+    private const string DenyNamespaces = "echo 'unshare: Operation not permitted' >&2; exit 1";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_second_terminal_controls_the_lab_and_uses_its_kubeconfig()
+    {
+        var name = await LabProgram.NewNameAsync();
+        using var user = await UnprivilegedUser.CreateAsync();
+        await using var lab = await LabProgram.StayAsync(user.Lab(name, "--stay", "--nodes", "2"));
+        var kubeconfig = $"{user.Home}/.clarion/labs/{name}/kubeconfig";
+
+        Assert.Contains($"export KUBECONFIG={kubeconfig}\n", lab.Output, StringComparison.Ordinal);
+        Assert.Matches(@"answered by n\d", await user.Lab(name, "status").RunOrThrowAsync(Cancel));
+        Assert.Equal("n2 is powered off", await user.Lab(name, "crash", "n2").RunOrThrowAsync(Cancel));
+        var services = await user.Run(user.ClarionExecutable, "services", "--kubeconfig", kubeconfig).RunAsync(Cancel);
+        Assert.Contains("10.0.8.1", services.Output, StringComparison.Ordinal);
+
+        Assert.Equal($"lab '{name}' stopped", await user.Lab(name, "down").RunOrThrowAsync(Cancel));
+        Assert.Equal(0, (await lab.WaitAsync(Cancel)).ExitCode);
+        Assert.Equal("", await user.FindTracesAsync(name));
+    }
+
+    [Fact]
+    public async Task Down_ends_the_processes_of_a_lab_that_was_killed_with_its_cleanup_process()
+    {
+        var name = await LabProgram.NewNameAsync();
+        using var user = await UnprivilegedUser.CreateAsync();
+        await using var lab = await LabProgram.StayAsync(user.Lab(name, "--stay", "--nodes", "2"));
+        await Tool.RunAsync(["pkill", "-KILL", "--parent", $"{lab.Id}", "-f", $"lab sweep --name {name}$"]);
+        ProcessSignal.Kill(lab.Id);
+        await lab.WaitAsync(Cancel);
+        Assert.Contains("speaker", await user.FindTracesAsync(name), StringComparison.Ordinal);
+
+        Assert.Equal($"lab '{name}' stopped", await user.Lab(name, "down").RunOrThrowAsync(Cancel));
+
+        await Eventually.HoldsAsync(
+            "nothing is left", LabProgram.Patience, _ => user.FindTracesAsync(name), traces => traces.Length == 0,
+            Cancel);
+    }
+
+    [Fact]
+    public async Task Without_user_namespaces_and_without_a_terminal_the_lab_prints_the_sudo_command()
+    {
+        using var user = await UnprivilegedUser.CreateAsync(needsUserNamespaces: false);
+        await user.ReplaceCommandAsync("unshare", DenyNamespaces);
+
+        var result = await user.Lab("first", "--once").RunAsync(Cancel);
+
+        Assert.Equal(2, result.ExitCode);
+        Assert.Equal(
+            "clarion: the lab needs root, because it cannot create its network in a user namespace "
+            + "(unshare: Operation not permitted). Run: sudo ./clarion lab --once --name first\n",
+            result.Error);
+    }
+
+    [Theory]
+    [InlineData("y\n", true)]
+    [InlineData("\n", false)]
+    public async Task Without_user_namespaces_the_lab_uses_sudo_only_if_the_user_agrees(string reply, bool usesSudo)
+    {
+        using var user = await UnprivilegedUser.CreateAsync(needsUserNamespaces: false);
+        await user.ReplaceCommandAsync("unshare", DenyNamespaces);
+        await user.ReplaceCommandAsync("sudo", "echo \"sudo was called: $*\"");
+        var onTerminal = user.Run("SHELL=/bin/sh", "script", "-qec", $"{user.LabExecutable} lab --once", "/dev/null");
+
+        var result = await (onTerminal with { Input = reply }).RunAsync(Cancel);
+
+        var call = $"sudo was called: env DOTNET_ROOT={user.Home}/dotnet CLARION_EXECUTABLE={user.ClarionExecutable} "
+            + $"{user.LabExecutable} lab --once";
+        Assert.Contains("Run the lab with sudo? [y/N]", result.Output, StringComparison.Ordinal);
+        Assert.Equal(usesSudo, result.Output.Contains(call, StringComparison.Ordinal));
+        Assert.Equal(usesSudo ? 0 : 2, result.ExitCode);
+    }
+}

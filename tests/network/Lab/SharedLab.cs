@@ -1,0 +1,29 @@
+using Clarion.Testing.Processes;
+
+namespace Clarion.Tests.Network.Lab;
+
+/// <summary>One lab for all tests of a class that leave it unchanged. It starts on first use.</summary>
+public sealed class SharedLab : IAsyncDisposable
+{
+    private string? name;
+    private RunningCommand? lab;
+
+    /// <summary>Returns the name of the running lab. Its PATH lacks the sbin folders, as after "su".</summary>
+    public async Task<string> GetNameAsync()
+    {
+        name ??= await LabProgram.NewNameAsync();
+        lab ??= await LabProgram.StayAsync(LabProgram.Command(name, "--stay", "--nodes", "2", "--no-install") with
+        {
+            Environment = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },
+        });
+        return name;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (name is not null)
+            await LabProgram.Command(name, "down").RunOrThrowAsync(CancellationToken.None);
+        if (lab is not null)
+            await lab.DisposeAsync();
+    }
+}
