@@ -61,5 +61,8 @@ public sealed class DeployServer : IAsyncLifetime
         await KubectlAsync("wait", "--for=condition=Established", "crd", "--all");
     }
 
+    /// <summary>Returns the minor version of the API server, such as 34 for Kubernetes 1.34.</summary>
+    public Task<int> GetMinorVersionAsync() => local!.GetMinorVersionAsync(TestContext.Current.CancellationToken);
+
     private string Address => $"https://127.0.0.1:{local!.Port}";
 }

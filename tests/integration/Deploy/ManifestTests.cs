@@ -67,14 +67,16 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
         await LabelAsync("restricted");
         var answer = await CreatePodOfAsync("daemonsets/speaker");
         await LabelAsync("privileged");
+        // Only Kubernetes 1.34 and later check the host of a probe.
+        const string ProbeHost =
+            "probe or lifecycle host (container \"speaker\" uses probe or lifecycle host \"127.0.0.1\"), ";
         Assert.EndsWith(
             "violates PodSecurity \"restricted:latest\": host namespaces (hostNetwork=true), "
-            + "probe or lifecycle host (container \"speaker\" uses probe or lifecycle host \"127.0.0.1\"), "
             + "unrestricted capabilities (container \"speaker\" must not include \"NET_RAW\" in "
             + "securityContext.capabilities.add), "
             + "runAsNonRoot != true (pod or container \"speaker\" must set securityContext.runAsNonRoot=true), "
             + "runAsUser=0 (container \"speaker\" must not set runAsUser=0)",
-            answer["message"]!.GetValue<string>(),
+            answer["message"]!.GetValue<string>().Replace(ProbeHost, "", StringComparison.Ordinal),
             StringComparison.Ordinal);
         Assert.Equal("Pod", (await CreatePodOfAsync("daemonsets/speaker"))["kind"]!.GetValue<string>());
     }

@@ -14,8 +14,7 @@ public sealed class MigrationDocumentTests
     private const string Before =
         """
         kubectl create -f tests/integration/Deploy/Examples/other-balancers.yaml
-        kubectl apply --server-side --subresource=status -l has=address \
-            -f tests/integration/Deploy/Examples/other-balancers.yaml
+        kubectl replace --subresource=status -f tests/integration/Deploy/Examples/other-balancers.yaml
         """;
 
     private const string Services =

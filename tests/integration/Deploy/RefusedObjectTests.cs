@@ -34,7 +34,7 @@ public sealed class RefusedObjectTests(DefinedKindsServer kinds)
     public async Task A_wrong_object_is_refused_by_the_field_with_what_is_wrong(string path, string body, string cause)
     {
         var answer = await kinds.Server.SendAsync(HttpMethod.Post, path, body);
-        Assert.Equal([cause], Messages(answer));
+        Assert.Equal([ValidationMessage.RemoveValue(cause)], Messages(answer));
     }
 
     [Fact]
@@ -46,8 +46,7 @@ public sealed class RefusedObjectTests(DefinedKindsServer kinds)
              "spec": {"myASN": 1, "peerASN": 2, "peerAddress": "10.0.0.1", "enableGracefulRestart": true}}
             """);
         var answer = await MergeAsync($"{path}/graceful", """{"spec": {"enableGracefulRestart": false}}""");
-        Assert.Equal(
-            ["spec.enableGracefulRestart: Invalid value: false: cannot be changed once set"], Messages(answer));
+        Assert.Equal(["spec.enableGracefulRestart: Invalid value: cannot be changed once set"], Messages(answer));
     }
 
     [Fact]
@@ -59,7 +58,7 @@ public sealed class RefusedObjectTests(DefinedKindsServer kinds)
             """);
         await MergeAsync($"{path}/l2-a/status", """{"status": {"node": "a", "serviceName": "web"}}""");
         var answer = await MergeAsync($"{path}/l2-a/status", """{"status": {"node": "b"}}""");
-        Assert.Equal(["status.node: Invalid value: \"b\": cannot be changed once set"], Messages(answer));
+        Assert.Equal(["status.node: Invalid value: cannot be changed once set"], Messages(answer));
     }
 
     private Task<JsonObject> MergeAsync(string path, string patch) =>
@@ -67,5 +66,6 @@ public sealed class RefusedObjectTests(DefinedKindsServer kinds)
 
     // The API server adds that it did not go on to the rules when a field's type or bounds are wrong.
     private static IEnumerable<string> Messages(JsonObject answer) =>
-        answer.Causes().Where(cause => !cause.Contains("rules were not checked", StringComparison.Ordinal));
+        answer.Causes().Where(cause => !cause.Contains("rules were not checked", StringComparison.Ordinal))
+            .Select(ValidationMessage.RemoveValue);
 }

@@ -67,7 +67,9 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         {
             await Shows("Accepted ResolvedRefs", "get tcproute one -o jsonpath={..reason}");
             running = Task.WhenAll(running, RunAsync("second", endOfAll.Token));
-            await FollowTrustBundle();
+            // ClusterTrustBundle reached v1beta1 in Kubernetes 1.33.
+            if (await server.GetMinorVersionAsync(Cancel) >= 33)
+                await FollowTrustBundle();
             await endOfFirst.CancelAsync();
             await Kubectl("""patch endpointslice one-v4 -p '{"endpoints": [{"addresses": ["192.0.2.66"]}]}'""");
             await Shows("20000[]", "get endpointslice one-v4 -o 'jsonpath={..port}[{..addresses}]'");

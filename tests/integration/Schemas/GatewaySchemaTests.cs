@@ -38,11 +38,14 @@ public sealed class GatewaySchemaTests
         [MemberData(nameof(GatewayExample.Names), MemberType = typeof(GatewayExample))]
         public async Task An_object_is_judged_as_the_example_says(string about)
         {
+            Assert.SkipUnless(gateway.HasDefinitions, "Gateway API's experimental channel needs Kubernetes 1.32");
             var example = GatewayExample.Of(about);
             var answer = await gateway.Server.SendAsync(
                 HttpMethod.Post, $"/apis/{example.ApiVersion}/namespaces/default/{example.Plural}?dryRun=All",
                 example.Object.ToJsonString());
-            Assert.Equal(example.Causes, answer.Causes().Order(StringComparer.Ordinal));
+            Assert.Equal(
+                example.Causes.Select(ValidationMessage.RemoveValue).Order(StringComparer.Ordinal),
+                answer.Causes().Select(ValidationMessage.RemoveValue).Order(StringComparer.Ordinal));
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -64,6 +65,14 @@ public sealed class LocalApiServer : TestServer
         local.StartEtcd();
         await local.StartServerAsync();
         return local;
+    }
+
+    /// <summary>Returns the minor version of the API server, such as 34 for Kubernetes 1.34.</summary>
+    public async Task<int> GetMinorVersionAsync(CancellationToken cancellationToken)
+    {
+        var version = await Administrator.GetStringAsync(new Uri("/version", UriKind.Relative), cancellationToken);
+        var gitVersion = JsonNode.Parse(version)!["gitVersion"]!.GetValue<string>();
+        return int.Parse(gitVersion.Split('.')[1], CultureInfo.InvariantCulture);
     }
 
     /// <summary>Ends the API server without warning; etcd stays.</summary>

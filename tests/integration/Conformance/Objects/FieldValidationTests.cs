@@ -96,9 +96,9 @@ public abstract class FieldValidationTests(ServerFixture server) : Behaviour(ser
         var answer = (await Api.PostAsync(Pools, Pool("p", """{"addresses":["nonsense"]}""")))
             .IsRefusal(422, "Invalid");
         Assert.Equal(
-            "IPAddressPool.metallb.io \"p\" is invalid: spec.addresses[0]: Invalid value: \"nonsense\": "
+            "IPAddressPool.metallb.io \"p\" is invalid: spec.addresses[0]: Invalid value: "
             + "must be a prefix such as 192.0.2.0/24 or a range such as 192.0.2.10-192.0.2.20",
-            answer.At("message"));
+            ValidationMessage.RemoveValue(answer.At("message")));
     }
 
     [Fact]

@@ -42,8 +42,8 @@ public abstract class UpdateTests(ServerFixture server) : Behaviour(server)
         var pool = (await Api.PutAsync($"{Pools}/p", Pool("p", """{"addresses":["192.0.2.0/25"]}""")))
             .IsRefusal(422, "Invalid");
         Assert.EndsWith(
-            "metadata.resourceVersion: Invalid value: 0: must be specified for an update",
-            pool.At("message"),
+            "metadata.resourceVersion: Invalid value: must be specified for an update",
+            ValidationMessage.RemoveValue(pool.At("message")),
             StringComparison.Ordinal);
         (await Api.PostAsync(Leases, """{"metadata":{"name":"l"},"spec":{}}""")).Is(201);
         var lease = (await Api.PutAsync($"{Leases}/l", """{"metadata":{"name":"l"},"spec":{"holderIdentity":"a"}}"""))

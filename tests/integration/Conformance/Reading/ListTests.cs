@@ -5,7 +5,13 @@ namespace Clarion.Tests.Integration.Conformance.Reading;
 
 public abstract class ListTests(ServerFixture server) : Behaviour(server)
 {
-    public sealed class OnHub(HubFixture server) : ListTests(server);
+    /// <summary>Older versions of kube-apiserver respond to this request with status 500.</summary>
+    public sealed class OnHub(HubFixture server) : ListTests(server)
+    {
+        [Fact]
+        public async Task An_invalid_resource_version_is_a_bad_request() =>
+            (await Api.GetAsync($"{ConfigMaps}?resourceVersion=abc")).IsRefusal(400, "BadRequest");
+    }
 
     [NeedsApiServer]
     public sealed class OnApiServer(ApiServerFixture server) : ListTests(server);
@@ -96,7 +102,6 @@ public abstract class ListTests(ServerFixture server) : Behaviour(server)
     [InlineData("labelSelector=a%20b")]
     [InlineData("fieldSelector=spec.x%3D1")]
     [InlineData("fieldSelector=x")]
-    [InlineData("resourceVersion=abc")]
     public async Task A_query_that_cannot_be_read_is_a_bad_request(string query) =>
         (await Api.GetAsync($"{ConfigMaps}?{query}")).IsRefusal(400, "BadRequest");
 

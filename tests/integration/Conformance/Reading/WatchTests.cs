@@ -7,7 +7,37 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
 {
     private const string FromTheStart = "watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
 
-    public sealed class OnHub(HubFixture server) : WatchTests(server);
+    /// <summary>Whether kube-apiserver can stream lists depends on its version and on the version of etcd.</summary>
+    public sealed class OnHub(HubFixture server) : WatchTests(server)
+    {
+        [Fact]
+        public async Task A_watch_that_begins_with_the_list_marks_its_end()
+        {
+            await CreateMapAsync("a");
+            await CreateMapAsync("b");
+            using var watch = await Api.WatchAsync($"{ConfigMaps}?{FromTheStart}&allowWatchBookmarks=true");
+            var events = await watch.NextAsync(3);
+            Assert.Equal(["ADDED a", "ADDED b"], Texts(events.Take(2)).Order(StringComparer.Ordinal));
+            var mark = events[2];
+            Assert.Equal(("BOOKMARK", "ConfigMap", "v1"), (mark.Type, mark.At("kind"), mark.At("apiVersion")));
+            Assert.Equal("""{"k8s.io/initial-events-end":"true"}""", mark.At("metadata", "annotations"));
+            Assert.True(mark.Version >= events.Take(2).Max(item => item.Version));
+            await CreateMapAsync("c");
+            Assert.Equal("ADDED c", (await watch.NextAsync())!.ToString());
+        }
+
+        [Fact]
+        public async Task A_watch_that_begins_with_the_list_obeys_its_selector()
+        {
+            await CreateMapAsync("a");
+            await CreateMapAsync("b");
+            using var watch = await Api.WatchAsync(
+                $"{ConfigMaps}?{FromTheStart}&allowWatchBookmarks=true&fieldSelector=metadata.name%3Db");
+            var events = await watch.NextAsync(2);
+            Assert.Equal(["ADDED", "BOOKMARK"], events.Select(item => item.Type));
+            Assert.Equal("b", events[0].Name);
+        }
+    }
 
     [NeedsApiServer]
     public sealed class OnApiServer(ApiServerFixture server) : WatchTests(server);
@@ -64,34 +94,6 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
         await CreateMapAsync("a");
         await CreateMapAsync("b");
         Assert.Equal("ADDED b", (await watch.NextAsync())!.ToString());
-    }
-
-    [Fact]
-    public async Task A_watch_that_begins_with_the_list_marks_its_end()
-    {
-        await CreateMapAsync("a");
-        await CreateMapAsync("b");
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?{FromTheStart}&allowWatchBookmarks=true");
-        var events = await watch.NextAsync(3);
-        Assert.Equal(["ADDED a", "ADDED b"], Texts(events.Take(2)).Order(StringComparer.Ordinal));
-        var mark = events[2];
-        Assert.Equal(("BOOKMARK", "ConfigMap", "v1"), (mark.Type, mark.At("kind"), mark.At("apiVersion")));
-        Assert.Equal("""{"k8s.io/initial-events-end":"true"}""", mark.At("metadata", "annotations"));
-        Assert.True(mark.Version >= events.Take(2).Max(item => item.Version));
-        await CreateMapAsync("c");
-        Assert.Equal("ADDED c", (await watch.NextAsync())!.ToString());
-    }
-
-    [Fact]
-    public async Task A_watch_that_begins_with_the_list_obeys_its_selector()
-    {
-        await CreateMapAsync("a");
-        await CreateMapAsync("b");
-        using var watch = await Api.WatchAsync(
-            $"{ConfigMaps}?{FromTheStart}&allowWatchBookmarks=true&fieldSelector=metadata.name%3Db");
-        var events = await watch.NextAsync(2);
-        Assert.Equal(["ADDED", "BOOKMARK"], events.Select(item => item.Type));
-        Assert.Equal("b", events[0].Name);
     }
 
     [Fact]

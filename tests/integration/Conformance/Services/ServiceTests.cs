@@ -7,7 +7,16 @@ public abstract class ServiceTests(ServerFixture server) : Behaviour(server)
 {
     private const string Balanced = """{"type":"LoadBalancer","ports":[{"port":80}]}""";
 
-    public sealed class OnHub(HubFixture server) : ServiceTests(server);
+    /// <summary>Only recent versions of kube-apiserver send this warning.</summary>
+    public sealed class OnHub(HubFixture server) : ServiceTests(server)
+    {
+        [Fact]
+        public async Task Addresses_given_by_hand_are_accepted_with_a_warning()
+        {
+            var answer = await CreateServiceAsync("s", """{"externalIPs":["192.0.2.1"],"ports":[{"port":80}]}""");
+            Assert.Contains("spec.externalIPs is deprecated", answer.Header("Warning"), StringComparison.Ordinal);
+        }
+    }
 
     [NeedsApiServer]
     public sealed class OnApiServer(ApiServerFixture server) : ServiceTests(server);
@@ -116,7 +125,9 @@ public abstract class ServiceTests(ServerFixture server) : Behaviour(server)
     {
         var answer = (await Api.PostAsync(Services, $$$"""{"metadata":{"name":"s"},"spec":{{{spec}}}}"""))
             .IsRefusal(422, "Invalid");
-        Assert.Contains(message, answer.At("message"), StringComparison.Ordinal);
+        Assert.Contains(
+            ValidationMessage.RemoveValue(message), ValidationMessage.RemoveValue(answer.At("message")),
+            StringComparison.Ordinal);
         Assert.StartsWith("Service \"s\" is invalid: ", answer.At("message"), StringComparison.Ordinal);
     }
 
@@ -200,12 +211,5 @@ public abstract class ServiceTests(ServerFixture server) : Behaviour(server)
             {"metadata":{"$deleteFromPrimitiveList/finalizers":["a.io/x","a.io/z"]}}
             """);
         Assert.Equal("""["a.io/y"]""", removed.Is(200).At("metadata", "finalizers"));
-    }
-
-    [Fact]
-    public async Task Addresses_given_by_hand_are_accepted_with_a_warning()
-    {
-        var answer = await CreateServiceAsync("s", """{"externalIPs":["192.0.2.1"],"ports":[{"port":80}]}""");
-        Assert.Contains("spec.externalIPs is deprecated", answer.Header("Warning"), StringComparison.Ordinal);
     }
 }

@@ -40,7 +40,6 @@ kind: Service
 metadata:
   name: vip-dual
   namespace: shop
-  labels: {has: address}
   annotations: {kube-vip.io/loadbalancerIPs: "192.168.1.245,fd00:1::245"}
   finalizers: [service.kubernetes.io/load-balancer-cleanup]
 spec: {type: LoadBalancer, loadBalancerIP: 192.168.1.245, ipFamilyPolicy: RequireDualStack, ports: [{port: 80}]}
@@ -51,7 +50,6 @@ kind: Service
 metadata:
   name: vip-http
   namespace: shop
-  labels: {has: address}
   annotations: {kube-vip.io/loadbalancerIPs: "192.168.1.246"}
   finalizers: [service.kubernetes.io/load-balancer-cleanup]
 spec: {type: LoadBalancer, loadBalancerIP: 192.168.1.246, ports: [{port: 80}]}
@@ -62,7 +60,6 @@ kind: Service
 metadata:
   name: vip-https
   namespace: shop
-  labels: {has: address}
   annotations: {kube-vip.io/loadbalancerIPs: "192.168.1.246"}
   finalizers: [service.kubernetes.io/load-balancer-cleanup]
 spec: {type: LoadBalancer, loadBalancerIP: 192.168.1.246, ports: [{port: 443}]}
@@ -73,7 +70,6 @@ kind: Service
 metadata:
   name: purelb-tcp
   namespace: shop
-  labels: {has: address}
   annotations: {purelb.io/allocated-by: PureLB, purelb.io/allocated-from: default, purelb.io/allow-shared-ip: dns}
 spec: {type: LoadBalancer, ports: [{port: 53}]}
 status: {loadBalancer: {ingress: [{ip: "192.168.1.247"}]}}
@@ -83,7 +79,6 @@ kind: Service
 metadata:
   name: purelb-udp
   namespace: shop
-  labels: {has: address}
   annotations: {purelb.io/allocated-by: PureLB, purelb.io/allocated-from: default, purelb.io/allow-shared-ip: dns}
 spec: {type: LoadBalancer, ports: [{port: 53, protocol: UDP}]}
 status: {loadBalancer: {ingress: [{ip: "192.168.1.247"}]}}
