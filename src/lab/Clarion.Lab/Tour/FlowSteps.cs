@@ -28,6 +28,7 @@ internal static class FlowSteps
         var nodes = lab.Cluster.Nodes;
         var address = (await CreateAsync(lab, Stable, "routed", cancellationToken))[0];
         await UntilRoutedAsync(lab, address, nodes.Count, cancellationToken);
+        await UntilRulesAreInstalledAsync(lab, cancellationToken);
         Task<BusyConnections> OpenAsync(IpAddress to) =>
             BusyConnections.OpenAsync(lab.Network.Far, [to.ToIPAddress()], Connections, lab.Time, cancellationToken);
         await using var stable = await OpenAsync(address);
@@ -109,6 +110,22 @@ internal static class FlowSteps
         }
 
         return string.Join(", ", shares);
+    }
+
+    /// <summary>
+    /// Waits until every speaker has created its nftables table, which it does for the first Service with stable flows.
+    /// The Service's condition and its routes can appear earlier.
+    /// </summary>
+    private static async Task UntilRulesAreInstalledAsync(RunningLab lab, CancellationToken cancellationToken)
+    {
+        foreach (var node in lab.Cluster.Nodes)
+        {
+            var listTables = node.Machine.Words("nft", "list", "tables");
+            await UntilAsync(
+                lab, $"the speaker on {node.Name} has not installed the rules for stable flows",
+                async () => (await Tool.RunAsync(listTables)).Contains("table ip clarion\n", StringComparison.Ordinal),
+                cancellationToken);
+        }
     }
 
     private static Task UntilRoutedAsync(RunningLab lab, IpAddress address, int ways, CancellationToken cancellation) =>
