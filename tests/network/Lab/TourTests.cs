@@ -76,7 +76,7 @@ public sealed partial class TourTests
     }
 
     [Fact]
-    public async Task Without_root_the_tour_passes_every_step()
+    public async Task Without_root_the_tour_skips_stable_flows_and_passes_every_other_step()
     {
         var name = await LabProgram.NewNameAsync();
         using var user = await UnprivilegedUser.CreateAsync();
@@ -84,9 +84,10 @@ public sealed partial class TourTests
         var result = await user.Lab(name, "--once").RunAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal("", result.Error);
+        var expected = FlowStep().Replace(Golden, "  skip  $1: needs root. To see it, run sudo ./clarion lab\n");
         // Whether FRR starts in a user namespace depends on its version.
         Assert.Equal(
-            Golden, Masked(result.Output, name).Replace("a stand-in for FRR", "FRR", StringComparison.Ordinal));
+            expected, Masked(result.Output, name).Replace("a stand-in for FRR", "FRR", StringComparison.Ordinal));
         Assert.Equal(0, result.ExitCode);
         Assert.Equal("", await user.FindTracesAsync(name));
     }
@@ -128,6 +129,9 @@ public sealed partial class TourTests
         var withoutName = output.Replace($"'{name}'", "'NAME'", StringComparison.Ordinal);
         return Digits().Replace(SlowStep().Replace(withoutName, "  ok    $1(target"), "N");
     }
+
+    [GeneratedRegex(@"  ok    (router rehashes, with stable flows|one address on all nodes):.*\n.*\n")]
+    private static partial Regex FlowStep();
 
     [GeneratedRegex(@"^  slow  (.*)\(MISSED target", RegexOptions.Multiline)]
     private static partial Regex SlowStep();

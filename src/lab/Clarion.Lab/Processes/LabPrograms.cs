@@ -40,8 +40,9 @@ internal sealed class LabPrograms(LabFolder folder)
     public LabProcess StartSpeaker(LabNode node)
     {
         var name = $"speaker-{node.Name}";
+        string[] stableFlows = UserNamespace.IsRootless ? [] : ["--stable-flows"];
         return Start(node.Machine, name, Executables.Clarion, [
-            "speaker", "--node-name", node.Name, "--host", LabAddresses.Node(node.Number), "--stable-flows",
+            "speaker", "--node-name", node.Name, "--host", LabAddresses.Node(node.Number), .. stableFlows,
             .. RoleOptions(name, HubUser.Speaker),
         ]);
     }

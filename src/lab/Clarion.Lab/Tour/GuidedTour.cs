@@ -13,6 +13,12 @@ internal sealed class GuidedTour(RunningLab lab, Screen screen)
         var isMet = true;
         foreach (var step in lab.Options.Stays ? TourSteps.Beginning : [.. TourSteps.Beginning, .. TourSteps.Breaking])
         {
+            if (step.NeedsRoot && UserNamespace.IsRootless)
+            {
+                screen.Print($"  skip  {step.Name}: needs root. To see it, run sudo ./clarion lab");
+                continue;
+            }
+
             lab.Doing = step.Name;
             lab.Events.Write("step", ("name", step.Name));
             var result = await RunAsync(step, cancellationToken);

@@ -9,7 +9,14 @@ namespace Clarion.Lab.Tour;
 /// <param name="RunAsync">
 /// Does it, and leaves the lab as it was; a <see cref="LabException"/> where it could not be done at all.
 /// </param>
-internal sealed record TourStep(string Name, Func<RunningLab, CancellationToken, Task<StepResult>> RunAsync);
+internal sealed record TourStep(string Name, Func<RunningLab, CancellationToken, Task<StepResult>> RunAsync)
+{
+    /// <summary>
+    /// Whether a rootless lab skips the step. Stable flows rewrite the TTL of packets, which recent kernels do not
+    /// allow in a user namespace.
+    /// </summary>
+    public bool NeedsRoot { get; init; }
+}
 
 /// <param name="Bar">The target, in words.</param>
 /// <param name="IsMet">Whether the load balancer behaved correctly, however long that took.</param>
@@ -66,8 +73,8 @@ internal static class TourSteps
     [
         new("two sites behind a Gateway", GatewayStep.RunAsync),
         new("node unplugged, with BGP", BgpStep.RunAsync),
-        new("router rehashes, with stable flows", FlowSteps.RehashAsync),
-        new("one address on all nodes", FlowSteps.SpreadAsync),
+        new("router rehashes, with stable flows", FlowSteps.RehashAsync) { NeedsRoot = true },
+        new("one address on all nodes", FlowSteps.SpreadAsync) { NeedsRoot = true },
         new("owner powered off", (lab, token) => MoveAsync(lab, node => node.CrashAsync(), token)),
         new("owner's cable unplugged", (lab, token) => MoveAsync(lab, node => node.CutAsync(), token)),
         new("owner drained", (lab, token) => MoveAsync(lab, node => node.DrainAsync(), token)),
