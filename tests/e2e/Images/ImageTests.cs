@@ -32,8 +32,30 @@ public sealed class ImageTests : IAsyncLifetime
             .ToDictionary(part => (string)part!["name"]!, part => part!["version"]!);
         Assert.Contains($"Microsoft.NETCore.App.Runtime.NativeAOT.{RuntimeInformation.RuntimeIdentifier}", listed.Keys);
         Assert.Contains("System.CommandLine", listed.Keys);
-        foreach (var package in new[] { "libc6", "libssl3", "ca-certificates" })
-            Assert.Equal(await RunAsync($"dpkg-query -W -f '${{Version}}' {package}"), (string?)listed[package]);
+        foreach (var package in new[] { "libc6", await GetOpenSslPackageAsync(), "ca-certificates" })
+            Assert.Equal(await GetInstalledVersionAsync(package), (string?)listed[package]);
+    }
+
+    [Fact]
+    public async Task Image_identifies_the_distribution_and_the_packages_of_glibc_and_OpenSSL_for_scanners()
+    {
+        var root = await RootAsync();
+        await RunAsync($"cmp /etc/os-release {root}/etc/os-release");
+        await RunAsync($"cmp /etc/debian_version {root}/etc/debian_version");
+        var sources = new Dictionary<string, string>
+        {
+            ["libc6"] = "glibc",
+            [await GetOpenSslPackageAsync()] = "openssl",
+        };
+        foreach (var (package, source) in sources)
+        {
+            var version = await GetInstalledVersionAsync(package);
+            var status = await File.ReadAllLinesAsync($"{root}/var/lib/dpkg/status.d/{package}", Cancel);
+            Assert.Contains($"Package: {package}", status);
+            Assert.Contains("Status: install ok installed", status);
+            Assert.Contains($"Version: {version}", status);
+            Assert.Contains(status, line => line.StartsWith($"Source: {source} (", StringComparison.Ordinal));
+        }
     }
 
     [Fact]
@@ -51,6 +73,13 @@ public sealed class ImageTests : IAsyncLifetime
 
     private static Task<string> RunAsync(string lines) =>
         Command.Bash($"set -e\n{lines}").RunOrThrowAsync(Cancel);
+
+    /// <summary>Returns libssl3 on Debian 12, and libssl3t64 on Debian 13 and Ubuntu 24.04.</summary>
+    private static Task<string> GetOpenSslPackageAsync() =>
+        RunAsync("dpkg-query -S '*/libssl.so.3' | cut -d: -f1 | sort -u");
+
+    private static Task<string> GetInstalledVersionAsync(string package) =>
+        RunAsync($"dpkg-query -W -f '${{Version}}\\n' {package} | sort -u");
 
     private Task<string> RootAsync() => archive.UnpackAsync(archive.Platforms.Keys.Single(), Cancel);
 }

@@ -24,10 +24,14 @@ public sealed class ImageArchive : IDisposable
     private JsonNode Entry => Parse("index.json")["manifests"]!.AsArray().Single()!;
 
     /// <summary>Unpacks what ./test has built.</summary>
-    public static async Task<ImageArchive> OpenAsync(CancellationToken cancellation)
+    public static Task<ImageArchive> OpenAsync(CancellationToken cancellation) =>
+        OpenAsync(Installation.ImageArchive, cancellation);
+
+    /// <summary>Unpacks the archive at an absolute path.</summary>
+    public static async Task<ImageArchive> OpenAsync(string path, CancellationToken cancellation)
     {
         var archive = new ImageArchive();
-        await archive.RunAsync($"tar -xf {Installation.ImageArchive}", cancellation);
+        await archive.RunAsync($"tar -xf {path}", cancellation);
         return archive;
     }
 
