@@ -8,8 +8,11 @@ namespace Clarion.Tests.E2E.Documents;
 /// <summary>Runs the commands of docs/install.md as they stand there, in a folder with a copy of deploy/.</summary>
 public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
-    /// <summary>What a block has that cannot be run here: a registry on the network, kubeadm's kube-proxy.</summary>
-    private static readonly string[] NotRunHere = ["skopeo copy", "configmap kube-proxy"];
+    /// <summary>
+    /// Identifies the blocks that need a registry, kind, k3s or kubeadm's kube-proxy. InstallCommandTests in the
+    /// integration suite runs deploy/install with a registry.
+    /// </summary>
+    private static readonly string[] NotRunHere = ["skopeo copy", "deploy/install", "configmap kube-proxy"];
 
     private static readonly string OwnImage = $"registry.example/clarion:{Installation.Version}";
 
