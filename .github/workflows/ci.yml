@@ -1,0 +1,52 @@
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+  # The weekly run, manual runs and releases use ./test --all.
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    env:
+      RUN_ALL: ${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - name: Run the tests
+        # The network and e2e suites need root. ./test installs and downloads what the suites need.
+        run: |
+          options=()
+          if [ "$RUN_ALL" = true ]; then options=(--all); fi
+          # The release tests run git as root in a checkout that belongs to the runner's user.
+          sudo git config --system --add safe.directory '*'
+          sudo env "PATH=$PATH" CI=true ./test "${options[@]}"
+      - name: Make the diagnostics readable
+        if: failure()
+        run: sudo chown -R "$USER" artifacts/test
+      - name: Upload the diagnostics
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-diagnostics
+          path: |
+            artifacts/test
+            !artifacts/test/*.tar
+          retention-days: 14

@@ -1,0 +1,33 @@
+using System.Diagnostics;
+
+namespace Clarion.Tests.Architecture.Deploy;
+
+/// <summary>Checks the GitHub Actions workflows, which cannot run outside GitHub.</summary>
+public sealed class WorkflowTests
+{
+    [Fact]
+    [Trait("needs", "actionlint")]
+    public async Task Workflows_pass_actionlint()
+    {
+        var tools = Environment.GetEnvironmentVariable("CLARION_TOOLS") ?? "";
+        var actionlint = Path.Combine(tools, "actionlint");
+        Assert.SkipUnless(
+            tools != "" && File.Exists(actionlint),
+            "Requires actionlint: set CLARION_TOOLS to the folder that contains it.");
+        var workflows = Repository.Files(".github/workflows", "*.yml").ToList();
+        Assert.NotEmpty(workflows);
+
+        var cancellation = TestContext.Current.CancellationToken;
+        using var process = Process.Start(new ProcessStartInfo(Path.GetFullPath(actionlint), workflows)
+        {
+            WorkingDirectory = Repository.Root,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        var output = await Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(cancellation), process.StandardError.ReadToEndAsync(cancellation));
+        await process.WaitForExitAsync(cancellation);
+
+        Assert.True(process.ExitCode == 0, string.Concat(output));
+    }
+}
