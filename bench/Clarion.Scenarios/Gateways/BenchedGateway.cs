@@ -6,6 +6,7 @@ using Clarion.Scenarios.Scenarios;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Scenarios.Gateways;
@@ -143,8 +144,7 @@ internal sealed class BenchedGateway : IAsyncDisposable
 
     private async Task StartProgramsAsync(CancellationToken cancellation)
     {
-        var program = Environment.GetEnvironmentVariable("CLARION_PROGRAM")
-            ?? Path.Combine(LabFolder.Repository, "clarion");
+        var program = SourceTree.Program;
         var ports = FreePorts.Take(3);
         Controller = new Command(
             program, "gateway-controller", "--kubeconfig", server.Kubeconfig, "--proxy-port", $"{ports[0]}",

@@ -2,15 +2,16 @@ using System.Net;
 using System.Net.Sockets;
 using Clarion.Gateway.Distribution;
 using Clarion.Routing.Snapshots;
-using Clarion.Testing.Clusters;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Gateways;
 
 /// <summary>
-/// Clarion's proxy, nginx and HAProxy, set up to do the same on the same ports, one at a time. They have a core to
-/// themselves; the backend and the clients share the other.
+/// Starts Clarion's proxy, nginx, HAProxy, Traefik or Caddy, one at a time on the same ports. The proxy runs on core 1,
+/// and the backend and the clients share core 0. Every proxy reuses upstream connections, writes no access log and
+/// serves the same ECDSA P-256 certificate.
 /// </summary>
 internal sealed class BenchedProxies : IDisposable
 {
@@ -33,7 +34,7 @@ internal sealed class BenchedProxies : IDisposable
 
     public int Tls => ports[3];
 
-    /// <summary>Not of nginx.</summary>
+    /// <summary>The port for plain TCP forwarding. nginx and Caddy would need additional modules for it.</summary>
     public int Tcp => ports[4];
 
     /// <summary>Clarion's.</summary>
@@ -48,7 +49,7 @@ internal sealed class BenchedProxies : IDisposable
         var proxies = new BenchedProxies();
         await Command.Bash($"cd {proxies.Folder} && head -c 1000000 /dev/zero >large && head -c 5 /dev/zero >call && "
             + "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench "
-            + "-keyout site.key -out site").RunOrThrowAsync(cancellation);
+            + "-addext subjectAltName=DNS:bench -keyout site.key -out site").RunOrThrowAsync(cancellation);
         return proxies;
     }
 
@@ -73,7 +74,7 @@ internal sealed class BenchedProxies : IDisposable
             upstream pods { server {{Backend}}; keepalive 128; }
             upstream grpc { server {{Http2Backend}}; keepalive 128; }
             server {
-              listen 127.0.0.1:{{Http1}}; listen 127.0.0.1:{{Http2}} http2; listen 127.0.0.1:{{Tls}} ssl;
+              listen 127.0.0.1:{{Http1}}; listen 127.0.0.1:{{Http2}} http2; listen 127.0.0.1:{{Tls}} ssl http2;
               ssl_certificate {{Folder}}/site; ssl_certificate_key {{Folder}}/site.key; ssl_protocols TLSv1.3;
               location / {
                 proxy_pass http://pods; proxy_http_version 1.1; proxy_set_header Connection "";
@@ -99,7 +100,7 @@ internal sealed class BenchedProxies : IDisposable
             listen web
               bind 127.0.0.1:{Http1}
               bind 127.0.0.1:{Http2} proto h2
-              bind 127.0.0.1:{Tls} ssl crt {Folder}/site
+              bind 127.0.0.1:{Tls} ssl crt {Folder}/site alpn h2,http/1.1
               option forwardfor
               server one {Backend}
             listen grpc
@@ -112,6 +113,85 @@ internal sealed class BenchedProxies : IDisposable
 
             """);
         return StartAsync(core: 1, Tcp, ["haproxy", "-f", $"{Folder}/haproxy.cfg"], cancellation);
+    }
+
+    public Task<RunningCommand> StartTraefikAsync(CancellationToken cancellation)
+    {
+        File.WriteAllText($"{Folder}/traefik.yaml", $$"""
+            global: {checkNewVersion: false, sendAnonymousUsage: false}
+            log: {level: ERROR}
+            serversTransport: {maxIdleConnsPerHost: 128}
+            providers:
+              file: {filename: {{Folder}}/traefik-routes.yaml, watch: false}
+            entryPoints:
+              http1: {address: "127.0.0.1:{{Http1}}"}
+              http2: {address: "127.0.0.1:{{Http2}}"}
+              grpc: {address: "127.0.0.1:{{Grpc}}"}
+              tls: {address: "127.0.0.1:{{Tls}}"}
+              tcp: {address: "127.0.0.1:{{Tcp}}"}
+            """);
+        File.WriteAllText($"{Folder}/traefik-routes.yaml", $$"""
+            http:
+              routers:
+                web: {entryPoints: [http1, http2], rule: "PathPrefix(`/`)", service: web}
+                tls: {entryPoints: [tls], rule: "PathPrefix(`/`)", service: web, tls: {} }
+                grpc: {entryPoints: [grpc], rule: "PathPrefix(`/`)", service: grpc}
+              services:
+                web:
+                  loadBalancer: {servers: [{url: "http://{{Backend}}"}]}
+                grpc:
+                  loadBalancer: {servers: [{url: "h2c://{{Http2Backend}}"}]}
+            tcp:
+              routers:
+                tcp: {entryPoints: [tcp], rule: "HostSNI(`*`)", service: tcp}
+              services:
+                tcp:
+                  loadBalancer: {servers: [{address: "{{Backend}}"}]}
+            tls:
+              stores:
+                default:
+                  defaultCertificate: {certFile: {{Folder}}/site, keyFile: {{Folder}}/site.key}
+            """);
+        return StartAsync(core: 1, Tcp, ["traefik", $"--configFile={Folder}/traefik.yaml"], cancellation);
+    }
+
+    public Task<RunningCommand> StartCaddyAsync(CancellationToken cancellation)
+    {
+        File.WriteAllText($"{Folder}/Caddyfile", $$"""
+            {
+              admin off
+              persist_config off
+              auto_https off
+              default_bind 127.0.0.1
+              default_sni bench
+              log {
+                level ERROR
+              }
+              servers {
+                protocols h1 h2 h2c
+              }
+            }
+            (web) {
+              reverse_proxy {{Backend}} {
+                transport http {
+                  keepalive_idle_conns_per_host 128
+                }
+              }
+            }
+            http://:{{Http1}}, http://:{{Http2}} {
+              import web
+            }
+            https://:{{Tls}} {
+              tls {{Folder}}/site {{Folder}}/site.key
+              import web
+            }
+            http://:{{Grpc}} {
+              reverse_proxy h2c://{{Http2Backend}}
+            }
+            """);
+        // Without XDG_DATA_HOME, Caddy would write its state to the user's home folder.
+        string[] command = ["env", $"XDG_DATA_HOME={Folder}", "caddy", "run", "--config", $"{Folder}/Caddyfile"];
+        return StartAsync(core: 1, Http1, command, cancellation);
     }
 
     public Task<RunningCommand> StartClarionAsync(CancellationToken cancellation)
@@ -135,8 +215,7 @@ internal sealed class BenchedProxies : IDisposable
         File.WriteAllBytes($"{Folder}/snapshot", SnapshotMessages.Write(new DividedSnapshot(snapshot).Whole));
         return StartAsync(core: 1, Tcp,
         [
-            Environment.GetEnvironmentVariable("CLARION_PROGRAM") ?? $"{LabFolder.Repository}/clarion",
-            "gateway-proxy", "--controller=127.0.0.1:1", $"--snapshot-file={Folder}/snapshot",
+            SourceTree.Program, "gateway-proxy", "--controller=127.0.0.1:1", $"--snapshot-file={Folder}/snapshot",
             $"--health-probe-port={Metrics}", "--log-level=error",
         ], cancellation);
 

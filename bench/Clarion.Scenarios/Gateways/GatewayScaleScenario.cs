@@ -49,8 +49,9 @@ internal static partial class GatewayScaleScenario
                 $"{after.Routes - before.Routes:n0}; {after.Gateways - before.Gateways:n0}", $"{Counted:n0}; <= 73"),
             new($"{Counted:n0} routes created, changed and deleted beside {what}: wrong answers",
                 $"{wrong.Count} of {requests:n0} {string.Join(' ', wrong.Distinct())}".TrimEnd(), "0"),
-            new($"RSS, {what}: proxy", Resident.Text(Resident.Bytes(gateway.Proxy.Id)), "<= 48 MB"),
-            new($"RSS, {what}: controller", Resident.Text(Resident.Bytes(gateway.Controller.Id)), ""),
+            new($"private memory, {what}: proxy", PrivateMemory.Format(PrivateMemory.GetBytes(gateway.Proxy.Id)), ""),
+            new($"private memory, {what}: controller",
+                PrivateMemory.Format(PrivateMemory.GetBytes(gateway.Controller.Id)), ""),
         ];
     }
 

@@ -31,7 +31,7 @@ internal static class HostileClientsScenario
         {
             await using var proxy = await proxies.StartClarionAsync(cancellation);
             var alone = await ClientReport.OfAsync(others, cancellation);
-            var (before, clients) = (Resident.Bytes(proxy.Id), new List<Socket>());
+            var (before, clients) = (PrivateMemory.GetBytes(proxy.Id), new List<Socket>());
             for (var i = 0; i < count; i++)
             {
                 clients.Add(new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
@@ -40,11 +40,11 @@ internal static class HostileClientsScenario
             }
 
             await Task.Delay(Settling, TimeProvider.System, cancellation);
-            var each = (Resident.Bytes(proxy.Id) - before) / count / 1_024;
+            var each = (PrivateMemory.GetBytes(proxy.Id) - before) / count / 1_024;
             var beside = await ClientReport.OfAsync(others, cancellation);
             clients.ForEach(client => client.Dispose());
             figures.Add(new(
-                $"{count:n0} {what}: RSS of each; p99 of other clients without them; with them",
+                $"{count:n0} {what}: private memory of each; p99 of other clients without them; with them",
                 $"{each} KB; {alone.Percentile99}; {beside.Percentile99}", "<= 2 ×"));
         }
 

@@ -2,81 +2,181 @@ using System.Diagnostics;
 using System.Globalization;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Waiting;
 
 namespace Clarion.Scenarios.Gateways;
 
 /// <summary>
-/// The processor time that a request costs in the Gateway's proxy, in nginx and in HAProxy. They take turns, and the
-/// median counts, since the speed of a shared machine changes.
+/// Measures the CPU time per request of the Gateway's proxy, nginx, HAProxy, Traefik and Caddy. The speed of a shared
+/// machine varies, so the proxies take turns for several rounds and the median is reported.
 /// </summary>
+/// <remarks>
+/// GATEWAY_ROUNDS sets the number of rounds (default 3). GATEWAY_SECONDS sets the duration of each load (default 2).
+/// </remarks>
 internal static class ProxyCostScenario
 {
-    private const int Rounds = 3;
+    private const string ClarionProxy = "Clarion";
+    private const string Nginx = "nginx";
+    private const string HAProxy = "HAProxy";
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     public static async Task<IEnumerable<Figure>> MeasureAsync(CancellationToken cancellation)
     {
-        using var proxies = await BenchedProxies.CreateAsync(cancellation);
-        await using var backend = await proxies.StartBackendAsync(cancellation);
-        (string Name, Func<CancellationToken, Task<RunningCommand>> Start)[] programs =
+        var rounds = ReadPositiveInteger("GATEWAY_ROUNDS", defaultValue: 3);
+        var seconds = ReadPositiveInteger("GATEWAY_SECONDS", defaultValue: 2);
+        await RequireToolsAsync(cancellation);
+
+        using var setup = await BenchedProxies.CreateAsync(cancellation);
+        await using var backend = await setup.StartBackendAsync(cancellation);
+        var loads = CreateLoads(setup, seconds);
+        Proxy[] proxies =
         [
-            ("Clarion", proxies.StartClarionAsync), ("nginx", proxies.StartNginxAsync),
-            ("HAProxy", proxies.StartHAProxyAsync),
+            new Proxy(ClarionProxy, setup.StartClarionAsync, SupportsTcp: true),
+            new Proxy(Nginx, setup.StartNginxAsync, SupportsTcp: false),
+            new Proxy(HAProxy, setup.StartHAProxyAsync, SupportsTcp: true),
+            new Proxy("Traefik", setup.StartTraefikAsync, SupportsTcp: true),
+            new Proxy("Caddy", setup.StartCaddyAsync, SupportsTcp: false),
         ];
-        var runs = new List<(Load Load, string Name, double Micros, string Percentile99)>();
-        foreach (var (name, start) in Enumerable.Repeat(programs, Rounds).SelectMany(all => all))
+
+        var results = new List<Result>();
+        for (var round = 1; round <= rounds; round++)
         {
-            await Console.Error.WriteLineAsync($"measuring {name}");
-            await using var proxy = await start(cancellation);
-            using var process = Process.GetProcessById(proxy.Id);
-            foreach (var load in LoadsOf(proxies).Where(load => name != "nginx" || load.Rival == name))
+            foreach (var proxy in proxies)
             {
-                var before = process.TotalProcessorTime;
-                var report = await ClientReport.OfAsync(load.Client, cancellation);
-                var micros = (process.TotalProcessorTime - before).TotalMicroseconds / report.Count;
-                runs.Add((load, name, micros, report.Percentile99));
+                await Console.Error.WriteLineAsync($"Round {round} of {rounds}: measuring {proxy.Name}.");
+                results.AddRange(await MeasureProxyAsync(setup, proxy, loads, cancellation));
             }
         }
 
-        var medians = runs.GroupBy(run => (run.Load, run.Name))
-            .ToDictionary(same => same.Key, same => same.OrderBy(run => run.Micros).ElementAt(Rounds / 2));
-        var figures =
-            from run in medians.Values
-            orderby run.Load.What
-            let ratio = run.Micros / medians[(run.Load, run.Load.Rival)].Micros
-            select new Figure(
-                $"{run.Load.What}: processor time of {run.Name}; p99",
-                $"{run.Micros:0.0} µs ({ratio:0.00} × {run.Load.Rival}); {run.Percentile99}",
-                run.Name == "Clarion" ? $"<= {run.Load.RatioMax} ×" : "");
-        return [.. figures, await MeasureAllocationsAsync(proxies, cancellation)];
+        var figures = results.GroupBy(result => result.Load).SelectMany(Summarize).ToList();
+        figures.Add(await MeasureAllocationsAsync(setup, loads[0], cancellation));
+        return figures;
     }
 
-    private static async Task<Figure> MeasureAllocationsAsync(BenchedProxies proxies, CancellationToken cancellation)
+    private static Load[] CreateLoads(BenchedProxies setup, int seconds)
     {
-        await using var proxy = await proxies.StartClarionAsync(cancellation);
-        var load = LoadsOf(proxies)[0];
-        await ClientReport.OfAsync(load.Client, cancellation);
-        var before = await AllocatedAsync();
-        var report = await ClientReport.OfAsync(load.Client, cancellation);
-        return new(
-            $"{load.What}: allocated by Clarion", $"{(await AllocatedAsync() - before) / report.Count} bytes",
-            "Kestrel's alone");
+        var wrk = $"wrk -t1 -d{seconds} --latency";
+        var h2load = $"h2load -c8 -m8 -D{seconds}";
+        var grpcOptions = $"-d {setup.Folder}/call -H content-type:application/grpc -H te:trailers";
+        return
+        [
+            new Load("HTTP/1.1, 100 bytes", $"{wrk} -c64 http://127.0.0.1:{setup.Http1}/small", 1.25),
+            new Load("HTTP/1.1 over TLS, 100 bytes", $"{wrk} -c64 https://127.0.0.1:{setup.Tls}/small", null),
+            new Load("HTTP/1.1, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.Http1}/large", 0.5),
+            new Load("HTTP/2, 100 bytes", $"{h2load} http://127.0.0.1:{setup.Http2}/small", 1.25),
+            // Offering only h2 makes the run fail instead of falling back to HTTP/1.1.
+            new Load(
+                "HTTP/2 over TLS, 100 bytes", $"{h2load} --npn-list=h2 https://127.0.0.1:{setup.Tls}/small", null),
+            new Load("gRPC", $"{h2load} {grpcOptions} http://127.0.0.1:{setup.Grpc}/call", 1.25),
+            new Load(
+                "TLS 1.3 handshake with one request",
+                $"openssl s_time -new -tls1_3 -time {seconds} -www /small -connect 127.0.0.1:{setup.Tls}",
+                1.25),
+            new Load("TCP, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.Tcp}/large", 1.67, IsTcp: true),
+        ];
+    }
 
-        async Task<long> AllocatedAsync() => long.Parse(await BenchedProxies.RunClientAsync(
-            $"curl -s 127.0.0.1:{proxies.Metrics}/metrics | sed -n 's/^clarion_gateway_allocated_bytes_total //p'",
+    private static async Task<List<Result>> MeasureProxyAsync(
+        BenchedProxies setup, Proxy proxy, Load[] loads, CancellationToken cancellation)
+    {
+        await using var running = await proxy.StartAsync(cancellation);
+        await WarmUpAsync(setup, proxy, cancellation);
+        using var process = Process.GetProcessById(running.Id);
+        var results = new List<Result>();
+        foreach (var load in loads.Where(load => proxy.SupportsTcp || !load.IsTcp))
+        {
+            var before = process.TotalProcessorTime;
+            var report = await ClientReport.OfAsync(load.ClientCommand, cancellation);
+            var cpuMicroseconds = (process.TotalProcessorTime - before).TotalMicroseconds / report.Count;
+            results.Add(new Result(load, proxy.Name, cpuMicroseconds, report.Percentile99));
+        }
+
+        return results;
+    }
+
+    /// <summary>Waits until the proxy forwards requests, and then lets it open its upstream connections.</summary>
+    private static async Task WarmUpAsync(BenchedProxies setup, Proxy proxy, CancellationToken cancellation)
+    {
+        // An open port is not enough: Traefik listens before it has loaded its routes.
+        var probe = new Command(
+            "curl", "--silent", "--insecure", "--noproxy", "*", "--output", "/dev/null",
+            "--write-out", "%{http_code} %{size_download}", $"https://127.0.0.1:{setup.Tls}/small");
+        await Eventually.HoldsAsync(
+            $"{proxy.Name} returns the backend's response", StartTimeout, probe.RunAsync,
+            result => result.Output == "200 100", cancellation);
+        await ClientReport.OfAsync($"wrk -t1 -c64 -d1 http://127.0.0.1:{setup.Http1}/small", cancellation);
+    }
+
+    /// <summary>Creates the table rows of one load from each proxy's round with the median CPU time.</summary>
+    private static IEnumerable<Figure> Summarize(IGrouping<Load, Result> results)
+    {
+        var load = results.Key;
+        var medians = results.GroupBy(result => result.Proxy)
+            .Select(rounds => rounds.OrderBy(result => result.CpuMicroseconds).ElementAt(rounds.Count() / 2))
+            .ToList();
+        var baseline = load.IsTcp ? HAProxy : Nginx;
+        var ratio = medians.Single(result => result.Proxy == ClarionProxy).CpuMicroseconds
+            / medians.Single(result => result.Proxy == baseline).CpuMicroseconds;
+        var cpuTimes = string.Join("; ", medians.Select(result => $"{result.Proxy} {result.CpuMicroseconds:0} µs"));
+        yield return new Figure(
+            $"{load.Name}: CPU time",
+            $"{cpuTimes} (Clarion: {ratio:0.00} × {baseline})",
+            load.TargetRatio is { } target ? $"<= {target} ×" : "-");
+
+        if (medians.All(result => result.Percentile99 != ""))
+        {
+            var latencies = string.Join("; ", medians.Select(result => $"{result.Proxy} {result.Percentile99}"));
+            yield return new Figure($"{load.Name}: p99 latency", latencies, "-");
+        }
+    }
+
+    private static async Task<Figure> MeasureAllocationsAsync(
+        BenchedProxies setup, Load load, CancellationToken cancellation)
+    {
+        await using var proxy = await setup.StartClarionAsync(cancellation);
+        await ClientReport.OfAsync(load.ClientCommand, cancellation);
+        var before = await ReadAllocatedBytesAsync();
+        var report = await ClientReport.OfAsync(load.ClientCommand, cancellation);
+        var bytesPerRequest = (await ReadAllocatedBytesAsync() - before) / report.Count;
+        return new Figure($"{load.Name}: allocated by Clarion", $"{bytesPerRequest} bytes", "Kestrel's alone");
+
+        async Task<long> ReadAllocatedBytesAsync() => long.Parse(await BenchedProxies.RunClientAsync(
+            $"curl -s 127.0.0.1:{setup.Metrics}/metrics | sed -n 's/^clarion_gateway_allocated_bytes_total //p'",
             cancellation), CultureInfo.InvariantCulture);
     }
 
-    private static Load[] LoadsOf(BenchedProxies proxies) =>
-    [
-        new("HTTP/1.1, 100 bytes", $"wrk -t1 -c64 -d3 --latency http://127.0.0.1:{proxies.Http1}/small", 1.25),
-        new("HTTP/1.1, 1 MB", $"wrk -t1 -c16 -d2 --latency http://127.0.0.1:{proxies.Http1}/large", 0.5),
-        new("HTTP/2, 100 bytes", $"h2load -c8 -m8 -n50000 http://127.0.0.1:{proxies.Http2}/small", 1.25),
-        new("gRPC", $"h2load -c8 -m8 -n30000 -d {proxies.Folder}/call -H content-type:application/grpc -H te:trailers "
-            + $"http://127.0.0.1:{proxies.Grpc}/call", 1.25),
-        new("TLS 1.3 handshake", $"openssl s_time -new -time 1 -www /small -connect 127.0.0.1:{proxies.Tls}", 1.25),
-        new("TCP, 1 MB", $"wrk -t1 -c16 -d2 --latency http://127.0.0.1:{proxies.Tcp}/large", 1.67, "HAProxy"),
-    ];
+    private static async Task RequireToolsAsync(CancellationToken cancellation)
+    {
+        foreach (var tool in new[] { "nginx", "haproxy", "traefik", "caddy", "wrk", "h2load", "openssl", "curl" })
+        {
+            var lookup = await Command.Bash($"command -v {tool}").RunAsync(cancellation);
+            if (!lookup.Succeeded)
+            {
+                throw new InvalidOperationException(
+                    $"{tool} not found on the PATH. Install it as described in docs/numbers.md, section Gateway API.");
+            }
+        }
+    }
 
-    /// <param name="Client">A command line.</param>
-    private sealed record Load(string What, string Client, double RatioMax, string Rival = "nginx");
+    private static int ReadPositiveInteger(string variable, int defaultValue)
+    {
+        if (Environment.GetEnvironmentVariable(variable) is not { } text)
+            return defaultValue;
+        if (int.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > 0)
+            return value;
+        throw new InvalidOperationException($"Invalid value \"{text}\" in {variable}. Use a positive integer.");
+    }
+
+    private sealed record Proxy(
+        string Name, Func<CancellationToken, Task<RunningCommand>> StartAsync, bool SupportsTcp);
+
+    /// <param name="TargetRatio">
+    /// The target for Clarion's CPU time divided by that of nginx (HAProxy for TCP), or null if there is no target.
+    /// </param>
+    private sealed record Load(string Name, string ClientCommand, double? TargetRatio, bool IsTcp = false);
+
+    /// <param name="CpuMicroseconds">The proxy's user and system CPU time per request.</param>
+    /// <param name="Percentile99">The p99 latency with its unit, or empty if the client does not report it.</param>
+    private sealed record Result(Load Load, string Proxy, double CpuMicroseconds, string Percentile99);
 }

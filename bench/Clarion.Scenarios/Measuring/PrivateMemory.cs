@@ -2,17 +2,24 @@ using System.Globalization;
 
 namespace Clarion.Scenarios.Measuring;
 
-/// <summary>Resident memory of a process.</summary>
-internal static class Resident
+/// <summary>
+/// Reads the private memory of a process: RssAnon in proc_pid_status(5). Unlike VmRSS, it excludes the pages of the
+/// executable and its libraries, which the kernel shares between processes and can reclaim.
+/// </summary>
+internal static class PrivateMemory
 {
-    /// <summary>VmRSS, in bytes.</summary>
-    public static long Bytes(int process)
+    private const string Field = "RssAnon:";
+
+    /// <summary>Returns the private memory of a process, in bytes.</summary>
+    /// <exception cref="IOException">The process does not exist.</exception>
+    public static long GetBytes(int processId)
     {
-        var line = File.ReadLines($"/proc/{process}/status")
-            .First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal));
-        return 1024 * long.Parse(line.Split(' ')[^2], CultureInfo.InvariantCulture);
+        var line = File.ReadLines($"/proc/{processId}/status")
+            .First(line => line.StartsWith(Field, StringComparison.Ordinal));
+        var kibibytes = long.Parse(line[Field.Length..^"kB".Length], CultureInfo.InvariantCulture);
+        return kibibytes * 1024;
     }
 
-    /// <summary>For the table.</summary>
-    public static string Text(long bytes) => (bytes / 1e6).ToString("0", CultureInfo.InvariantCulture) + " MB";
+    /// <summary>Formats a number of bytes in megabytes of 1,000,000 bytes.</summary>
+    public static string Format(long bytes) => (bytes / 1e6).ToString("0", CultureInfo.InvariantCulture) + " MB";
 }

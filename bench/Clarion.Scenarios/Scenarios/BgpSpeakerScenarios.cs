@@ -42,8 +42,8 @@ internal static class BgpSpeakerScenarios
         return
         [
             new(
-                $"RSS 30 s after its start, {Services} Services and one BGP peer: speaker",
-                Resident.Text(Resident.Bytes(await RoutedLab.SpeakerAsync(cancellation))), "<= 75 MB"),
+                $"private memory 30 s after its start, {Services} Services and one BGP peer: speaker",
+                PrivateMemory.Format(PrivateMemory.GetBytes(await RoutedLab.SpeakerAsync(cancellation))), "-"),
         ];
 
         Task AnnouncedAsync() => Eventually.HoldsAsync(

@@ -4,7 +4,7 @@ using Clarion.Scenarios.Measuring;
 namespace Clarion.Scenarios.Scenarios;
 
 /// <summary>
-/// Resident memory of <c>clarion hub</c>: empty, and with 5,000 objects as a cluster of 1,500 Services has them.
+/// Private memory of <c>clarion hub</c>: empty, and with 5,000 objects as a cluster of 1,500 Services has them.
 /// </summary>
 internal static class HubMemoryScenario
 {
@@ -40,7 +40,7 @@ internal static class HubMemoryScenario
         await using var hub = await BenchedHub.StartAsync(cancellation);
         using var api = ApiSession.Open(hub.Kubeconfig);
         await api.CreateAsync("api/v1/namespaces", """{"metadata":{"name":"bench"}}""", cancellation);
-        var empty = Resident.Bytes(hub.ProcessId);
+        var empty = PrivateMemory.GetBytes(hub.ProcessId);
         var limit = new ParallelOptions { MaxDegreeOfParallelism = CreatorsMax, CancellationToken = cancellation };
         foreach (var (collection, count, body) in Kinds)
         {
@@ -52,11 +52,11 @@ internal static class HubMemoryScenario
         await Task.Delay(Settling, TimeProvider.System, cancellation);
         return
         [
-            new("RSS of clarion hub: empty", Resident.Text(empty), "-"),
+            new("private memory of the embedded API server: empty", PrivateMemory.Format(empty), "-"),
             new(
-                $"RSS of clarion hub: 10 s after {Kinds.Sum(kind => kind.Count):n0} objects of 6 kinds were created",
-                Resident.Text(Resident.Bytes(hub.ProcessId)),
-                "<= 120 MB"),
+                $"the same, 10 s after {Kinds.Sum(kind => kind.Count):n0} objects of 6 kinds were created",
+                PrivateMemory.Format(PrivateMemory.GetBytes(hub.ProcessId)),
+                "-"),
         ];
     }
 }

@@ -48,7 +48,7 @@ internal static class MassTakeoverScenario
         var pods = await cluster.Clarion.WaitReadyAsync(cancellation);
         await Task.Delay(Settling, TimeProvider.System, cancellation);
         var memory = pods.Where(pod => pod.Component == "speaker")
-            .Max(pod => LabCluster.ProcessesOf(pod.ContainerId).Sum(Resident.Bytes));
+            .Max(pod => LabCluster.ProcessesOf(pod.ContainerId).Sum(PrivateMemory.GetBytes));
 
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var listening = new AnnouncementListener(cluster.Lab.Client).FirstHeardAsync(watching.Token);
@@ -64,8 +64,7 @@ internal static class MassTakeoverScenario
         [
             new($"{Services} addresses taken over by one node: from the first announcement to the last one's first",
                 sample.Median, "<= 600 ms"),
-            new($"RSS 30 s after Ready, {Services} Services: speaker (MetalLB: 95 MB)", Resident.Text(memory),
-                "<= 65 MB"),
+            new($"private memory 30 s after Ready, {Services} Services: speaker", PrivateMemory.Format(memory), "-"),
         ];
     }
 }

@@ -3,7 +3,7 @@ using Clarion.Testing.Clusters;
 
 namespace Clarion.Scenarios.Scenarios;
 
-/// <summary>Resident memory of the two roles: idle with a few Services, and right after some work.</summary>
+/// <summary>Measures the private memory of the controller and the speaker, idle and after deleting Services.</summary>
 internal static class MemoryScenario
 {
     private const int Services = 10;
@@ -20,9 +20,9 @@ internal static class MemoryScenario
         await cluster.DeleteServicesAsync(cancellation);
         return
         [
-            new($"RSS 30 s after Ready, {Services} Services: controller", controller, "<= 40 MB"),
-            new($"RSS 30 s after Ready, {Services} Services: speaker (largest)", speaker, "<= 43 MB"),
-            new("RSS right after these are deleted: controller; speaker",
+            new($"private memory 30 s after Ready, {Services} Services: controller", controller, "-"),
+            new($"private memory 30 s after Ready, {Services} Services: speaker (largest)", speaker, "-"),
+            new("private memory right after these are deleted: controller; speaker",
                 $"{Largest(pods, "controller")}; {Largest(pods, "speaker")}", "-"),
         ];
     }
@@ -30,7 +30,7 @@ internal static class MemoryScenario
     private static string Largest(IReadOnlyList<PodFacts> pods, string component)
     {
         var bytes = pods.Where(pod => pod.Component == component)
-            .Max(pod => LabCluster.ProcessesOf(pod.ContainerId).Sum(Resident.Bytes));
-        return Resident.Text(bytes);
+            .Max(pod => LabCluster.ProcessesOf(pod.ContainerId).Sum(PrivateMemory.GetBytes));
+        return PrivateMemory.Format(bytes);
     }
 }

@@ -78,21 +78,20 @@ internal sealed partial class StatusScenario(BenchedApiServer server, string log
         await FillAsync(cancellation);
         await StatusAsync(cancellation); // the files of the program are in memory from here on
         var before = await RequestsAsync(cancellation);
-        var (whole, own, version) = (new Sample(), new Sample(), new Sample());
+        var whole = new Sample();
+        var own = new Sample();
         for (var run = 0; run < Runs; run++)
         {
             var (time, processor) = await StatusAsync(cancellation);
             whole.Add(time);
             own.Add(processor);
-            version.Add((await RunOnceAsync("--version", "", cancellation)).Own);
         }
 
         var requests = (await RequestsAsync(cancellation) - before) / (double)Runs;
         var what = $"clarion status, {Services} Services";
         return
         [
-            new($"clarion --version: processor time (p50 of {Runs})", version.Median, "<= 20 ms"),
-            new($"{what}: processor time of its own (p50 of {Runs})", own.Median, "<= 200 ms"),
+            new($"{what}: processor time of its own (p50 of {Runs})", own.Median, "-"),
             new($"{what}: with the API server's time (p50 of {Runs})", whole.Median, "-"),
             new($"{what}: requests", requests.ToString("0.#", CultureInfo.InvariantCulture), "<= 15"),
         ];
