@@ -62,7 +62,8 @@ internal static class ProxyCostScenario
         return
         [
             new Load("HTTP/1.1, 100 bytes", $"{wrk} -c64 http://127.0.0.1:{setup.Http1}/small", 1.25),
-            new Load("HTTP/1.1 over TLS, 100 bytes", $"{wrk} -c64 https://127.0.0.1:{setup.Tls}/small", null),
+            // The CPU time includes one handshake per connection, so few connections keep that share small.
+            new Load("HTTP/1.1 over TLS, 100 bytes", $"{wrk} -c8 https://127.0.0.1:{setup.Tls}/small", null),
             new Load("HTTP/1.1, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.Http1}/large", 0.5),
             new Load("HTTP/2, 100 bytes", $"{h2load} http://127.0.0.1:{setup.Http2}/small", 1.25),
             // Offering only h2 makes the run fail instead of falling back to HTTP/1.1.
