@@ -91,7 +91,7 @@ internal sealed partial class StatusScenario(BenchedApiServer server, string log
         var what = $"clarion status, {Services} Services";
         return
         [
-            new($"{what}: processor time of its own (p50 of {Runs})", own.Median, "-"),
+            new($"{what}: CPU time (p50 of {Runs})", own.Median, "-"),
             new($"{what}: with the API server's time (p50 of {Runs})", whole.Median, "-"),
             new($"{what}: requests", requests.ToString("0.#", CultureInfo.InvariantCulture), "<= 15"),
         ];
