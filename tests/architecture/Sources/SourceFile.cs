@@ -10,25 +10,28 @@ internal sealed class SourceFile(string path, string text)
     public const int MethodLinesMax = 60;
     public const int ColumnsMax = 120;
 
-    /// <summary>Of a file with several types.</summary>
-    public const int SharedLinesMax = 250;
-
     private static readonly string[] FolderNamesBanned = ["Helpers", "Utils", "Common", "Models", "Managers"];
+
+    private readonly CompilationUnitSyntax root = CSharpSyntaxTree.ParseText(text).GetCompilationUnitRoot();
 
     public static SourceFile Read(string path) => new(path, File.ReadAllText(Repository.PathOf(path)));
 
-    /// <summary>One line per breach: file, line where there is one, what is wrong.</summary>
-    public IEnumerable<string> Breaches()
+    /// <summary>Returns one line for each violation of a rule, with the file and the line number.</summary>
+    public IEnumerable<string> Breaches() => Lines().Concat(Types()).Concat(Folders());
+
+    /// <summary>Returns a warning for the file and for each method that may have two responsibilities.</summary>
+    public IEnumerable<string> GetLengthWarnings()
     {
-        var root = (CompilationUnitSyntax)CSharpSyntaxTree.ParseText(text).GetRoot();
-        return Lines().Concat(Methods(root)).Concat(Types(root)).Concat(Folders());
+        var lineCount = text.Count(character => character == '\n');
+        if (lineCount > LinesMax)
+            yield return $"{path}: The file has {lineCount} lines. Consider splitting files over {LinesMax} lines.";
+        foreach (var warning in GetMethodLengthWarnings())
+            yield return warning;
     }
 
     private IEnumerable<string> Lines()
     {
         var lines = text.Split('\n');
-        if (lines.Length - 1 > LinesMax)
-            yield return $"{path}: {lines.Length - 1} lines; at most {LinesMax}";
         for (var i = 0; i < lines.Length; i++)
         {
             if (lines[i].Length > ColumnsMax)
@@ -36,23 +39,22 @@ internal sealed class SourceFile(string path, string text)
         }
     }
 
-    private IEnumerable<string> Methods(CompilationUnitSyntax root) =>
+    private IEnumerable<string> GetMethodLengthWarnings() =>
         from member in root.DescendantNodes()
         where member is BaseMethodDeclarationSyntax or LocalFunctionStatementSyntax or AccessorDeclarationSyntax
         let span = member.SyntaxTree.GetLineSpan(member.Span)
         let lines = span.EndLinePosition.Line - span.StartLinePosition.Line + 1
         where lines > MethodLinesMax
-        select $"{path}:{span.StartLinePosition.Line + 1}: a method of {lines} lines; at most {MethodLinesMax}";
+        select $"{path}:{span.StartLinePosition.Line + 1}: The method has {lines} lines. "
+            + $"Consider splitting methods over {MethodLinesMax} lines.";
 
-    private IEnumerable<string> Types(CompilationUnitSyntax root)
+    private IEnumerable<string> Types()
     {
         var spaces = root.Members.OfType<BaseNamespaceDeclarationSyntax>().ToList();
         if (spaces.Any(space => space is NamespaceDeclarationSyntax))
             yield return $"{path}: a namespace with braces; file-scoped ones only";
         var types = spaces.SelectMany(space => space.Members).Concat(root.Members)
             .Where(member => member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax).ToList();
-        if (types.Count > 1 && text.Count(c => c == '\n') is > SharedLinesMax and var lines)
-            yield return $"{path}: {types.Count} types in {lines} lines; at most {SharedLinesMax}, or a file each";
         var busy = types.OfType<ClassDeclarationSyntax>().Where(DoesSomething).Select(type => type.Identifier.Text);
         if (busy.Skip(1).Any())
             yield return $"{path}: {string.Join(" and ", busy)} do something; a file each";

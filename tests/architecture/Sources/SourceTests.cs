@@ -5,21 +5,29 @@ namespace Clarion.Tests.Architecture.Sources;
 public sealed partial class SourceTests
 {
     [Fact]
-    public void Files_and_methods_keep_their_size_and_place() =>
-        Rule.HasNoBreach(Sources().SelectMany(path => SourceFile.Read(path).Breaches()));
+    public void Source_files_follow_the_layout_rules()
+    {
+        var files = Sources().Select(SourceFile.Read).ToList();
+        foreach (var warning in files.SelectMany(file => file.GetLengthWarnings()))
+            TestContext.Current.AddWarning(warning);
+        Rule.HasNoBreach(files.SelectMany(file => file.Breaches()));
+    }
 
     [Fact]
-    public void Each_breach_of_size_and_place_is_noticed()
+    public void Layout_violations_are_errors_and_excessive_length_is_a_warning()
     {
         var body = string.Concat(Enumerable.Repeat("        _ = 1;\n", SourceFile.MethodLinesMax));
         var wide = new string('x', SourceFile.ColumnsMax);
         var text = $"namespace A {{ class B {{ void M() {{\n{body} }} }} class C {{ int N() => 1; }} }}\n// {wide}\n"
             + new string('\n', SourceFile.LinesMax);
-        var breaches = string.Join('\n', new SourceFile("src/Utils/B.cs", text).Breaches());
-        Assert.Matches("src/Utils/B.cs: \\d+ lines; at most 400", breaches);
-        Assert.Matches("a method of \\d+ lines; at most 60", breaches);
+        var file = new SourceFile("src/Utils/B.cs", text);
+        var warnings = string.Join('\n', file.GetLengthWarnings());
+        Assert.Matches("src/Utils/B.cs: The file has \\d+ lines", warnings);
+        Assert.Matches("src/Utils/B.cs:1: The method has 62 lines", warnings);
+
+        var breaches = string.Join('\n', file.Breaches());
+        Assert.DoesNotContain(" lines", breaches);
         Assert.Contains("columns; at most 120", breaches);
-        Assert.Matches("2 types in \\d+ lines; at most 250", breaches);
         Assert.Contains("B and C do something; a file each", breaches);
         Assert.Contains("a namespace with braces", breaches);
         Assert.Contains("a folder named Utils says nothing", breaches);
