@@ -63,7 +63,7 @@ internal sealed class BenchedGateway : IAsyncDisposable
     public static async Task<BenchedGateway> StartAsync(CancellationToken cancellation)
     {
         var server = await BenchedApiServer.StartAsync("", cancellation);
-        await server.DefineAsync(Path.Combine(LabFolder.Kubernetes, "gateway-api", "standard.yaml"), cancellation);
+        await server.DefineAsync(Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml"), cancellation);
         await server.ApplyAsync(Objects, cancellation);
         var gateway = new BenchedGateway(server);
         await gateway.ServeBackendAsync(cancellation);

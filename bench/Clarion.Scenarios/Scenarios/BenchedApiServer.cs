@@ -3,6 +3,7 @@ using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -40,8 +41,8 @@ internal sealed class BenchedApiServer : IAsyncDisposable
     public static async Task<BenchedApiServer> StartAsync(
         string objects, CancellationToken cancellation, params string[] flags)
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            throw new InvalidOperationException(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            throw new InvalidOperationException(TestTools.KubernetesSkipReason);
         var benched = new BenchedApiServer(await LocalApiServer.StartAsync(programs, flags), programs);
         await File.WriteAllTextAsync(benched.Kubeconfig, LocalKubeconfig.Of(benched.server), cancellation);
         await benched.DefineAsync("deploy/chart/clarion-crds.yaml", cancellation);

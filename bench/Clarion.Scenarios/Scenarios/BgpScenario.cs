@@ -125,7 +125,7 @@ internal sealed class BgpScenario(BenchedCluster cluster, FrrRouter router, Canc
     /// <summary>Until BFD has met, only the hold time tells that a node is dead.</summary>
     private Task<string> WatchedAsync() => Eventually.HoldsAsync(
         "BFD watches all nodes", Patience,
-        token => cluster.Lab.TypeAsync("./clarion bgp sessions -o yaml | grep -c 'bfd: Up'", token),
+        token => cluster.Lab.TypeAsync("clarion bgp sessions -o yaml | grep -c 'bfd: Up'", token),
         count => count.Trim() == "3", cancellation);
 
     /// <returns>How many connections broke.</returns>
@@ -160,9 +160,9 @@ internal sealed class BgpScenario(BenchedCluster cluster, FrrRouter router, Canc
     {
         var node = await IdleNodeAsync();
         await using var opening = NewConnections.Open(cluster.Lab.Far, Address);
-        await cluster.Lab.TypeAsync($"./clarion drain {node.Name}", cancellation);
+        await cluster.Lab.TypeAsync($"clarion drain {node.Name}", cancellation);
         await NodesAsync(2);
-        await cluster.Lab.TypeAsync($"./clarion undrain {node.Name}", cancellation);
+        await cluster.Lab.TypeAsync($"clarion undrain {node.Name}", cancellation);
         await NodesAsync(3);
         return await opening.EndAsync();
     }

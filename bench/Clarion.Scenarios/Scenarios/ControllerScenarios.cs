@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Controllers;
-using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -82,9 +82,9 @@ internal static class ControllerScenarios
 
     private static async Task<ControllerPair> StartAsync(CancellationToken cancellation)
     {
-        var pair = KubeFiles.TryUnpack(out var programs)
+        var pair = TestTools.TryFindKubernetes(out var programs)
             ? await ControllerPair.InstallAsync(programs, cancellation)
-            : throw new InvalidOperationException(KubeFiles.SkipReason);
+            : throw new InvalidOperationException(TestTools.KubernetesSkipReason);
         await pair.Typed(ServiceLoad.CreatePool).RunOrThrowAsync(cancellation);
         await pair.StartAsync(cancellation);
         return pair;

@@ -1,6 +1,7 @@
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Scenarios.Scenarios;
 
@@ -20,7 +21,7 @@ internal sealed class HubWatchScenario(string kubeconfig)
     public static async Task<IReadOnlyList<Figure>> MeasureAsync(CancellationToken cancellation)
     {
         List<Figure> figures = [.. await MeasureHubAsync(cancellation)];
-        if (!KubeFiles.TryUnpack(out var programs))
+        if (!TestTools.TryFindKubernetes(out var programs))
             return figures;
         await using var server = await LocalApiServer.StartAsync(programs);
         var file = Path.Combine(server.Folder, "kubeconfig");

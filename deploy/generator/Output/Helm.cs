@@ -5,7 +5,7 @@ namespace Clarion.Manifests.Output;
 /// <summary>The program that renders the chart.</summary>
 internal static class Helm
 {
-    /// <summary>From the PATH, else from the Kubernetes programs in CLARION_KUBE; null when neither has it.</summary>
+    /// <summary>The path of Helm in CLARION_TOOLS or on the PATH, or null if it is not installed.</summary>
     public static string? Executable { get; } = Find();
 
     /// <summary>What <c>helm template</c> prints for namespace metallb-system, without the templates' names.</summary>
@@ -23,8 +23,8 @@ internal static class Helm
     private static string? Find()
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
-        if (Environment.GetEnvironmentVariable("CLARION_KUBE") is { Length: > 0 } programs)
-            folders = [.. folders, Run(Path.Combine(programs, "unpack"), []).Trim()];
+        if (Environment.GetEnvironmentVariable("CLARION_TOOLS") is { Length: > 0 } tools)
+            folders = [tools, .. folders];
         return folders.Select(folder => Path.Combine(folder, "helm")).FirstOrDefault(File.Exists);
     }
 

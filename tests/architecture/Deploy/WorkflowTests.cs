@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Architecture.Deploy;
 
@@ -9,16 +10,13 @@ public sealed class WorkflowTests
     [Trait("needs", "actionlint")]
     public async Task Workflows_pass_actionlint()
     {
-        var tools = Environment.GetEnvironmentVariable("CLARION_TOOLS") ?? "";
-        var actionlint = Path.Combine(tools, "actionlint");
-        Assert.SkipUnless(
-            tools != "" && File.Exists(actionlint),
-            "Requires actionlint: set CLARION_TOOLS to the folder that contains it.");
+        var actionlint = TestTools.Find("actionlint");
+        Assert.SkipWhen(actionlint is null, "actionlint is missing. Run tests/tools/install.");
         var workflows = Repository.Files(".github/workflows", "*.yml").ToList();
         Assert.NotEmpty(workflows);
 
         var cancellation = TestContext.Current.CancellationToken;
-        using var process = Process.Start(new ProcessStartInfo(Path.GetFullPath(actionlint), workflows)
+        using var process = Process.Start(new ProcessStartInfo(actionlint, workflows)
         {
             WorkingDirectory = Repository.Root,
             RedirectStandardOutput = true,

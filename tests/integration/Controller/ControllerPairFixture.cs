@@ -1,5 +1,5 @@
 using Clarion.Testing.Controllers;
-using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Controller;
 
@@ -10,8 +10,8 @@ public sealed class ControllerPairFixture : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         Pair = await ControllerPair.InstallAsync(programs, CancellationToken.None);
         await Pair.Typed(ServiceLoad.CreatePool).RunOrThrowAsync(CancellationToken.None);
         await Pair.StartAsync(CancellationToken.None);

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
@@ -33,8 +34,8 @@ public sealed class ControllerServer : ServerFixture
 
     private static async Task<LocalApiServer> StartAsync()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         var local = await LocalApiServer.StartAsync(programs);
         var text = await File.ReadAllTextAsync(
             Path.Combine(LabFolder.Repository, "deploy", "chart", "clarion-crds.yaml"), CancellationToken.None);

@@ -1,6 +1,7 @@
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Deploy;
 
@@ -15,8 +16,8 @@ public sealed class DeployServer : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!KubeFiles.TryUnpack(out var folder))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var folder))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         programs = folder;
         // It looks for the pods of a webhook and finds none, instead of calling a ClusterIP that leads nowhere.
         local = await LocalApiServer.StartAsync(programs, "--enable-aggregator-routing");

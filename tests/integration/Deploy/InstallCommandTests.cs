@@ -74,8 +74,8 @@ public sealed class InstallCommandTests : IDisposable
 
     private async Task<LocalApiServer> StartClusterAsync()
     {
-        if (!KubeFiles.TryUnpack(out var binaries))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var binaries))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         var server = await LocalApiServer.StartAsync(binaries);
         environment["PATH"] = $"{binaries}:{Environment.GetEnvironmentVariable("PATH")}";
         environment["KUBECONFIG"] = Path.Combine(folder.FullName, "kubeconfig");

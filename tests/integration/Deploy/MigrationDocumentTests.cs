@@ -1,5 +1,4 @@
 using Clarion.Testing.Controllers;
-using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
@@ -35,8 +34,8 @@ public sealed class MigrationDocumentTests
     [Fact]
     public async Task Services_of_kube_vip_and_PureLB_keep_their_addresses_also_shared_and_dual_ones()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         var cancellation = TestContext.Current.CancellationToken;
         await using var pair = await ControllerPair.InstallAsync(programs, cancellation);
         var document = await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "docs/migrate.md"), cancellation);

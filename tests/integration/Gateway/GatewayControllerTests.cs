@@ -3,6 +3,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -33,8 +34,8 @@ public sealed class GatewayControllerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!KubeFiles.TryUnpack(out var folder))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var folder))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         server = await LocalApiServer.StartAsync(
             programs = folder, "--feature-gates=ClusterTrustBundle=true",
             "--runtime-config=certificates.k8s.io/v1beta1=true");

@@ -120,9 +120,8 @@ public sealed class OAuth2ProxyTests : ProxyTest
 
     private async Task StartAsync(string authPath = "/")
     {
-        var program = Path.Combine(Environment.GetEnvironmentVariable("CLARION_TOOLS") ?? "", "oauth2-proxy");
-        Assert.SkipUnless(
-            File.Exists(program), "needs oauth2-proxy (conda-forge): set CLARION_TOOLS to the folder that contains it");
+        var program = TestTools.Find("oauth2-proxy");
+        Assert.SkipWhen(program is null, "oauth2-proxy is missing. Run tests/tools/install.");
         providerServer = await Pod.StartAsync(provider.HandleAsync);
         backend = await Pod.StartAsync(RecordAsync);
         var objects = ReadDocumentedObjects(authPath);

@@ -1,4 +1,5 @@
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Kubernetes;
 
 [assembly: AssemblyFixture(typeof(ApiServerFixture))]
@@ -30,8 +31,8 @@ public sealed class ApiServerFixture : ServerFixture
 
     private static async Task<LocalApiServer> StartAsync()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         return await LocalApiServer.StartAsync(programs);
     }
 }

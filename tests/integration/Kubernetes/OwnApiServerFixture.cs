@@ -1,4 +1,5 @@
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Kubernetes;
 
@@ -13,14 +14,14 @@ public sealed class OwnApiServerFixture : IAsyncLifetime
         get
         {
             if (server is null)
-                Assert.Skip(KubeFiles.SkipReason);
+                Assert.Skip(TestTools.KubernetesSkipReason);
             return server;
         }
     }
 
     public async ValueTask InitializeAsync()
     {
-        if (KubeFiles.TryUnpack(out var programs))
+        if (TestTools.TryFindKubernetes(out var programs))
             server = await LocalApiServer.StartAsync(programs);
     }
 

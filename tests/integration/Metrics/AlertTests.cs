@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -38,8 +37,8 @@ public sealed class AlertTests
 
     private static Task<ChartAlerts> RenderAsync()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         return ChartAlerts.RenderAsync(programs, Cancel);
     }
 }

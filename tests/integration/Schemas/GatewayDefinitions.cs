@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Schemas;
-using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Schemas;
 
@@ -11,9 +11,8 @@ internal static class GatewayDefinitions
     /// <summary>The file of a channel; skips the test where it is missing.</summary>
     public static string PathOf(string channel)
     {
-        var path = KubeFiles.Find() is { } folder ? Path.Combine(folder, "gateway-api", $"{channel}.yaml") : "";
-        if (!File.Exists(path))
-            Assert.Skip(KubeFiles.SkipReason);
+        var path = TestTools.Find($"gateway-api/{channel}.yaml");
+        Assert.SkipWhen(path is null, TestTools.GatewayApiSkipReason);
         return path;
     }
 

@@ -1,4 +1,5 @@
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -16,8 +17,8 @@ public sealed class ApiAwayTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         server = await LocalApiServer.StartAsync(programs);
     }
 

@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Clarion.Testing.Network;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Testing.Kubernetes;
 
@@ -56,7 +57,7 @@ public sealed class LocalApiServer : TestServer
     public ClientAuthority Clients => new(Folder);
 
     /// <summary>Starts both and waits until they serve.</summary>
-    /// <param name="programs">Folder of the programs, from <see cref="KubeFiles.TryUnpack"/>.</param>
+    /// <param name="programs">Folder of the programs, from <see cref="TestTools.TryFindKubernetes"/>.</param>
     /// <param name="extraFlags">More flags for the API server.</param>
     public static async Task<LocalApiServer> StartAsync(string programs, params string[] extraFlags)
     {

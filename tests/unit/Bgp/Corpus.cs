@@ -1,22 +1,18 @@
+using Clarion.Testing.Sources;
+
 namespace Clarion.Tests.Unit.Bgp;
 
-/// <summary>
-/// Messages of real routers and of fuzzers, in <c>shared/corpus</c> beside any folder above this program.
-/// </summary>
+/// <summary>Reads the BGP messages from routers and fuzzers that <c>tests/tools/install</c> collects.</summary>
 internal static class Corpus
 {
-    /// <summary>The files of a folder; skips the test where there are none.</summary>
-    public static IEnumerable<(string Name, byte[] Bytes)> Read(string folder)
+    /// <summary>Returns the files of a corpus, or skips the test if the corpus is not installed.</summary>
+    public static IEnumerable<(string Name, byte[] Bytes)> Read(string corpus)
     {
-        for (var above = AppContext.BaseDirectory; above is not null; above = Path.GetDirectoryName(above))
-        {
-            var path = Path.Combine(above, "shared/corpus", folder);
-            if (Directory.Exists(path))
-                return Directory.EnumerateFiles(path, "*.bin").Order().Select(file => (
-                    Path.GetFileName(file), File.ReadAllBytes(file)));
-        }
-
-        Assert.Skip($"needs the messages of shared/corpus/{folder}");
-        return [];
+        var folder = TestTools.Find(corpus);
+        Assert.SkipWhen(
+            folder is null, "The BGP corpus is missing. Run tests/tools/install with access to github.com.");
+        var files = Directory.GetFiles(folder, "*.bin");
+        Assert.NotEmpty(files);
+        return files.Order().Select(file => (Path.GetFileName(file), File.ReadAllBytes(file)));
     }
 }

@@ -1,5 +1,6 @@
 using Clarion.Bgp.Messages;
 using Clarion.Bgp.Update;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Unit.Bgp;
 
@@ -9,8 +10,8 @@ public sealed class CorpusTests
     [Fact]
     public void Messages_of_real_routers_are_read()
     {
-        // Some were damaged on purpose before they were captured, and one has numbered routes (RFC 7911).
-        var refused = new List<string>();
+        var invalid = File.ReadLines(Path.Combine(SourceTree.Root, "tests/unit/Bgp/invalid-captures.txt")).ToHashSet();
+        var mismatches = new List<string>();
         foreach (var (name, bytes) in Corpus.Read("bgp-captures"))
         {
             var fault = MessageHeader.Read(bytes, MessageHeader.LengthMax, out var header);
@@ -21,11 +22,12 @@ public sealed class CorpusTests
                 MessageType.Update => FaultOf(Messages.BodyOf(bytes)),
                 _ => null,
             };
-            if (fault is not null)
-                refused.Add($"{name}: {fault}");
+            var isRejected = fault is not null;
+            if (isRejected != invalid.Contains(name))
+                mismatches.Add($"{name}: {fault?.ToString() ?? "accepted"}");
         }
 
-        Assert.True(refused.Count == 37, string.Join('\n', refused));
+        Assert.True(mismatches.Count == 0, string.Join('\n', mismatches));
     }
 
     [Theory]

@@ -1,5 +1,5 @@
-using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Conformance.Wire;
 using Clarion.Tests.Integration.Kubernetes;
@@ -22,8 +22,8 @@ public abstract class KubectlTests(ServerFixture fixture) : Behaviour(fixture)
 
     public override async ValueTask InitializeAsync()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         await base.InitializeAsync();
         kubectl = new(await fixture.TestServerAsync(), programs, Namespace);
     }

@@ -1,6 +1,7 @@
 using Clarion.Api;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Sources;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Kubernetes.Client;
@@ -21,8 +22,8 @@ public sealed class TooManyRequestsTests
     public async Task Reads_that_are_turned_away_come_back_and_all_get_their_answer()
     {
         var cancel = TestContext.Current.CancellationToken;
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         await using var server = await LocalApiServer.StartAsync(
             programs, "--enable-priority-and-fairness=false", "--max-requests-inflight=2");
         await server.SendAsync(

@@ -1,5 +1,4 @@
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Kubernetes;
@@ -44,8 +43,8 @@ public abstract class CommandLineDocumentTests(ServerFixture api) : IDisposable
     [Fact]
     public async Task Every_command_of_the_document_works_as_it_stands_there()
     {
-        if (!KubeFiles.TryUnpack(out var programs))
-            Assert.Skip(KubeFiles.SkipReason);
+        if (!TestTools.TryFindKubernetes(out var programs))
+            Assert.Skip(TestTools.KubernetesSkipReason);
         var server = await api.TestServerAsync();
         using var kubeconfig = Kubeconfig.Of(server);
         Prepare(programs);
