@@ -7,7 +7,8 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Bgp;
 
 /// <summary>Nodes announce Services to a router, and a client behind it reaches them.</summary>
-public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : RoutedTest(fixture, router)
+[SecondCluster]
+public sealed class BgpTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
     [Fact]
     public async Task A_tutorial_for_MetalLB_with_a_ConfigMap_works_word_for_word()
@@ -50,7 +51,7 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
             seen => seen.Count == 3, Cancellation);
         await Shows(
             $"{N1} Established 1, {N2} Established 1, {N3} Established 1",
-            "./clarion bgp sessions -o json | python3 -c 'import json, sys; print(\", \".join(\"{node} {state} "
+            "clarion bgp sessions -o json | python3 -c 'import json, sys; print(\", \".join(\"{node} {state} "
             + "{routesSent}\".format(**each) for each in json.load(sys.stdin)[\"sessions\"]))'");
         await Shows(
             $"{N1} peer1,{N2} peer1,{N3} peer1",
@@ -77,9 +78,9 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
         await Leads(Service, $"{N1} {N2} {N3}");
 
         await Shows(
-            $"Node {N1} announces nothing any more. Afterwards run clarion undrain {N1}", $"./clarion drain {N1}");
+            $"Node {N1} announces nothing any more. Afterwards run clarion undrain {N1}", $"clarion drain {N1}");
         await Leads(Service, $"{N2} {N3}");
-        await Type($"./clarion undrain {N1}");
+        await Type($"clarion undrain {N1}");
         await Leads(Service, $"{N1} {N2} {N3}");
 
         await Type(
@@ -111,8 +112,6 @@ public sealed class BgpTests(ClusterFixture fixture, RouterFixture router) : Rou
         await Refuses("");
         await SeesPage(Far, Service);
     }
-
-    protected override Task CleanUpAsync() => Fixture.RemoveObjectsAsync(Cancellation);
 
     private async Task ThirdNodeDies()
     {

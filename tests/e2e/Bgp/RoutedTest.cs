@@ -1,17 +1,18 @@
 using Clarion.Testing.Clusters;
+using Clarion.Testing.Routers;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Bgp;
 
 /// <summary>A test in which nodes announce a page to a router, and a client behind it reaches them.</summary>
-public abstract class RoutedTest(ClusterFixture fixture, RouterFixture router)
-    : ClusterTest(fixture), IClassFixture<RouterFixture>
+public abstract class RoutedTest(ClusterFixture fixture) : ClusterTest(fixture)
 {
     /// <summary>The address of the page.</summary>
     protected const string Service = "192.168.10.0";
 
-    protected RouterFixture Fixture { get; } = router;
+    /// <summary>FRR on the router. Each test starts it again with the configuration in docs/bgp.md.</summary>
+    protected FrrRouter Frr { get; } = new($"{LabFolder.Prefix}router");
 
     /// <summary>
     /// The page stays for a while when its pod is to end, as that of all who care for their clients does.
@@ -44,13 +45,33 @@ public abstract class RoutedTest(ClusterFixture fixture, RouterFixture router)
               containers:
               - name: page
                 image: {{{WebServerImage.Name}}}
+                resources: {requests: {cpu: 100m} }
                 lifecycle: {preStop: {sleep: {seconds: 20} }}
         """;
 
-    /// <summary>Installs Clarion, with a page on the first node and all that announces it but the peer.</summary>
-    protected async Task Expose(string trafficPolicy)
+    protected override async Task PrepareAsync()
     {
         await Clarion.InstallAsync(Cancellation);
+        await Frr.StartAsync(
+            Router.Example("frr", "bfd").Replace("10.0.0.", "10.89.0.", StringComparison.Ordinal), Cancellation);
+    }
+
+    protected override async Task CleanUpAsync()
+    {
+        await Frr.DisposeAsync();
+        // Deleting the pod by force skips its preStop hook.
+        await Type(
+            """
+            kubectl delete --ignore-not-found -n default deploy/page svc/page
+            kubectl delete pod -n default -l app=page --force --grace-period=0
+            kubectl delete --ignore-not-found -n metallb-system configmap/config bgppeer/router bfdprofile/usual \
+                ipaddresspool/routed bgpadvertisement/routed
+            """);
+    }
+
+    /// <summary>Creates a web server on the first node, and all objects that announce it except the peer.</summary>
+    protected async Task Expose(string trafficPolicy)
+    {
         await Apply(
             $$"""
             {{Objects}}
@@ -85,7 +106,7 @@ public abstract class RoutedTest(ClusterFixture fixture, RouterFixture router)
 
     /// <summary>Where the router's kernel sends what is for an address.</summary>
     protected Task<IReadOnlyList<string>> NextHops(string address) =>
-        Fixture.Daemon.NextHopsAsync(address, Cancellation);
+        Frr.NextHopsAsync(address, Cancellation);
 
     /// <summary>Waits until the router's kernel sends what is for an address to these nodes.</summary>
     protected async Task Leads(string address, string nodes)

@@ -8,7 +8,8 @@ namespace Clarion.Tests.E2E.Bgp;
 /// What clients behind the router notice of what happens to nodes, speakers, pods and objects: some have connections
 /// that are always busy, and one opens a new one every 10 ms.
 /// </summary>
-public sealed class RoutedTrafficTests(ClusterFixture fixture, RouterFixture router) : RoutedTest(fixture, router)
+[SecondCluster]
+public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
     private const int BusyCount = 200;
 
@@ -66,11 +67,11 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture, RouterFixture rou
         await Announce("Cluster", AllNodes);
         var (opened, broken) = await TrafficWhile(async () =>
         {
-            await Type($"./clarion drain {N2}");
+            await Type($"clarion drain {N2}");
             await Leads(Service, $"{N1} {N3}");
             await ReplaceSpeakers();
             await Leads(Service, $"{N1} {N3}");
-            await Type($"./clarion undrain {N2}");
+            await Type($"clarion undrain {N2}");
             await Leads(AllNodes);
         });
         Assert.Equal(0, opened.Refused);
@@ -147,7 +148,7 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture, RouterFixture rou
     private async Task Leads(string nodes)
     {
         await Leads(Service, nodes);
-        await Shows("3", "./clarion bgp sessions -o yaml | grep -c 'bfd: Up'", 30);
+        await Shows("3", "clarion bgp sessions -o yaml | grep -c 'bfd: Up'", 30);
     }
 
     private async Task ReplaceSpeakers()

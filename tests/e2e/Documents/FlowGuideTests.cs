@@ -6,6 +6,7 @@ namespace Clarion.Tests.E2E.Documents;
 
 /// <summary>docs/flows.md in layer 2, for a Service that has clients already.</summary>
 [NeedsLabCluster]
+[SecondCluster]
 public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
     private const string RolledOut = "kubectl rollout status -n metallb-system ds/speaker --timeout=110s";
@@ -20,7 +21,7 @@ public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledTest(fixtu
         Assert.Equal(0, await busy.CountBrokenAsync(Cancellation));
 
         await Follow("spread=true");
-        await Shows("1", "./clarion explain web/page | grep -c 'Spread over.*n1.*n2.*n3'; :");
+        await Shows("1", "clarion explain web/page | grep -c 'Spread over.*n1.*n2.*n3'; :");
         await using var clients = await LanClients.PlugInAsync(Cancellation);
         foreach (var address in new[] { FirstAddress, FirstAddressV6 })
             await Eventually.HoldsAsync(
@@ -62,7 +63,7 @@ public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledTest(fixtu
 
     /// <summary><c>explain</c> ends with 1 while the last speaker has not reported.</summary>
     private Task<string> Follow(string words) => Type(
-        "set -e; clarion() { ./clarion \"$@\" || [ $? = 1 ]; }\n" + Guide.BlockWith(words, "flows.md")
+        "set -e; clarion() { command clarion \"$@\" || [ $? = 1 ]; }\n" + Guide.BlockWith(words, "flows.md")
             .Replace("service db", "service -n web page", StringComparison.Ordinal)
             .Replace("default/db", "web/page", StringComparison.Ordinal));
 }

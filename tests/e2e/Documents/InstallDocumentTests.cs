@@ -6,6 +6,7 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Documents;
 
 /// <summary>Runs the commands of docs/install.md as they stand there, in a folder with a copy of deploy/.</summary>
+[SecondCluster]
 public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     /// <summary>

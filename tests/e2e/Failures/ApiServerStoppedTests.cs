@@ -60,10 +60,6 @@ public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledTes
     {
         await base.PrepareAsync();
         await Type("""kubectl patch -n web svc/page -p '{"spec": {"publishNotReadyAddresses": true}}'""");
-        // The kubelet restarts a container at once only if that is the first time.
-        await Type("kubectl rollout restart -n metallb-system ds/speaker");
-        await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
-        await Clarion.WaitReadyAsync(Cancellation);
     }
 
     private static Task<bool> HasSavedPage(PodFacts speaker)

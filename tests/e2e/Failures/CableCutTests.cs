@@ -7,8 +7,10 @@ namespace Clarion.Tests.E2E.Failures;
 [NeedsLabCluster]
 public sealed class CableCutTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
-    /// <summary>Ten times what it takes on an idle machine (docs/numbers.md); Kubernetes notices after 20 s.</summary>
-    private static readonly TimeSpan TakeoverMax = TimeSpan.FromSeconds(7);
+    /// <summary>
+    /// A failover loses about 50 connections. Waiting for Kubernetes to detect the failure would lose 1,500.
+    /// </summary>
+    private const int LostConnectionsMax = 700;
 
     /// <summary>
     /// A question is asked every 2 ms, and a node that is back knows within 50 ms that it must be silent.
@@ -23,12 +25,12 @@ public sealed class CableCutTests(ClusterFixture fixture) : InstalledTest(fixtur
         await SeesPage(Client, FirstAddress);
         try
         {
-            var gap = await GapWhile(FirstAddress, async () =>
+            var connections = await CountConnectionsWhile(FirstAddress, async () =>
             {
                 await LabCluster.CutAsync(node, Cancellation);
-                await Task.Delay(TakeoverMax, TimeProvider.System, Cancellation);
+                await SeesPage(Client, FirstAddress);
             });
-            Assert.InRange(gap, TimeSpan.Zero, TakeoverMax);
+            Assert.InRange(connections.Refused + connections.Broken, 1, LostConnectionsMax);
         }
         catch
         {

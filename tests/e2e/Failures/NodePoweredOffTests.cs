@@ -7,8 +7,13 @@ namespace Clarion.Tests.E2E.Failures;
 [NeedsLabCluster]
 public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
-    /// <summary>Ten times what it takes on an idle machine (docs/numbers.md); Kubernetes notices after 20 s.</summary>
-    private static readonly TimeSpan TakeoverMax = TimeSpan.FromSeconds(5);
+    /// <summary>
+    /// A failover loses about 50 connections. Waiting for Kubernetes to detect the failure would lose 1,500.
+    /// </summary>
+    private const int LostConnectionsMax = 500;
+
+    /// <summary>The client sends up to five ARP requests for each connection.</summary>
+    private const int LostArpRequestsMax = 1_000;
 
     [Theory]
     [InlineData(true)]
@@ -19,22 +24,15 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
     [Fact]
     public async Task The_speakers_know_each_other_by_the_secret_of_MetalLBs_tutorials()
     {
+        NeedsNewClusterAfterwards = true;
         await Type("kubectl scale -n metallb-system deploy/controller --replicas=0");
-        try
-        {
-            await Type("kubectl wait --for=delete pod -n metallb-system -l component=controller --timeout=60s");
-            await Type(
-                "kubectl create secret generic -n metallb-system memberlist "
-                + "--from-literal=secretkey=\"$(openssl rand -base64 128)\"");
-            // Without the controller there is no other key, and without a key the dead node would take all back.
-            await Type("kubectl delete secret -n metallb-system clarion-gossip --ignore-not-found");
-            await PowerOff(hasApiServer: true);
-        }
-        finally
-        {
-            await Type("kubectl scale -n metallb-system deploy/controller --replicas=1");
-            await Type("kubectl delete secret -n metallb-system memberlist --ignore-not-found");
-        }
+        await Type("kubectl wait --for=delete pod -n metallb-system -l component=controller --timeout=60s");
+        await Type(
+            "kubectl create secret generic -n metallb-system memberlist "
+            + "--from-literal=secretkey=\"$(openssl rand -base64 128)\"");
+        // Without the controller there is no other key, and without a key the dead node would take all back.
+        await Type("kubectl delete secret -n metallb-system clarion-gossip --ignore-not-found");
+        await PowerOff(hasApiServer: true);
     }
 
     private async Task PowerOff(bool hasApiServer)
@@ -49,14 +47,18 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
         BusyConnections busy;
         try
         {
-            var gap = TimeSpan.MaxValue;
-            var answers = await AnswersWhile(FirstAddress, async () => gap = await GapWhile(FirstAddress, async () =>
+            ConnectionTally connections = default;
+            var answers = await AnswersWhile(FirstAddress, async () =>
             {
-                await LabCluster.CrashAsync(node, Cancellation);
-                await Task.Delay(TakeoverMax, TimeProvider.System, Cancellation);
-            }));
-            Assert.InRange(gap, TimeSpan.Zero, TakeoverMax);
-            Assert.InRange(ArpAnswer.LongestSilence(answers), TimeSpan.Zero, TakeoverMax);
+                connections = await CountConnectionsWhile(FirstAddress, async () =>
+                {
+                    await LabCluster.CrashAsync(node, Cancellation);
+                    await SeesPage(Client, FirstAddress);
+                });
+                await AnnouncerOf(FirstAddress);
+            });
+            Assert.InRange(connections.Refused + connections.Broken, 1, LostConnectionsMax);
+            Assert.InRange(ArpAnswer.CountLongestLoss(answers), 1, LostArpRequestsMax);
             Assert.Equal(0, ArpAnswer.ConflictCount(answers));
             next = await AnnouncerOf(FirstAddress);
             Assert.NotEqual(node, next);

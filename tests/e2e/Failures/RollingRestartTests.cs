@@ -6,23 +6,26 @@ namespace Clarion.Tests.E2E.Failures;
 
 public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
-    /// <summary>Ten times what it takes on an idle machine (docs/numbers.md).</summary>
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromMilliseconds(500);
+    /// <summary>Allows for the requests that are in the socket buffer of a speaker when it exits.</summary>
+    private const int LostArpRequestsMax = 50;
 
     [Fact]
     public async Task All_speakers_are_replaced_and_nobody_notices()
     {
         var node = await AnnouncerOf(FirstAddress);
         await using var busy = await BusyConnections.OpenAsync(Client, FirstAddress, 50, Cancellation);
-        var gap = TimeSpan.MaxValue;
-        var answers = await AnswersWhile(FirstAddress, async () => gap = await GapWhile(FirstAddress, async () =>
+        ConnectionTally connections = default;
+        var answers = await AnswersWhile(FirstAddress, async () =>
         {
-            await Type("kubectl rollout restart -n metallb-system ds/speaker");
-            await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
-        }));
+            connections = await CountConnectionsWhile(FirstAddress, async () =>
+            {
+                await Type("kubectl rollout restart -n metallb-system ds/speaker");
+                await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
+            });
+        });
 
-        Assert.InRange(gap, TimeSpan.Zero, SilenceMax);
-        Assert.InRange(ArpAnswer.LongestSilence(answers), TimeSpan.Zero, SilenceMax);
+        Assert.Equal(0, connections.Refused + connections.Broken);
+        Assert.InRange(ArpAnswer.CountLongestLoss(answers), 0, LostArpRequestsMax);
         Assert.Equal(
             await node.HardwareAddressAsync(Cancellation),
             Assert.Single(answers.Select(answer => answer.Mac).Distinct()).ToString());
@@ -64,7 +67,7 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledTest(
                 await Type($"kubectl delete pod -n metallb-system {speaker.Name} --wait=true");
                 await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancellation);
             });
-            Assert.InRange(ArpAnswer.LongestSilence(answers), TimeSpan.Zero, SilenceMax);
+            Assert.InRange(ArpAnswer.CountLongestLoss(answers), 0, LostArpRequestsMax);
             // The next node answers a moment before this one has heard its claim: 2 ms for each question.
             Assert.InRange(ArpAnswer.ConflictCount(answers), 0, 10);
             Assert.NotEqual(node, await AnnouncerOf(FirstAddress));

@@ -1,11 +1,13 @@
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
+using Clarion.Testing.Sources;
 using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>The official suite of Gateway API, with all features that our GatewayClass says it has.</summary>
 [NeedsLabCluster]
+[Trait("needs", "gateway-api-experimental")]
 public sealed partial class ConformanceTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
     /// <summary>Of the pool, and of nobody's.</summary>
@@ -13,7 +15,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
 
     private const string UnusableAddress = "192.0.2.1";
 
-    private static readonly string Files = Path.Combine(LabFolder.Kubernetes, "gateway-api");
+    private static readonly string Files = Path.Combine(TestTools.Folder, "gateway-api");
 
     /// <summary>What docs/conformance holds.</summary>
     private static readonly string Report =
@@ -23,17 +25,24 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-conformance-").FullName;
 
+    protected override void SkipIfToolsAreMissing()
+    {
+        string[] names = ["experimental.yaml", "gateway-conformance", "echo-basic"];
+        Assert.SkipUnless(
+            names.All(name => File.Exists(Path.Combine(Files, name))),
+            "The conformance suite is missing. Run tests/tools/install with Go and access to github.com.");
+    }
+
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
-        await Type($"cd {folder} && mkdir root && xz -dc {Files}/gateway-conformance.xz >suite "
-            + $"&& xz -dc {Files}/echo-basic.xz >root/echo-basic && chmod +x suite root/echo-basic");
+        await Type($"mkdir {folder}/root && cp {Files}/echo-basic {folder}/root");
         foreach (var version in new[] { "v0.1.0", "v0.2.0" })
         {
             await LabCluster.ToolAsync(
             [
                 "image", $"registry.k8s.io/gateway-api/conformance/echo-basic:{version}",
-                "--rootfs", $"{folder}/root", "--entrypoint", """["/echo-basic"]""",
+                "--rootfs", $"{folder}/root", "--entrypoint", "/echo-basic",
             ], Cancellation);
         }
 
@@ -44,21 +53,21 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
         await Type($"sed s/172.31.255.2/10.89.0.2/ $KUBECONFIG >{folder}/kubeconfig");
     }
 
-    protected override async Task CleanUpAsync()
+    protected override Task CleanUpAsync()
     {
-        await Type("kubectl delete --ignore-not-found ns -l gateway-conformance; "
-            + GatewayRemoval.Commands
-            + $"kubectl delete --ignore-not-found -f {Files}/experimental.yaml");
+        // Starting a new cluster is faster than deleting the suite's namespaces and CRDs.
+        NeedsNewClusterAfterwards = true;
         Directory.Delete(folder, recursive: true);
-        await base.CleanUpAsync();
+        return Task.CompletedTask;
     }
 
     [Fact]
     public async Task All_profiles_of_gateways_pass()
     {
         var suite = Client.Command(
-            "env", $"KUBECONFIG={folder}/kubeconfig", $"{folder}/suite", "-test.v", "-test.run=^TestConformance$",
-            "--gateway-class=clarion",
+            "env", $"KUBECONFIG={folder}/kubeconfig", $"{Files}/gateway-conformance",
+            "-test.v", "-test.run=^TestConformance$",
+            "--gateway-class=clarion", "--cleanup-base-resources=false",
             "--conformance-profiles=GATEWAY-HTTP,GATEWAY-GRPC,GATEWAY-TLS,GATEWAY-TCP,GATEWAY-UDP",
             $"--usable-address={UsableAddress}", $"--unusable-address={UnusableAddress}", $"--report-output={Report}",
             "--organization=clarion-lb", "--project=clarion", "--url=https://clarion-lb.dev",

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Lan;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Documents;
 using Clarion.Tests.E2E.Setup;
@@ -10,15 +11,17 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>docs/gateway.md, word for word, and what it promises.</summary>
-[Trait("needs", "gateway-api")]
 public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
     private const int Requests = 10_000;
     private const int Clients = 10;
 
-    private static readonly string Definitions = Path.Combine(LabFolder.Kubernetes, "gateway-api", "standard.yaml");
+    private static readonly string Definitions = Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml");
 
     private readonly string certificate = Directory.CreateTempSubdirectory("clarion-certificate-").FullName;
+
+    protected override void SkipIfToolsAreMissing() =>
+        Assert.SkipUnless(File.Exists(Definitions), TestTools.GatewayApiSkipReason);
 
     protected override async Task PrepareAsync()
     {
@@ -65,7 +68,7 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
         await Answers(404, "www.company-a.example", theirs);
         await Answers(404, "www.company-b.example", ours);
         await Answers(200, "www.company-a.example", ours, "https");
-        await Type($"{Testing.Sources.SourceTree.Program} gateway routes www.company-a.example/");
+        await Type("clarion gateway routes www.company-a.example/");
 
         // The split is random. Both ranges are five standard deviations wide on each side.
         Assert.InRange(await CountFirst(ours), 4_750, 5_250);

@@ -3,26 +3,48 @@ using Clarion.Tests.E2E.Setup;
 
 [assembly: AssemblyFixture(typeof(ClusterFixture))]
 [assembly: CollectionBehavior(DisableTestParallelization = true)]
-[assembly: TestCollectionOrderer(typeof(SuiteOrder))]
-[assembly: TestCaseOrderer(typeof(DeclarationOrder))]
+[assembly: TestCollectionOrderer(typeof(TestOrderer))]
+[assembly: TestCaseOrderer(typeof(TestOrderer))]
 
 namespace Clarion.Tests.E2E.Setup;
 
-/// <summary>The one cluster of a run, with the images that the tests use. Nothing is installed in it yet.</summary>
-public sealed class ClusterFixture : IAsyncLifetime
+/// <summary>
+/// Provides the cluster that the tests of this process share. The cluster is replaced when a test may have left it in
+/// a state that affects the next test.
+/// </summary>
+public sealed class ClusterFixture : IAsyncDisposable
 {
     private LabCluster? cluster;
+    private bool needsReplacement;
 
-    public LabCluster Cluster => cluster ?? throw new InvalidOperationException("the cluster is not up");
+    /// <summary>The cluster that <see cref="PrepareAsync"/> started.</summary>
+    public LabCluster Cluster => cluster ?? throw new InvalidOperationException("The cluster has not been started.");
 
-    public async ValueTask InitializeAsync()
+    /// <summary>Whether the objects that all <see cref="InstalledTest"/> classes share may exist.</summary>
+    public bool HasSharedObjects { get; set; }
+
+    /// <summary>Makes the next test start with a new cluster. This has no effect on an external cluster.</summary>
+    public void RequestReplacement() => needsReplacement = true;
+
+    /// <summary>Starts a cluster that has the tests' images, unless a usable one is running.</summary>
+    public async Task PrepareAsync(CancellationToken cancellation)
     {
-        var cancellation = TestContext.Current.CancellationToken;
+        if (cluster is not null)
+        {
+            // After an API server outage, the watches of the kubelets and kube-proxies back off for up to a minute.
+            var isUsable = !needsReplacement && !cluster.ApiServer.WasStopped;
+            if (isUsable || OwnCluster.IsUsed)
+                return;
+            await DisposeAsync();
+        }
+
         cluster = OwnCluster.IsUsed
             ? await LabCluster.AttachAsync(cancellation)
             : await LabCluster.StartAsync(["--snooping"], cancellation);
         await WebServerImage.PushAsync(cancellation);
         await LabCluster.PushImageAsync(Installation.Image, Installation.ImageArchive, cancellation);
+        HasSharedObjects = false;
+        needsReplacement = false;
     }
 
     public async ValueTask DisposeAsync()
@@ -36,5 +58,6 @@ public sealed class ClusterFixture : IAsyncLifetime
         }
 
         await cluster.DisposeAsync();
+        cluster = null;
     }
 }

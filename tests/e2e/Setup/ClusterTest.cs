@@ -1,12 +1,15 @@
-using System.Net;
 using Clarion.Primitives;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Lan;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.E2E.Setup;
 
-/// <summary>A test on the cluster of the run. When it fails it shows what a person needs to know why.</summary>
+/// <summary>
+/// The base class of tests that use the cluster. Each test prepares the state that it needs and removes what it
+/// created. A failed test saves the cluster's objects and logs, and the next test gets a new cluster.
+/// </summary>
 public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
 {
     /// <summary>The first address that the pools of these tests give.</summary>
@@ -15,12 +18,9 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
     /// <summary>The first IPv6 address that the pools of these tests give.</summary>
     protected const string FirstAddressV6 = "fd89::200";
 
-    /// <summary>For a page, while pods start on the same machine.</summary>
-    private static readonly TimeSpan PagePatience = TimeSpan.FromMilliseconds(100);
+    protected LabCluster Cluster => fixture.Cluster;
 
-    protected LabCluster Cluster { get; } = fixture.Cluster;
-
-    protected Installation Clarion { get; } = new(fixture.Cluster);
+    protected Installation Clarion => new(Cluster);
 
     protected LabHost Client => Cluster.Client;
 
@@ -35,27 +35,41 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    /// <summary>Whether the test uses the pool and the Service that <see cref="InstalledTest"/> creates.</summary>
+    protected virtual bool UsesSharedObjects => false;
+
+    /// <summary>Whether the test leaves changes that only a new cluster undoes.</summary>
+    protected bool NeedsNewClusterAfterwards { get; set; }
+
+    private static string TestName => TestContext.Current.TestMethod!.MethodName;
+
     public async ValueTask InitializeAsync()
     {
-        var name = TestContext.Current.TestMethod?.MethodName.Replace('_', ' ');
-        await Console.Error.WriteLineAsync($"  {TimeProvider.System.GetLocalNow():HH:mm:ss}  {name}");
-        try
+        await Console.Error.WriteLineAsync($"  {TimeProvider.System.GetLocalNow():HH:mm:ss}  {TestName}");
+        SkipIfToolsAreMissing();
+        await fixture.PrepareAsync(Cancellation);
+        await RunWithDiagnosticsAsync(async () =>
         {
+            if (fixture.HasSharedObjects && !UsesSharedObjects)
+                await RemoveSharedObjectsAsync();
+            fixture.HasSharedObjects = UsesSharedObjects;
             await PrepareAsync();
-        }
-        catch
-        {
-            await WriteReport();
-            throw;
-        }
+        });
     }
 
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         if (TestContext.Current.TestState?.Result == TestResult.Failed)
-            await WriteReport();
-        await CleanUpAsync();
+            await SaveDiagnosticsAsync();
+        if (NeedsNewClusterAfterwards)
+            fixture.RequestReplacement();
+        await RunWithDiagnosticsAsync(CleanUpAsync);
+    }
+
+    /// <summary>Skips the test if it needs a tool that is not installed. This runs before the cluster starts.</summary>
+    protected virtual void SkipIfToolsAreMissing()
+    {
     }
 
     /// <summary>Brings the cluster to where the test begins.</summary>
@@ -97,16 +111,12 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         return await asking;
     }
 
-    /// <summary>
-    /// For how long at most no page came while something happens; a client opens connections without a pause.
-    /// </summary>
-    protected async Task<TimeSpan> GapWhile(string address, Func<Task> happens)
+    /// <summary>Opens a new connection from the LAN every 10 ms while an action runs, and counts the results.</summary>
+    protected async Task<ConnectionTally> CountConnectionsWhile(string address, Func<Task> action)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        var gap = new PageAsker(Client).LongestGapAsync(IPAddress.Parse(address), PagePatience, end.Token);
-        await happens();
-        await end.CancelAsync();
-        return await gap;
+        await using var connections = NewConnections.Open(Client, address);
+        await action();
+        return await connections.EndAsync();
     }
 
     /// <summary>The node that answers for an address on the LAN; there must be exactly one.</summary>
@@ -119,6 +129,33 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         return node;
     }
 
-    private async Task WriteReport() =>
-        TestContext.Current.TestOutputHelper?.WriteLine(await Clarion.ReportAsync(CancellationToken.None));
+    private Task<string> RemoveSharedObjectsAsync() => Type(
+        """
+        set -e
+        kubectl delete -n web deploy,svc --all --cascade=foreground
+        kubectl delete --ignore-not-found -n metallb-system l2advertisement/lan ipaddresspool/lan
+        """);
+
+    private async Task RunWithDiagnosticsAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch
+        {
+            await SaveDiagnosticsAsync();
+            throw;
+        }
+    }
+
+    private async Task SaveDiagnosticsAsync()
+    {
+        fixture.RequestReplacement();
+        var name = $"{TestName}-{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}";
+        var folder = Path.Combine(SourceTree.Root, "artifacts", "test", "diagnostics", name);
+        await Clarion.SaveDiagnosticsAsync(folder, CancellationToken.None);
+        var summary = await Clarion.ReportAsync(CancellationToken.None);
+        TestContext.Current.TestOutputHelper?.WriteLine($"The cluster's objects and logs are in {folder}.\n{summary}");
+    }
 }

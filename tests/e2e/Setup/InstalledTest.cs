@@ -34,7 +34,9 @@ public abstract class InstalledTest(ClusterFixture fixture) : ClusterTest(fixtur
           selector: {matchLabels: {app: page} }
           template:
             metadata: {labels: {app: page} }
-            spec: {containers: [{name: page, image: {{WebServerImage.Name}} }]}
+            spec:
+              containers:
+              - {name: page, image: {{WebServerImage.Name}}, resources: {requests: {cpu: 100m} } }
         ---
         apiVersion: v1
         kind: Service
@@ -46,6 +48,8 @@ public abstract class InstalledTest(ClusterFixture fixture) : ClusterTest(fixtur
     protected static string PageAddresses => OwnCluster.IsUnwired ? FirstAddress : $"{FirstAddress} {FirstAddressV6}";
 
     private static string FamilyPolicy => OwnCluster.IsUnwired ? "SingleStack" : "RequireDualStack";
+
+    protected override bool UsesSharedObjects => true;
 
     protected virtual Task InstallAsync() => Clarion.InstallAsync(Cancellation);
 

@@ -5,6 +5,7 @@ namespace Clarion.Tests.E2E.Upgrades;
 
 /// <summary>The commands of docs/install.md about Helm, on a cluster that has the plain manifests.</summary>
 [RunsAnywhere]
+[SecondCluster]
 public sealed class ChartTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
     [Fact]

@@ -4,6 +4,7 @@ using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Upgrades;
 
+[SecondCluster]
 public sealed class ManifestAppliedAgainTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
     private const string OtherTag = "9.9.9";

@@ -7,12 +7,16 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Upgrades;
 
 /// <summary>Clarion's manifest applied over MetalLB's, whose speakers metallb.pl plays, and the other way.</summary>
+[SecondCluster]
 public sealed class MetalLbTests(ClusterFixture fixture) : InstalledTest(fixture)
 {
     private const string Image = "quay.io/metallb/speaker:v0.16.2";
 
     /// <summary>MetalLB's speakers need a second or two to agree on the next owner.</summary>
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ObservationAfterRollout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The number of consecutive ARP requests that may be lost until they agree.</summary>
+    private const int LostArpRequestsMax = 2_000;
 
     /// <summary>In MetalLB's order for the address: its owner first.</summary>
     private IReadOnlyList<LabHost> Ranked => [.. Cluster.Nodes.OrderBy(
@@ -77,17 +81,18 @@ public sealed class MetalLbTests(ClusterFixture fixture) : InstalledTest(fixture
         {
             await apply();
             await Type("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
-            await Task.Delay(SilenceMax, TimeProvider.System, Cancellation);
+            await Task.Delay(ObservationAfterRollout, TimeProvider.System, Cancellation);
         });
         pages.Kill();
         var codes = pages.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var (failed, broken) = (codes.Count(code => code != "200"), await busy.CountBrokenAsync(Cancellation));
-        var (silence, conflicts) = (ArpAnswer.LongestSilence(answers), ArpAnswer.ConflictCount(answers));
+        var lost = ArpAnswer.CountLongestLoss(answers);
+        var conflicts = ArpAnswer.ConflictCount(answers);
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{what}: {failed} of {codes.Length} new connections failed, {broken} of 20 busy ones broke; longest "
-            + $"silence {silence.TotalMilliseconds:0} ms; two owners at {conflicts} of {answers.Count} answers");
+            $"{what}: {failed} of {codes.Length} new connections failed, {broken} of 20 busy ones broke; "
+            + $"{lost} ARP requests lost in a row; two owners at {conflicts} of {answers.Count} answers");
         Assert.NotEmpty(codes);
         Assert.InRange(failed, 0, codes.Length / 20);
-        Assert.InRange(silence, TimeSpan.Zero, SilenceMax);
+        Assert.InRange(lost, 0, LostArpRequestsMax);
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
@@ -29,9 +30,12 @@ public sealed class ReadingVerbTests(ClusterFixture fixture) : InstalledTest(fix
     [Fact]
     public async Task Each_node_is_pinged_by_both_others_and_answers()
     {
-        var said = await Type($"{SourceTree.Program} nodes");
-        Assert.All(Cluster.Nodes, node => Assert.Matches(
-            $@"\n  {node.Name} +[0-9]{{1,3}} +[1-9][0-9]{{1,}} +[0-9.]+ms +[0-9.]+ms(\n|$)", said));
+        // Speakers that have just started need a moment to send ten probes.
+        await Eventually.HoldsAsync(
+            "every node has acknowledged at least ten probes", TimeSpan.FromSeconds(15), _ => Type("clarion nodes"),
+            table => Cluster.Nodes.All(node => Regex.IsMatch(
+                table, $@"\n  {node.Name} +[0-9]{{1,3}} +[1-9][0-9]{{1,}} +[0-9.]+ms +[0-9.]+ms(\n|$)")),
+            Cancellation);
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Walkthrough;
 
 /// <summary>A tutorial for MetalLB, typed as it stands, on a cluster where nothing is installed.</summary>
+[SecondCluster]
 public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const string ConfigMap =
@@ -56,7 +57,7 @@ public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(
     public Task The_tutorial_works_with_an_IPAddressPool_and_an_L2Advertisement() => FollowAsync(PoolAndAdvertisement);
 
     protected override Task CleanUpAsync() => Type(
-        "kubectl delete -n metallb-system --ignore-not-found configmap/config "
+        "kubectl delete -n metallb-system --ignore-not-found configmap/config secret/memberlist "
         + "ipaddresspool/metallb-ip-space l2advertisement/metallb-ip-space");
 
     private async Task FollowAsync(string configuration)

@@ -11,13 +11,17 @@ public sealed class ApiServerSwitch
 {
     private readonly LabCluster cluster;
     private readonly Component apiServer = new("apiserver");
-    private readonly Component[] controllers = [new("kcm"), new("sched")];
+    private readonly Component[] controllers = [new("controller-manager"), new("scheduler")];
 
     internal ApiServerSwitch(LabCluster cluster) => this.cluster = cluster;
+
+    /// <summary>Whether the API server has been stopped at any time since the cluster started.</summary>
+    public bool WasStopped { get; private set; }
 
     /// <summary>Kills it: connections break, nothing says goodbye.</summary>
     public async Task StopAsync(CancellationToken cancellation)
     {
+        WasStopped = true;
         foreach (var component in controllers.Prepend(apiServer))
             await component.KillAsync(cancellation);
     }

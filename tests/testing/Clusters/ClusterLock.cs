@@ -1,9 +1,12 @@
 namespace Clarion.Testing.Clusters;
 
-/// <summary>A machine holds one cluster at a time (its addresses are fixed): this lock says whose turn it is.</summary>
+/// <summary>
+/// Serializes the users of the test cluster, whose names and addresses are fixed. Each run of
+/// <c>tests/cluster/isolated</c> has a private /run, and therefore a separate lock and a separate cluster.
+/// </summary>
 internal static class ClusterLock
 {
-    private const string Path = "/tmp/clarion-cluster.lock";
+    private const string Path = "/run/clarion-cluster.lock";
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Waits for the turn; it ends when the result is disposed, or with this process.</summary>

@@ -66,7 +66,7 @@ public sealed class FlowTrial(LabCluster cluster, FrrRouter router, Cancellation
 
         foreach (var (verb, ways) in new[] { ("drain", 2), ("undrain", 3) })
         {
-            await cluster.TypeAsync($"./clarion {verb} n3", cancellation);
+            await cluster.TypeAsync($"clarion {verb} n3", cancellation);
             await UntilRoutedAsync(ways);
             await UseAsync();
         }
@@ -78,7 +78,7 @@ public sealed class FlowTrial(LabCluster cluster, FrrRouter router, Cancellation
     /// <summary>Counts once the router has noticed; then the node boots.</summary>
     public async Task<int> WhilePoweredOffAsync(LabHost node, Func<Task<int>> count)
     {
-        await ShowsAsync("./clarion bgp sessions -o yaml | grep -c 'bfd: Up'", "3");
+        await ShowsAsync("clarion bgp sessions -o yaml | grep -c 'bfd: Up'", "3");
         var speaker = await new Installation(cluster).SpeakerAsync(node, cancellation);
         try
         {

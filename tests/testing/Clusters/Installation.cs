@@ -28,11 +28,20 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
         : throw new InvalidOperationException(
             "CLARION_IMAGE is not set: build the image (deploy/image/build --output FILE) and set it to FILE");
 
-    /// <summary>Applies the manifests and waits until all is Ready. Nothing changes where that is so already.</summary>
+    /// <summary>
+    /// Applies the manifests and waits until all pods are ready. Pods whose containers have restarted are replaced,
+    /// because the kubelet restarts a container immediately only the first time.
+    /// </summary>
     public async Task InstallAsync(CancellationToken cancellation)
     {
-        await cluster.TypeAsync($"kubectl apply -f {NamespaceManifest} && kubectl apply -f {Manifest}", cancellation);
-        await WaitReadyAsync(cancellation);
+        await cluster.TypeAsync($"kubectl apply -f {NamespaceManifest} -f {Manifest}", cancellation);
+        var pods = await WaitReadyAsync(cancellation);
+        var restarted = pods.Where(pod => pod.Restarts > 0).Select(pod => pod.Name).ToList();
+        if (restarted.Count > 0)
+        {
+            await cluster.TypeAsync($"kubectl delete pod -n {ns} {string.Join(' ', restarted)}", cancellation);
+            await WaitReadyAsync(cancellation);
+        }
     }
 
     /// <summary>Removes everything, the pools too, and waits until it is gone.</summary>
@@ -88,6 +97,24 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
              """).RunAsync(cancellation);
         return result.Output;
     }
+
+    /// <summary>Saves the cluster's objects and the logs of all pods and Kubernetes components in a folder.</summary>
+    public Task SaveDiagnosticsAsync(string folder, CancellationToken cancellation) => cluster.Typed(
+        $"""
+         mkdir -p '{folder}' && cd '{folder}' || exit
+         exec 2>errors.txt
+         kinds=$(kubectl get crd -o name | cut -d / -f 2 | paste -s -d ,)
+         kubectl get "nodes,all,endpointslices,leases,configmaps,$kinds" -A -o yaml >objects.yaml
+         kubectl get events -A --sort-by=.metadata.creationTimestamp -o wide >events.txt
+         if [ -d {LabFolder.State} ]; then
+             # The files are readable without the API server, and include the logs of restarted containers.
+             cp -r {LabFolder.State}/log kubernetes
+             mkdir pods && cp -r {LabFolder.State}/node/*/disk/var/log/pods/* pods
+         else
+             kubectl cluster-info dump -A --output-directory=pods
+         fi
+         chmod -R a+rX .
+         """).RunAsync(cancellation);
 
     private static PodFacts Facts(JsonNode pod)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Testing.Clusters;
 
@@ -10,12 +11,10 @@ namespace Clarion.Testing.Clusters;
 public sealed class LabCluster : IAsyncDisposable
 {
     private readonly IDisposable? turn;
-    private readonly string? programs;
 
-    private LabCluster(IDisposable? turn, string? programs, IEnumerable<string> nodes)
+    private LabCluster(IDisposable? turn, IEnumerable<string> nodes)
     {
         this.turn = turn;
-        this.programs = programs;
         Client = new LabHost("client");
         Far = new LabHost("far");
         Nodes = [.. nodes.Select(name => new LabHost(name))];
@@ -44,7 +43,7 @@ public sealed class LabCluster : IAsyncDisposable
         try
         {
             var nodes = Enumerable.Range(1, nodeCount).Select(number => $"n{number}");
-            var cluster = new LabCluster(turn, await LabFolder.UnpackAsync(cancellation), nodes);
+            var cluster = new LabCluster(turn, nodes);
             await DownAsync(cancellation);
             await ToolAsync(["up", "--nodes", $"{nodeCount}", .. options], cancellation);
             return cluster;
@@ -63,24 +62,33 @@ public sealed class LabCluster : IAsyncDisposable
             .RunOrThrowAsync(cancellation)).Split('\n');
         if (Array.Find(found, OwnCluster.Deleted().IsMatch) is { } taken)
             throw new InvalidOperationException($"the tests would delete {taken} of {Kubeconfig}: use a new cluster");
-        return new(null, null, found.Where(name => name.StartsWith("node/", StringComparison.Ordinal))
+        return new(null, found.Where(name => name.StartsWith("node/", StringComparison.Ordinal))
             .Select(name => name["node/".Length..]).Order(StringComparer.Ordinal));
     }
 
     /// <summary>Runs the cluster program.</summary>
     /// <exception cref="CommandFailedException">It failed.</exception>
     public static Task<string> ToolAsync(IReadOnlyList<string> arguments, CancellationToken cancellation) =>
-        new Command(Path.Combine(LabFolder.Kubernetes, "cluster"), arguments) { TimeLimit = TimeSpan.FromMinutes(5) }
-            .RunOrThrowAsync(cancellation);
+        new Command(Path.Combine(LabFolder.Repository, "tests/cluster/cluster"), arguments)
+        {
+            TimeLimit = TimeSpan.FromMinutes(5),
+        }.RunOrThrowAsync(cancellation);
 
-    /// <summary>A line as the cluster's administrator types it, in the repository's root.</summary>
+    /// <summary>
+    /// Creates a shell command that runs in the repository's root with the administrator's kubeconfig. The PATH
+    /// contains kubectl, helm and the <c>clarion</c> executable under test.
+    /// </summary>
     public Command Typed(string line) => Command.Bash(line) with
     {
         WorkingDirectory = LabFolder.Repository,
         TimeLimit = TimeSpan.FromMinutes(2),
         Environment = new Dictionary<string, string>
         {
-            ["PATH"] = $"{programs}:{Environment.GetEnvironmentVariable("PATH")}".TrimStart(':'),
+            ["PATH"] = string.Join(
+                ':',
+                Path.GetDirectoryName(SourceTree.Program),
+                TestTools.Folder,
+                Environment.GetEnvironmentVariable("PATH")),
             ["KUBECONFIG"] = Kubeconfig,
         },
     };
@@ -95,22 +103,19 @@ public sealed class LabCluster : IAsyncDisposable
 
     /// <summary>Powers a node off: nothing of it says goodbye.</summary>
     public static Task CrashAsync(LabHost node, CancellationToken cancellation) =>
-        ToolAsync(["crash", node.Name], cancellation);
+        ToolAsync(["power-off", node.Name], cancellation);
 
     /// <summary>Boots a node that was powered off.</summary>
-    public static async Task BootAsync(LabHost node, CancellationToken cancellation)
-    {
-        await ContainerCgroups.RemoveAsync(ContainerCgroups.Of(node.Name), cancellation);
-        await ToolAsync(["start", node.Name], cancellation);
-    }
+    public static Task BootAsync(LabHost node, CancellationToken cancellation) =>
+        ToolAsync(["power-on", node.Name], cancellation);
 
     /// <summary>Pulls the cable of a node that goes on running.</summary>
     public static Task CutAsync(LabHost node, CancellationToken cancellation) =>
-        ToolAsync(["cut", node.Name], cancellation);
+        ToolAsync(["disconnect", node.Name], cancellation);
 
     /// <summary>Puts the cable back.</summary>
     public static Task MendAsync(LabHost node, CancellationToken cancellation) =>
-        ToolAsync(["mend", node.Name], cancellation);
+        ToolAsync(["reconnect", node.Name], cancellation);
 
     /// <summary>Puts an image archive under a name where the nodes find it.</summary>
     public static Task PushImageAsync(string name, string archive, CancellationToken cancellation) =>
@@ -161,12 +166,7 @@ public sealed class LabCluster : IAsyncDisposable
             await DownAsync(CancellationToken.None);
     }
 
-    private static async Task DownAsync(CancellationToken cancellation)
-    {
-        var cgroups = ContainerCgroups.OfAllNodes();
-        await ToolAsync(["down"], cancellation);
-        await ContainerCgroups.RemoveAsync(cgroups, cancellation);
-    }
+    private static Task<string> DownAsync(CancellationToken cancellation) => ToolAsync(["down"], cancellation);
 
     private static bool IsIn(string folder, string containerId)
     {

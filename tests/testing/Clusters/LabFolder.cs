@@ -1,25 +1,16 @@
-using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 
 namespace Clarion.Testing.Clusters;
 
-/// <summary>Where things are: this repository, and the folder with the Kubernetes programs.</summary>
+/// <summary>The paths and names of the test cluster. They match <c>tests/cluster/testcluster/layout.py</c>.</summary>
 public static class LabFolder
 {
-    /// <summary>The root of the repository that this program was built from.</summary>
+    /// <summary>The folder in which the running cluster keeps its configuration, data and logs.</summary>
+    public const string State = "/run/kube-lab";
+
+    /// <summary>The root of the repository that this executable was built from.</summary>
     public static string Repository => SourceTree.Root;
 
-    /// <summary>The folder with the cluster program.</summary>
-    public static string Kubernetes => KubeFiles.Find() ?? throw new InvalidOperationException(KubeFiles.SkipReason);
-
-    /// <summary>Where the cluster program keeps its state.</summary>
-    public static string State { get; } = Environment.GetEnvironmentVariable("KUBE_LAB_STATE") ?? "/run/kube-lab";
-
-    /// <summary>What the names of its network namespaces begin with.</summary>
-    public static string Prefix { get; } = Environment.GetEnvironmentVariable("KUBE_LAB_PREFIX") ?? "kl-";
-
-    /// <summary>Unpacks the Kubernetes programs where needed; the folder with kubectl in it.</summary>
-    public static Task<string> UnpackAsync(CancellationToken cancellation) =>
-        new Command(Path.Combine(Kubernetes, "unpack")).RunOrThrowAsync(cancellation);
+    /// <summary>The prefix of the names of the cluster's network namespaces.</summary>
+    public static string Prefix { get; } = OwnCluster.IsUsed ? "clarion-own-" : "kl-";
 }

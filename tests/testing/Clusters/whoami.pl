@@ -1,14 +1,16 @@
 #!/usr/bin/perl
-# A web server that says its host name: the page of the tests. Needs nothing but perl-base.
-#   GET /          the host name and where the request came from
-#   GET /stream    a line every 100 ms, for as long as the client listens
+# The web server of the end-to-end tests. It needs only perl-base. One process serves all connections, because forking
+# for each of 100 connections per second takes a large share of a small machine.
+#   GET /          returns the host name and the client's address.
+#   GET /stream    sends a line every 100 ms until the client disconnects.
 use strict;
 use warnings;
+use IO::Handle;
+use IO::Select;
 use Socket;
 
-$SIG{CHLD} = 'IGNORE';
-$SIG{TERM} = sub { exit 0 };    # process 1 ignores what it does not handle; its end ends the children
-$SIG{PIPE} = sub { exit 0 };
+$SIG{TERM} = sub { exit 0 };    # PID 1 ignores signals that it does not handle.
+$SIG{PIPE} = 'IGNORE';
 open my $file, '<', '/proc/sys/kernel/hostname' or die "no host name: $!\n";
 chomp(my $name = <$file>);
 
@@ -35,38 +37,55 @@ sub page {
     return "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: " . length($body) . "\r\n\r\n$body";
 }
 
-sub stream {
-    my $connection = shift;
-    syswrite $connection, "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n" or exit 0;
-    my $line = "$name\n";
-    while (1) {
-        syswrite $connection, sprintf("%x\r\n%s\r\n", length $line, $line) or exit 0;
-        select undef, undef, undef, 0.1;
-    }
+# perl-base has no Time::HiRes.
+sub uptime {
+    open my $uptime, '<', '/proc/uptime' or die "cannot read /proc/uptime: $!\n";
+    return (split ' ', <$uptime>)[0];
 }
 
+my $listener = listener(1) || listener(0) or die "cannot listen on port 80: $!\n";
+my $readable = IO::Select->new($listener);
+my (%clients, @streams);
+
+sub accept_client {
+    my $from = accept(my $connection, $listener) or return;
+    $connection->blocking(0);
+    $clients{$connection} = { address => peer($from), input => '' };
+    $readable->add($connection);
+}
+
+# Responds to the complete requests that have arrived. Returns false if no further request is expected.
 sub serve {
-    my ($connection, $from) = @_;
-    my $input = '';
-    while (1) {
-        while ($input !~ /\r?\n\r?\n/) {
-            sysread($connection, $input, 4096, length $input) or exit 0;
-            exit 0 if length $input > 65536;
-        }
-        $input =~ s/^(.*?)\r?\n\r?\n//s;
+    my $connection = shift;
+    my $client = $clients{$connection};
+    sysread($connection, $client->{input}, 4096, length $client->{input}) or return 0;
+    while ($client->{input} =~ s/^(.*?)\r?\n\r?\n//s) {
         my ($request) = split /\r?\n/, $1;
-        stream($connection) if $request =~ m{^GET /stream\b};
-        syswrite $connection, page($from, $request) or exit 0;
-        exit 0 if $request =~ m{HTTP/1\.0$};
+        if ($request =~ m{^GET /stream\b}) {
+            syswrite $connection, "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n";
+            push @streams, $connection;
+            return 0;
+        }
+        syswrite $connection, page($client->{address}, $request) or return 0;
+        return 0 if $request =~ m{HTTP/1\.0$};
     }
+    return length $client->{input} <= 65536;
 }
 
-my $socket = listener(1) || listener(0) or die "cannot listen on port 80: $!\n";
+my $chunk = sprintf "%x\r\n%s\n\r\n", length($name) + 1, $name;
+my $next_chunk = 0;
 while (1) {
-    my $from = accept(my $connection, $socket) or next;
-    my $child = fork;
-    next if !defined $child || $child;
-    close $socket;
-    $SIG{TERM} = 'DEFAULT';
-    serve($connection, peer($from));
+    for my $socket ($readable->can_read(0.1)) {
+        if ($socket == $listener) {
+            accept_client();
+        }
+        elsif (!serve($socket)) {
+            # Perl closes a socket when its last reference is removed.
+            $readable->remove($socket);
+            delete $clients{$socket};
+        }
+    }
+    next if !@streams || uptime() < $next_chunk;
+    $next_chunk = uptime() + 0.09;
+    @streams = grep { syswrite $_, $chunk } @streams;
 }

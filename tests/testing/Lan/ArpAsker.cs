@@ -9,8 +9,14 @@ using Clarion.Testing.Clusters;
 namespace Clarion.Testing.Lan;
 
 /// <summary>A client that asks the LAN for an address again and again, and hears who says to have it.</summary>
-public sealed partial class ArpAsker(LabHost host, int interfaceIndex, MacAddress own, IpAddress ownIp)
+public sealed partial class ArpAsker(LabHost host, int interfaceIndex, MacAddress own)
 {
+    /// <summary>
+    /// 100.64.0.0. Each request adds its sequence number to this sender address, and the reply echoes it. A reply that
+    /// is late because the machine is busy is therefore distinguishable from a request that was never answered.
+    /// </summary>
+    private const uint FirstSenderAddress = 0x64_40_00_00;
+
     /// <summary>Between two questions.</summary>
     public int PauseMillis { get; set; } = 2;
 
@@ -24,8 +30,7 @@ public sealed partial class ArpAsker(LabHost host, int interfaceIndex, MacAddres
         return new ArpAsker(
             client,
             int.Parse(InterfaceIndex().Match(link).Value, CultureInfo.InvariantCulture),
-            MacAddress.FromBytes(mac),
-            IpAddress.ParseOrThrow("10.89.0.100"));
+            MacAddress.FromBytes(mac));
     }
 
     /// <returns>A timestamp of <see cref="TimeProvider.System"/>: when the first answer was heard.</returns>
@@ -53,18 +58,20 @@ public sealed partial class ArpAsker(LabHost host, int interfaceIndex, MacAddres
         using var socket = new Socket(AddressFamily.Packet, SocketType.Raw, 0) { ReceiveTimeout = PauseMillis };
         socket.Bind(new LinkEndPoint(interfaceIndex));
         var request = new byte[ArpFrame.Length];
-        ArpFrame.WhoHas(own, ownIp, target).Write(request);
         var buffer = new byte[128];
         var answers = new List<ArpAnswer>();
-        for (var question = 0; !cancellation.IsCancellationRequested; question++)
+        for (uint sequence = 0; !cancellation.IsCancellationRequested; sequence++)
         {
+            ArpFrame.WhoHas(own, new IpAddress(IpFamily.IPv4, FirstSenderAddress + sequence), target).Write(request);
             socket.Send(request);
             while (TryReceive(socket, buffer, out var length))
             {
                 if (!ArpFrame.TryRead(buffer.AsSpan(0, length), out var heard, out _) || heard.SenderIp != target
-                    || heard.Destination != own)
+                    || heard.Destination != own || heard.TargetIp.Value < FirstSenderAddress
+                    || heard.TargetIp.Value > FirstSenderAddress + sequence)
                     continue;
-                answers.Add(new(question, heard.SenderMac, TimeProvider.System.GetTimestamp()));
+                var requestNumber = (int)(heard.TargetIp.Value - FirstSenderAddress);
+                answers.Add(new ArpAnswer(requestNumber, heard.SenderMac, TimeProvider.System.GetTimestamp()));
                 onAnswer();
             }
         }
@@ -86,16 +93,23 @@ public sealed partial class ArpAsker(LabHost host, int interfaceIndex, MacAddres
 }
 
 /// <summary>Somebody says to have the address.</summary>
-/// <param name="Question">The number of the question before it.</param>
+/// <param name="Request">The sequence number of the request that it replies to.</param>
 /// <param name="Mac">Who.</param>
 /// <param name="Timestamp">Of <see cref="TimeProvider.System"/>.</param>
-public readonly record struct ArpAnswer(int Question, MacAddress Mac, long Timestamp)
+public readonly record struct ArpAnswer(int Request, MacAddress Mac, long Timestamp)
 {
     /// <summary>The longest time between two answers.</summary>
     public static TimeSpan LongestSilence(IReadOnlyList<ArpAnswer> answers) => answers.Zip(answers.Skip(1))
         .Max(pair => TimeProvider.System.GetElapsedTime(pair.First.Timestamp, pair.Second.Timestamp));
 
+    /// <summary>Returns the longest run of consecutive requests without a reply, between two with a reply.</summary>
+    public static int CountLongestLoss(IReadOnlyList<ArpAnswer> answers)
+    {
+        var answered = answers.Select(answer => answer.Request).Order().ToList();
+        return answered.Zip(answered.Skip(1), (earlier, later) => later - earlier - 1).Max();
+    }
+
     /// <summary>How many questions were answered by more than one station.</summary>
     public static int ConflictCount(IReadOnlyList<ArpAnswer> answers) =>
-        answers.GroupBy(answer => answer.Question).Count(group => group.DistinctBy(answer => answer.Mac).Count() > 1);
+        answers.GroupBy(answer => answer.Request).Count(group => group.DistinctBy(answer => answer.Mac).Count() > 1);
 }

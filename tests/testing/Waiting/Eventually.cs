@@ -3,7 +3,8 @@ namespace Clarion.Testing.Waiting;
 /// <summary>Waits for a condition of the world outside, with a deadline. For the suites that meet a real one.</summary>
 public static class Eventually
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Asks again and again until the answer is right.</summary>
     /// <param name="what">What is waited for, as a sentence: the message when it does not come.</param>
@@ -22,6 +23,7 @@ public static class Eventually
         var start = TimeProvider.System.GetTimestamp();
         while (true)
         {
+            var attemptStart = TimeProvider.System.GetTimestamp();
             object? last;
             try
             {
@@ -37,7 +39,11 @@ public static class Eventually
 
             if (TimeProvider.System.GetElapsedTime(start) > within)
                 throw new TimeoutException($"not within {within.TotalSeconds} s: {what}\nlast seen: {Text(last)}");
-            await Task.Delay(Pause, TimeProvider.System, cancellation);
+
+            // Many probes start a process. A pause as long as the probe leaves CPU time for the system under test.
+            var attemptDuration = TimeProvider.System.GetElapsedTime(attemptStart);
+            var pause = TimeSpan.FromTicks(Math.Clamp(attemptDuration.Ticks, PauseMin.Ticks, PauseMax.Ticks));
+            await Task.Delay(pause, TimeProvider.System, cancellation);
         }
     }
 
