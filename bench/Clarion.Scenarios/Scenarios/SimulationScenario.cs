@@ -6,7 +6,7 @@ using Clarion.Tests.Simulation;
 namespace Clarion.Scenarios.Scenarios;
 
 /// <summary>
-/// Failover in virtual time, by the simulator of <c>tests/simulation</c>: more failures than any real cluster has in a year.
+/// Measures failover in virtual time with the simulator in <c>tests/simulation</c>.
 /// SIM_SEEDS says how many runs, SIM_SEED the first one's seed.
 /// </summary>
 internal static class SimulationScenario

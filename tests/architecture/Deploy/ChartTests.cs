@@ -65,7 +65,7 @@ public sealed class ChartTests
     }
 
     internal static void NeedHelm() =>
-        Assert.SkipWhen(Helm.Executable is null, "Helm is missing. Put it on the PATH or run ./test, which installs it.");
+        Assert.SkipWhen(Helm.Executable is null, "Helm is missing. Run ./test, which installs it.");
 
     private static IEnumerable<string> Lines(string manifest) => manifest.Split('\n').Select(line => line.Trim());
 }

@@ -24,7 +24,7 @@ internal static class ReasonPage
             Whenever Clarion rejects, withholds or changes something, it gives one of these reasons in events,
             conditions and logs. Each entry says what happened and what to do about it.
 
-            <!-- Made from the catalogues in src/core: `CLARION_UPDATE=1 ./test --suite architecture Reason` updates it. -->
+            <!-- Generated from src/core. Update it with `CLARION_UPDATE=1 ./test --suite architecture`. -->
 
             """);
         Chapter(page, "Invalid configuration", """

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Tests.Integration.Kubernetes;
 
 /// <summary>
-/// A server that serves the kinds of MetalLB, shared by the tests of this suite. A test class that runs on either server
+/// An API server with MetalLB's CRDs, shared by the tests of this suite. A test class that runs on either server
 /// takes this, and has a derived class for each: <c>OnHub</c> and <c>OnApiServer</c>.
 /// </summary>
 public abstract class ServerFixture : IAsyncDisposable
