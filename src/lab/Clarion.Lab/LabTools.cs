@@ -27,10 +27,10 @@ public static class LabTools
         var missing = Missing();
         if (missing.Count > 0 && mayInstall && !UserNamespace.IsRootless && Has("apt-get"))
             missing = await InstallAsync(missing, say);
-        return missing.Count == 0
-            ? null
-            : $"the lab needs more packages: {(UserNamespace.IsRootless ? "sudo " : "")}apt-get install "
-                + string.Join(' ', missing);
+        if (missing.Count == 0)
+            return null;
+        var sudo = UserNamespace.IsRootless ? "sudo " : "";
+        return $"the lab needs more packages: {sudo}apt-get install {string.Join(' ', missing)}";
     }
 
     private static async Task<List<string>> InstallAsync(List<string> packages, Action<string> say)

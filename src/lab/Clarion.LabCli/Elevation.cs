@@ -29,7 +29,7 @@ internal sealed partial class Elevation(Invocation invocation, IReadOnlyList<str
         if (ReadReply() is not ("y" or "yes"))
             return invocation.Fail($"the lab was not started. {remedy}", ExitCode.WrongUsage);
 
-        // sudo clears the environment, and root may have no .NET runtime of its own.
+        // sudo clears the environment, and the .NET runtime may be installed for this user only.
         var dotnetRoot = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
         return ReplaceProcess(
         [

@@ -12,7 +12,7 @@ internal sealed class UnprivilegedUser : IDisposable
 
     /// <summary>
     /// The clone and the .NET runtime may be in a folder that this user cannot enter. The script mounts them into the
-    /// home folder, in a mount namespace of its own.
+    /// home folder, in a private mount namespace.
     /// </summary>
     private const string Script = $$"""
         set -e

@@ -4,7 +4,7 @@ using Clarion.Linux.Processes;
 
 namespace Clarion.Lab.Processes;
 
-/// <summary>A process on a machine of the lab; its log is a file. Whoever starts it ends it.</summary>
+/// <summary>A process on a machine of the lab, with a log file. Disposing ends the process.</summary>
 internal sealed class LabProcess : IAsyncDisposable
 {
     /// <summary>As much of a log as a person reads at once.</summary>
