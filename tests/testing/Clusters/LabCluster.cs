@@ -12,6 +12,16 @@ public sealed class LabCluster : IAsyncDisposable
 {
     private readonly IDisposable? turn;
 
+    private readonly Dictionary<string, string> shellEnvironment = new()
+    {
+        ["PATH"] = string.Join(
+            ':',
+            Path.GetDirectoryName(SourceTree.Program),
+            TestTools.Folder,
+            Environment.GetEnvironmentVariable("PATH")),
+        ["KUBECONFIG"] = Kubeconfig,
+    };
+
     private LabCluster(IDisposable? turn, IEnumerable<string> nodes)
     {
         this.turn = turn;
@@ -82,15 +92,7 @@ public sealed class LabCluster : IAsyncDisposable
     {
         WorkingDirectory = LabFolder.Repository,
         TimeLimit = TimeSpan.FromMinutes(2),
-        Environment = new Dictionary<string, string>
-        {
-            ["PATH"] = string.Join(
-                ':',
-                Path.GetDirectoryName(SourceTree.Program),
-                TestTools.Folder,
-                Environment.GetEnvironmentVariable("PATH")),
-            ["KUBECONFIG"] = Kubeconfig,
-        },
+        Environment = shellEnvironment,
     };
 
     /// <summary>The administrator's credentials.</summary>

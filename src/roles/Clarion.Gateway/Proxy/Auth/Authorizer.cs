@@ -109,7 +109,7 @@ internal sealed class Authorizer
         return false;
     }
 
-    private async Task<HttpResponseMessage> AskAsync(
+    private static async Task<HttpResponseMessage> AskAsync(
         PodGroup pods,
         Upstream upstream,
         Func<Upstream, PodPort, HttpRequestMessage> messageOf,

@@ -1,5 +1,4 @@
 using Clarion.Gateway.Proxy.Http1;
-using Clarion.Gateway.Proxy.Pods;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -69,7 +68,7 @@ internal sealed class RetryingForwarder : IDisposable
     }
 
     /// <returns>Whether there is one for the next attempt; else the request has been answered.</returns>
-    private bool TryChoosePod(Exchange exchange, HttpRule rule, WeightedBackend backend)
+    private static bool TryChoosePod(Exchange exchange, HttpRule rule, WeightedBackend backend)
     {
         var last = exchange.Pod is null ? null : exchange.Attempt.Pod;
         var pod = last is null && exchange.Partner is { IsUnreachable: false } partner ? partner
