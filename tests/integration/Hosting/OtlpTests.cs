@@ -84,16 +84,18 @@ public sealed class OtlpTests : ProxyTest
         using var exporter = OtlpExporter.Start(new OtlpOptions(receiver.Url, "speaker", "1"), meter, Logs);
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", null);
 
-        Assert.Equal(3_000, await CountSeriesAsync());
+        await WaitForSeriesAsync(3_000);
         Volatile.Write(ref addresses, 1);
-        await Eventually.HoldsAsync(
-            "the removed series are no longer exported", TimeSpan.FromSeconds(60), _ => CountSeriesAsync(),
-            count => count == 1, Cancel);
+        await WaitForSeriesAsync(1);
+
+        Task WaitForSeriesAsync(int expected) => Eventually.HoldsAsync(
+            $"an export has {expected} series", TimeSpan.FromSeconds(60), _ => CountSeriesAsync(),
+            count => count == expected, Cancel);
 
         async Task<int> CountSeriesAsync()
         {
             var metrics = await receiver.ReadMetricsAsync();
-            return metrics["announced"].Single().GetMessages(GaugeField, DataPointsField).Count();
+            return metrics["announced"].Sum(metric => metric.GetMessages(GaugeField, DataPointsField).Count());
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class Subscription<T> : IDisposable
     private readonly Action<Subscription<T>> end;
     private long lastNumber;
     private long? syncedAfter;
-    private bool wakeIsDue;
+    private bool signalIsDue;
 
     internal Subscription(Action notify, Action<Subscription<T>> end) => (this.notify, this.end) = (notify, end);
 
@@ -70,7 +70,7 @@ public sealed class Subscription<T> : IDisposable
         {
             if (!byKey.TryGetValue(change.Key, out var waiting))
             {
-                wakeIsDue |= inOrder.Count == 0;
+                signalIsDue |= inOrder.Count == 0;
                 byKey.Add(change.Key, inOrder.AddLast(new Pending(++lastNumber, change)));
                 return;
             }
@@ -94,7 +94,7 @@ public sealed class Subscription<T> : IDisposable
         lock (gate)
         {
             syncedAfter = lastNumber;
-            wakeIsDue = true;
+            signalIsDue = true;
         }
     }
 
@@ -103,7 +103,7 @@ public sealed class Subscription<T> : IDisposable
     {
         bool isDue;
         lock (gate)
-            (isDue, wakeIsDue) = (wakeIsDue, false);
+            (isDue, signalIsDue) = (signalIsDue, false);
         if (isDue)
             notify();
     }
