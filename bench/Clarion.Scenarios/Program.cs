@@ -1,3 +1,4 @@
+using Clarion.Scenarios.GarbageCollection;
 using Clarion.Scenarios.Gateways;
 using Clarion.Scenarios.Measuring;
 using Clarion.Scenarios.Scenarios;
@@ -20,6 +21,8 @@ var scenarios = new Dictionary<string, Func<CancellationToken, Task<IEnumerable<
     ["gateway"] = ProxyCostScenario.MeasureAsync,
     ["gateway-scale"] = GatewayScaleScenario.MeasureAsync,
     ["gateway-hostile"] = HostileClientsScenario.MeasureAsync,
+    ["gc-lab"] = LabGcScenario.MeasureAsync,
+    ["gc-gateway"] = GatewayGcScenario.MeasureAsync,
     ["takeover"] = MassTakeoverScenario.MeasureAsync,
     ["membership"] = MembershipCostScenario.MeasureAsync,
     ["standby"] = ControllerScenarios.MeasureStandbyAsync,

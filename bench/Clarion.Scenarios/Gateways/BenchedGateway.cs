@@ -18,7 +18,7 @@ namespace Clarion.Scenarios.Gateways;
 internal sealed class BenchedGateway : IAsyncDisposable
 {
     /// <summary>The first that a controller gives.</summary>
-    private const int ProxyPort = 20_000;
+    public const int ProxyPort = 20_000;
 
     private const string Routes = $"apis/gateway.networking.k8s.io/v1/namespaces/{ApiSession.Namespace}/httproutes";
 
@@ -60,6 +60,11 @@ internal sealed class BenchedGateway : IAsyncDisposable
 
     public RunningCommand Proxy { get; private set; } = null!;
 
+    /// <summary>The URL of the controller's metrics, which require a bearer token.</summary>
+    public string ControllerMetricsUrl { get; private set; } = "";
+
+    public string ProxyMetricsUrl { get; private set; } = "";
+
     public static async Task<BenchedGateway> StartAsync(CancellationToken cancellation)
     {
         var server = await BenchedApiServer.StartAsync("", cancellation);
@@ -69,6 +74,16 @@ internal sealed class BenchedGateway : IAsyncDisposable
         await gateway.ServeBackendAsync(cancellation);
         await gateway.StartProgramsAsync(cancellation);
         return gateway;
+    }
+
+    /// <summary>Replaces the controller and the proxy with new processes that share no state with them.</summary>
+    public async Task RestartAsync(CancellationToken cancellation)
+    {
+        await Proxy.DisposeAsync();
+        await Controller.DisposeAsync();
+        File.Delete(Path.Combine(folder.FullName, "snapshot"));
+        await Api.DeleteAsync("apis/coordination.k8s.io/v1/namespaces/metallb-system/leases", cancellation);
+        await StartProgramsAsync(cancellation);
     }
 
     /// <summary>Creates the route of a host; its answers say that they are of version 1.</summary>
@@ -145,10 +160,12 @@ internal sealed class BenchedGateway : IAsyncDisposable
     private async Task StartProgramsAsync(CancellationToken cancellation)
     {
         var program = SourceTree.Program;
-        var ports = FreePorts.Take(3);
+        var ports = FreePorts.Take(4);
+        ControllerMetricsUrl = $"https://127.0.0.1:{ports[3]}/metrics";
+        ProxyMetricsUrl = $"http://127.0.0.1:{ports[2]}/metrics";
         Controller = new Command(
             program, "gateway-controller", "--kubeconfig", server.Kubeconfig, "--proxy-port", $"{ports[0]}",
-            "--port", "0", "--health-probe-port", $"{ports[1]}", "--log-level", "warn").Start();
+            "--port", $"{ports[3]}", "--health-probe-port", $"{ports[1]}", "--log-level", "warn").Start();
         var credentials = await Eventually.HoldsAsync(
             "the controller has made the proxies' credentials", TimeSpan.FromSeconds(60),
             token => Api.GetAsync("api/v1/namespaces/metallb-system/secrets/clarion-gateway-proxy", token),

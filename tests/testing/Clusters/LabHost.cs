@@ -8,7 +8,7 @@ namespace Clarion.Testing.Clusters;
 public sealed partial record LabHost(string Name)
 {
     /// <summary>The file of its network namespace.</summary>
-    public string NetworkNamespace => $"/run/netns/{LabFolder.Prefix}{Name}";
+    public string NetworkNamespace { get; init; } = $"/run/netns/{LabFolder.Prefix}{Name}";
 
     /// <summary>Where it is plugged in. The nodes of an <see cref="OwnCluster"/> have their own eth0.</summary>
     public string Interface => OwnCluster.IsUsed && Name is not ("client" or "far" or "router") ? "lab0" : "eth0";
