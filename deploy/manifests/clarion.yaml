@@ -2016,6 +2016,9 @@ spec:
             - --port=9120
             - --log-level=info
           env:
+            # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
+            - name: DOTNET_GCgen0size
+              value: "1000000"
             - name: METALLB_NAMESPACE
               valueFrom:
                 fieldRef:

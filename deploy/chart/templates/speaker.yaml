@@ -178,6 +178,9 @@ spec:
             {{- end }}
             {{- include "clarion.options" (list . .Values.speaker) | nindent 12 }}
           env:
+            # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
+            - name: DOTNET_GCgen0size
+              value: "1000000"
             - name: METALLB_NAMESPACE
               valueFrom:
                 fieldRef:
