@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Scenarios;
-using Clarion.Testing.Clusters;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Clarion.Kubernetes.Client;
-using Clarion.Primitives;
 using Clarion.Speaker;
 using Clarion.Testing.Logging;
 

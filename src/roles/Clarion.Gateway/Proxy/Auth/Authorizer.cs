@@ -68,7 +68,7 @@ internal sealed class Authorizer
     }
 
     /// <returns>Whether it may pass; if not, it has been answered.</returns>
-    private async Task<bool> AllowsAsync(Exchange exchange, AuthServer server)
+    private static async Task<bool> AllowsAsync(Exchange exchange, AuthServer server)
     {
         var context = exchange.Context;
         if (server.Name is null)
