@@ -29,7 +29,18 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          # The lock files require this exact version. Keep it equal to the one in build/sdk.sh.
+          dotnet-version: 10.0.401
+        env:
+          # A separate folder prevents a newer, preinstalled SDK from being selected.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
+      # ./test builds the Gateway API conformance suite from source.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - name: Remove Docker's containerd, which conflicts with the package that the test cluster installs
+        run: sudo apt-get remove --yes containerd.io
       - name: Run the tests
         # The network and e2e suites need root. ./test installs and downloads what the suites need.
         run: |
@@ -37,7 +48,7 @@ jobs:
           if [ "$RUN_ALL" = true ]; then options=(--all); fi
           # The release tests run git as root in a checkout that belongs to the runner's user.
           sudo git config --system --add safe.directory '*'
-          sudo env "PATH=$PATH" CI=true ./test "${options[@]}"
+          sudo env "PATH=$PATH" .ci/run "${options[@]}"
       - name: Make the diagnostics readable
         if: failure()
         run: sudo chown -R "$USER" artifacts/test

@@ -30,7 +30,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          # The lock files require this exact version. Keep it equal to the one in build/sdk.sh.
+          dotnet-version: 10.0.401
+        env:
+          # A separate folder prevents a newer, preinstalled SDK from being selected.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - name: Build the release
         run: build/release "${GITHUB_REF_NAME#v}"
       - uses: actions/upload-artifact@v6

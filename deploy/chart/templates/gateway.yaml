@@ -236,8 +236,23 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-{{- /* On a single node, the budget would block kubectl drain forever. Without a cluster, lookup returns no nodes. */}}
-{{- if and .Values.gateway.podDisruptionBudget.enabled (ne 1 (len ((lookup "v1" "Node" "" "").items | default list))) }}
+{{- /*
+If only one node accepts the pods, the budget would block kubectl drain forever. Taints with the prefix
+node.kubernetes.io/ are temporary, so those nodes count. Without a cluster, lookup returns no nodes.
+*/}}
+{{- $usableNodes := 0 }}
+{{- range (lookup "v1" "Node" "" "").items }}
+{{- $isUsable := true }}
+{{- range (.spec | default dict).taints }}
+{{- if and (ne .effect "PreferNoSchedule") (not (hasPrefix "node.kubernetes.io/" .key)) }}
+{{- $isUsable = false }}
+{{- end }}
+{{- end }}
+{{- if $isUsable }}
+{{- $usableNodes = add1 $usableNodes }}
+{{- end }}
+{{- end }}
+{{- if and .Values.gateway.podDisruptionBudget.enabled (ne (int $usableNodes) 1) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

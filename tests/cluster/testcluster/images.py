@@ -2,13 +2,14 @@
 import io
 import json
 import platform
+import re
 import shutil
 import tarfile
 import tempfile
 from pathlib import Path
 
 from . import registry
-from .system import ClusterError
+from .system import ClusterError, run
 
 PAUSE_IMAGE = "docker.io/test-cluster/pause:1"
 ARCHITECTURE = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
@@ -19,8 +20,10 @@ LAYER_TYPE = "application/vnd.oci.image.layer.v1.tar"
 def push_pause_image():
     """Pushes the image of the container that holds a pod's namespaces."""
     with tempfile.TemporaryDirectory() as folder:
-        shutil.copy("/bin/busybox", folder)
-        push_root_filesystem(PAUSE_IMAGE, folder, ["/busybox", "sleep", "2147483647"])
+        sleep = shutil.which("sleep")
+        libraries = re.findall(r"(/\S+) \(0x", run("ldd", sleep, check=False))
+        run("cp", "--parents", "--dereference", sleep, *libraries, folder)
+        push_root_filesystem(PAUSE_IMAGE, folder, [sleep, "infinity"])
 
 
 def push_root_filesystem(name, folder, entrypoint):
@@ -58,7 +61,7 @@ def push_archive(name, path):
         config = files[manifest["Config"]]
         layers = [registry.add_blob(files[layer], LAYER_TYPE) for layer in manifest["Layers"]]
     else:
-        raise ClusterError(f"{path} contains neither index.json nor manifest.json. Pass an OCI or Docker image archive.")
+        raise ClusterError(f"{path} has no index.json or manifest.json. Pass an OCI or Docker image archive.")
     registry.add_manifest(name, registry.add_blob(config, CONFIG_TYPE), layers)
 
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Sources;
 using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Documents;
@@ -98,7 +97,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledTest(f
     /// <summary>A finding about the cluster ends clarion with 1 too; a mistake is told on standard error.</summary>
     private Task<string> Run(string block) => Type($$"""
         set -e
-        clarion() { {{SourceTree.Program}} "$@" 2>{{folder}}/error || { [ $? = 1 ] && ! grep . {{folder}}/error; }; }
+        clarion() { command clarion "$@" 2>{{folder}}/error || { [ $? = 1 ] && ! grep . {{folder}}/error; }; }
         {{block}}
         """);
 

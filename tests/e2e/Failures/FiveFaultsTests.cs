@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
 
@@ -57,7 +56,7 @@ public sealed class FiveFaultsTests(ClusterFixture fixture) : InstalledTest(fixt
 
         await Break();
 
-        await NamesAllCauses($"{SourceTree.Program} warnings || true");
+        await NamesAllCauses("clarion warnings || true");
         // The findings alone, a row on each line: the page has the Events too.
         await NamesAllCauses($"curl -sS --noproxy '*' {page.Link} | sed 's/<section/\\n/g' | grep \"id='warnings'\" "
             + "| sed 's/<tr>/\\n/g'");

@@ -13,7 +13,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledTest(
     private const int LostConnectionsMax = 500;
 
     /// <summary>The client sends up to five ARP requests for each connection.</summary>
-    private const int LostArpRequestsMax = 1_000;
+    private const int LostArpRequestsMax = 5 * LostConnectionsMax;
 
     [Theory]
     [InlineData(true)]

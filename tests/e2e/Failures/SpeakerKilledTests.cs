@@ -18,10 +18,9 @@ public sealed class SpeakerKilledTests(ClusterFixture fixture) : InstalledTest(f
         try
         {
             await Type($"kill -STOP {string.Join(' ', speakers)}; sleep 1; kill -CONT {speakers[0]}");
-            var answers = await AnswersWhile(
-                FirstAddress, () => Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancellation));
-            // One that waited for the others' claims would be silent for 1.5 s.
-            Assert.InRange(answers.Count, 20, int.MaxValue);
+            var answers = await AnswersWhile(FirstAddress, () => AnnouncerOf(FirstAddress));
+            // A speaker that waited for the claims of the stopped speakers would drop hundreds of requests.
+            Assert.InRange(answers.Min(answer => answer.Request), 0, 200);
         }
         finally
         {

@@ -36,7 +36,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
-        await Type($"mkdir {folder}/root && cp {Files}/echo-basic {folder}/root");
+        await Type($"mkdir {folder}/root && cp '{Files}/echo-basic' {folder}/root");
         foreach (var version in new[] { "v0.1.0", "v0.2.0" })
         {
             await LabCluster.ToolAsync(
@@ -46,7 +46,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
             ], Cancellation);
         }
 
-        await Type($"kubectl apply --server-side -f {Files}/experimental.yaml");
+        await Type($"kubectl apply --server-side -f '{Files}/experimental.yaml'");
         await Type("kubectl apply -f deploy/manifests/clarion-gateway.yaml");
         await Type("kubectl wait --for=condition=Accepted gatewayclass/clarion --timeout=60s");
         // The suite runs beside its clients, where the API server has another address.

@@ -26,7 +26,7 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
-        await Type($"kubectl apply --server-side -f {Definitions}");
+        await Type($"kubectl apply --server-side -f '{Definitions}'");
         await Type("kubectl create namespace company-a");
         await Type("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=company-a "
             + "-addext subjectAltName=DNS:*.company-a.example "
@@ -42,7 +42,7 @@ public sealed class TwoCompaniesTests(ClusterFixture fixture) : InstalledTest(fi
     {
         await Type("kubectl delete --ignore-not-found namespace/company-a namespace/company-b; "
             + GatewayRemoval.Commands
-            + $"kubectl delete --ignore-not-found -f {Definitions}");
+            + $"kubectl delete --ignore-not-found -f '{Definitions}'");
         Directory.Delete(certificate, recursive: true);
         await base.CleanUpAsync();
     }

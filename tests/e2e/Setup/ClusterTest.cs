@@ -90,10 +90,19 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         Cancellation);
 
     /// <summary>Waits until the page of a web server comes to a host; the page.</summary>
-    protected static Task<string> SeesPage(LabHost host, string address, double seconds = 15) => Eventually.HoldsAsync(
-        $"{host.Name} sees the page of http://{address}", TimeSpan.FromSeconds(seconds),
+    protected static Task<string> SeesPage(LabHost host, string address) => Eventually.HoldsAsync(
+        $"{host.Name} sees the page of http://{address}", TimeSpan.FromSeconds(15),
         async token => (await host.CurlAsync($"http://{address}", 1, token)).Output,
         page => page.StartsWith("Hostname: ", StringComparison.Ordinal), Cancellation);
+
+    /// <summary>Asserts that one of three connection attempts succeeds. The response itself may be slow.</summary>
+    protected static async Task StillSeesPage(LabHost host, string address)
+    {
+        var curl = host.Command(
+            "curl", "-sSg", "--connect-timeout", "1", "--retry", "2", "--retry-delay", "1", "--retry-all-errors",
+            $"http://{address}");
+        Assert.StartsWith("Hostname: ", await curl.RunOrThrowAsync(Cancellation), StringComparison.Ordinal);
+    }
 
     /// <summary>Waits until nobody on the LAN answers for an address; only the lab's LAN can be asked.</summary>
     protected Task Silent(string address) => OwnCluster.IsUnwired ? Task.CompletedTask : Eventually.HoldsAsync(

@@ -22,7 +22,7 @@ public sealed class ChartTests(ClusterFixture fixture) : InstalledTest(fixture)
         Assert.Equal(2, await CountControllers());
         await Type(rollback);
         await Clarion.WaitReadyAsync(Cancellation);
-        await SeesPage(Client, FirstAddress, seconds: 2);
+        await StillSeesPage(Client, FirstAddress);
 
         await Type(uninstall);
         await Silent(FirstAddress);

@@ -66,8 +66,8 @@ public sealed class ManifestAppliedAgainTests(ClusterFixture fixture) : Installe
     {
         Assert.Equal($"{FirstAddress} {FirstAddressV6}", await AddressesOf("page"));
         Assert.Equal("10.89.0.201", await AddressesOf("second"));
-        await SeesPage(Client, FirstAddress, seconds: 2);
-        await SeesPage(Far, $"[{FirstAddressV6}]", seconds: 2);
-        await SeesPage(Far, "10.89.0.201", seconds: 2);
+        await StillSeesPage(Client, FirstAddress);
+        await StillSeesPage(Far, $"[{FirstAddressV6}]");
+        await StillSeesPage(Far, "10.89.0.201");
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
 
@@ -13,16 +12,16 @@ public sealed class ReadingVerbTests(ClusterFixture fixture) : InstalledTest(fix
     {
         // A speaker answers for an address before it writes that it does.
         await Eventually.HoldsAsync(
-            "there is no warning", TimeSpan.FromSeconds(15), _ => Type($"{SourceTree.Program} warnings"),
+            "there is no warning", TimeSpan.FromSeconds(15), _ => Type("clarion warnings"),
             said => said.StartsWith("No problems found.", StringComparison.Ordinal), Cancellation);
-        Assert.Contains("1 of 1 ready", await Type($"{SourceTree.Program} status"), StringComparison.Ordinal);
+        Assert.Contains("1 of 1 ready", await Type("clarion status"), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_speaker_of_the_announcing_node_says_through_the_pod_proxy_what_it_answered()
     {
         var owner = await AnnouncerOf(FirstAddress);
-        var said = await Type($"{SourceTree.Program} explain web/page");
+        var said = await Type("clarion explain web/page");
         Assert.Matches($@"{owner.Name} +{FirstAddress} +[1-9][0-9]* +[1-9]", said);
         Assert.Contains("No action needed: Clarion found no problems.", said, StringComparison.Ordinal);
     }

@@ -58,8 +58,8 @@ public sealed class WrongConfigMapTests(ClusterFixture fixture) : WrongInputTest
     {
         Assert.Equal(PageAddresses, await AddressesOf("page"));
         Assert.Equal("10.89.0.201", await AddressesOf("another"));
-        await SeesPage(Client, FirstAddress, seconds: 2);
-        await SeesPage(Far, "10.89.0.201", seconds: 2);
+        await StillSeesPage(Client, FirstAddress);
+        await StillSeesPage(Far, "10.89.0.201");
     }
 
     private Task<string> ApplyConfig(string config) => Apply(

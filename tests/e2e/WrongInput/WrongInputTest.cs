@@ -44,7 +44,7 @@ public abstract class WrongInputTest(ClusterFixture fixture) : InstalledTest(fix
         await HasAddresses("another", "10.89.0.201");
         Assert.Equal(podsBefore, await Clarion.PodsAsync(Cancellation));
         Assert.Equal(pageBefore, await VersionOfPage());
-        await SeesPage(Client, FirstAddress, seconds: 2);
+        await StillSeesPage(Client, FirstAddress);
     }
 
     /// <summary>Replaces the controller's pod, as an upgrade or a drained node does.</summary>

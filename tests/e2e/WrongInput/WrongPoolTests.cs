@@ -73,6 +73,6 @@ public sealed class WrongPoolTests(ClusterFixture fixture) : WrongInputTest(fixt
         await CreateService("later");
         await HasAddresses("later", "10.89.0.202");
         Assert.Equal("10.89.0.240", await AddressesOf("held"));
-        await SeesPage(Client, "10.89.0.240", seconds: 2);
+        await StillSeesPage(Client, "10.89.0.240");
     }
 }

@@ -30,7 +30,7 @@ public sealed class WrongServiceTests(ClusterFixture fixture) : WrongInputTest(f
         await SomebodySays("", "greedy: ", "192.0.2.1");
 
         Assert.Equal("10.89.0.201", await AddressesOf("greedy"));
-        await SeesPage(Client, "10.89.0.201", seconds: 2);
+        await StillSeesPage(Client, "10.89.0.201");
         await RestartController();
         await CreateService("another");
         await HasAddresses("another", "10.89.0.202");

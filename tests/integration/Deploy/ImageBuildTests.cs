@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Deploy;
 
@@ -18,6 +19,8 @@ public sealed partial class ImageBuildTests : IDisposable
     [Fact]
     public async Task Image_contains_exactly_the_libraries_that_the_executable_and_OpenSSL_need_and_their_packages()
     {
+        Assert.SkipUnless(
+            TestTools.IsOnPath("dpkg-query") && TestTools.IsOnPath("readelf"), TestTools.PackageSkipReason);
         var path = Path.Combine(folder.FullName, "image.tar");
         await SampleImage.BuildAsync(Executable, path, Cancellation);
         using var archive = await ImageArchive.OpenAsync(path, Cancellation);

@@ -35,8 +35,8 @@ public sealed class InstallCommandTests : IDisposable
     [Trait("needs", "image-tools")]
     public async Task Install_pushes_the_image_and_a_second_run_upgrades_it_and_keeps_the_values()
     {
-        var tools = await CreateShell("type skopeo docker-registry").RunAsync(Cancellation);
-        Assert.SkipUnless(tools.Succeeded, "Requires a registry: apt-get install skopeo docker-registry");
+        string[] tools = ["skopeo", "docker-registry", "dpkg-query", "readelf"];
+        Assert.SkipUnless(tools.All(TestTools.IsOnPath), TestTools.PackageSkipReason);
         await using var server = await StartClusterAsync();
         var host = $"127.0.0.1:{FreePorts.Take(1)[0]}";
         await using var registry = await StartRegistryAsync(host);

@@ -5,7 +5,7 @@ using Clarion.Tests.Integration.Gateway;
 
 namespace Clarion.Tests.Integration.Hosting;
 
-/// <summary>Runs alone: whoever listens to spans has every proxy of the process make them.</summary>
+/// <summary>These tests run alone, because a span listener makes every proxy in the process create spans.</summary>
 [CollectionDefinition(nameof(OtlpTests), DisableParallelization = true)]
 [Collection(nameof(OtlpTests))]
 public sealed class OtlpTests : ProxyTest

@@ -39,6 +39,7 @@ public sealed class AlertTests
     {
         if (!TestTools.TryFindKubernetes(out var programs))
             Assert.Skip(TestTools.KubernetesSkipReason);
+        Assert.SkipUnless(TestTools.IsOnPath("promtool"), TestTools.PackageSkipReason);
         return ChartAlerts.RenderAsync(programs, Cancel);
     }
 }

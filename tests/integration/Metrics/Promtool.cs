@@ -1,4 +1,5 @@
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Metrics;
 
@@ -8,6 +9,7 @@ internal static class Promtool
     /// <summary>Asserts that Prometheus reads them, and finds fault with no name that is ours to choose.</summary>
     public static async Task ReadsAsync(string text)
     {
+        Assert.SkipUnless(TestTools.IsOnPath("promtool"), TestTools.PackageSkipReason);
         var command = new Command("promtool", "check", "metrics") { Input = text };
         var result = await command.RunAsync(TestContext.Current.CancellationToken);
         // 3: it read all, and found names that are not as it would have them.

@@ -20,7 +20,7 @@ public sealed class OutputTests(HubFixture api) : IDisposable
         // A pipe to write to whose only reader is closed.
         var result = await Command.Bash($"""
             mkfifo {folder}/pipe && exec 5<>{folder}/pipe 4>{folder}/pipe 5<&-
-            {SourceTree.Program} pools -w --kubeconfig {kubeconfig.Path} >&4
+            '{SourceTree.Program}' pools -w --kubeconfig {kubeconfig.Path} >&4
             """).RunAsync(Cancel);
         Assert.Equal((0, ""), (result.ExitCode, result.Error));
     }
@@ -28,7 +28,7 @@ public sealed class OutputTests(HubFixture api) : IDisposable
     [Fact]
     public async Task A_disk_that_is_full_is_a_failure_and_is_named()
     {
-        var result = await Command.Bash($"{SourceTree.Program} completion bash >/dev/full").RunAsync(Cancel);
+        var result = await Command.Bash($"'{SourceTree.Program}' completion bash >/dev/full").RunAsync(Cancel);
         Assert.Equal(1, result.ExitCode);
         Assert.Equal("clarion: cannot write the output: No space left on device\n", result.Error);
     }
@@ -36,7 +36,7 @@ public sealed class OutputTests(HubFixture api) : IDisposable
     [Fact]
     public async Task Who_writes_to_the_same_file_afterwards_writes_behind_it()
     {
-        await Command.Bash($"({SourceTree.Program} --version; echo end) >{folder}/file").RunOrThrowAsync(Cancel);
+        await Command.Bash($"('{SourceTree.Program}' --version; echo end) >{folder}/file").RunOrThrowAsync(Cancel);
         Assert.EndsWith("\nend\n", await File.ReadAllTextAsync($"{folder}/file", Cancel), StringComparison.Ordinal);
     }
 

@@ -32,6 +32,7 @@ public sealed class GatewaySchemaTests
 
     /// <summary>Says whether the examples say what kube-apiserver says.</summary>
     [NeedsApiServer]
+    [Trait("needs", "gateway-api-experimental")]
     public sealed class OnApiServer(GatewayServer gateway) : IClassFixture<GatewayServer>
     {
         [Theory]

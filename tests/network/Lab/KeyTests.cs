@@ -57,7 +57,7 @@ public sealed class KeyTests
 
     /// <summary>script gives the program a terminal.</summary>
     private static Process OnTerminal(string arguments) => Process.Start(
-        new ProcessStartInfo("script", ["-qec", $"{SourceTree.LabProgram} {arguments}", "/dev/null"])
+        new ProcessStartInfo("script", ["-qec", $"'{SourceTree.LabProgram}' {arguments}", "/dev/null"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

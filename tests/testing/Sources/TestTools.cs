@@ -13,6 +13,10 @@ public static class TestTools
     public const string GatewayApiSkipReason =
         "Gateway API's CRDs are missing. Run tests/tools/install with access to github.com.";
 
+    /// <summary>The reason to report when an integration test is skipped because a package is missing.</summary>
+    public const string PackageSkipReason =
+        "A package is missing. On Debian or Ubuntu, run: sudo tests/tools/packages integration";
+
     /// <summary>The folder that holds the tools. The environment variable <c>CLARION_TOOLS</c> overrides it.</summary>
     public static string Folder { get; } = Environment.GetEnvironmentVariable("CLARION_TOOLS") is { Length: > 0 } folder
         ? Path.GetFullPath(folder)
@@ -25,6 +29,10 @@ public static class TestTools
         var path = Path.Combine(Folder, name);
         return Path.Exists(path) ? path : null;
     }
+
+    /// <summary>Returns whether an executable, usually from a Debian package, is on the PATH.</summary>
+    public static bool IsOnPath(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+        .Any(folder => File.Exists(Path.Combine(folder, name)));
 
     /// <summary>Gets <see cref="Folder"/> if it contains etcd, kube-apiserver, kubectl and helm.</summary>
     public static bool TryFindKubernetes([NotNullWhen(true)] out string? folder)

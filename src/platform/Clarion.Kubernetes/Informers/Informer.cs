@@ -167,7 +167,9 @@ public sealed class Informer<T>(
         // A missing CRD is no failure of streaming: the resource cannot be listed either.
         if (error?.Reason == ApiErrorReason.KindNotServed)
             listsNext = false;
-        if (error is { Code: 0 } or { Reason: ApiErrorReason.KindNotServed or ApiErrorReason.TooManyRequests })
+        var gotNoResponse = error?.Code == 0;
+        var listWouldFail = error?.Reason is ApiErrorReason.KindNotServed or ApiErrorReason.TooManyRequests;
+        if (error is not null && (gotNoResponse || listWouldFail))
             return Failed(error);
         if (error?.Reason is ApiErrorReason.Invalid or ApiErrorReason.BadRequest)
             refusesWatchList = true;

@@ -86,7 +86,7 @@ public sealed class SmallServer : IAsyncDisposable
     /// <summary>Stops listening, and waits for requests in flight until it is cancelled.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => application.StopAsync(cancellationToken);
 
-    /// <summary>Ends at once. Whoever is connected is cut off: nobody may hold up the end of a role.</summary>
+    /// <summary>Stops immediately and aborts all connections, so that no client can delay a shutdown.</summary>
     public async ValueTask DisposeAsync()
     {
         await application.StopAsync(new CancellationToken(canceled: true));
