@@ -32,6 +32,7 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
     {
         await Announce("Cluster", AllNodes);
         var speaker = await Clarion.SpeakerAsync(Cluster.Nodes[2], Cancellation);
+        await WaitForCurrentSnapshots([speaker]);
         await KeepsEveryRouteWhile(async () =>
         {
             await Cluster.ApiServer.StopAsync(Cancellation);

@@ -1,5 +1,4 @@
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
 
@@ -21,8 +20,7 @@ public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledTes
         var all = await Clarion.PodsAsync(Cancellation);
         var speakers = all.Where(pod => pod.Component == "speaker").ToList();
         var killed = speakers.DistinctBy(pod => pod.Node == node.Name).ToList();
-        foreach (var pod in killed)
-            await HasSavedPage(pod);
+        await WaitForCurrentSnapshots(killed);
 
         await Cluster.ApiServer.StopAsync(Cancellation);
         try
@@ -60,14 +58,6 @@ public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledTes
     {
         await base.PrepareAsync();
         await Type("""kubectl patch -n web svc/page -p '{"spec": {"publishNotReadyAddresses": true}}'""");
-    }
-
-    private static Task<bool> HasSavedPage(PodFacts speaker)
-    {
-        var file = $"/proc/{LabCluster.ProcessesOf(speaker.ContainerId)[0]}/root/run/clarion/snapshot";
-        return Eventually.HoldsAsync("the speaker has saved the page's Service", TimeSpan.FromSeconds(30),
-            async token => (await Command.Bash($"zcat {file} | grep -c {FirstAddress}").RunAsync(token)).Succeeded,
-            Cancellation);
     }
 
     private async Task TrafficGoesOn(LabHost node)

@@ -138,6 +138,21 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         return node;
     }
 
+    /// <summary>
+    /// Waits until speakers have saved the cluster's current state, which they do at most every ten seconds. A speaker
+    /// that restarts during an API server outage has only this state.
+    /// </summary>
+    protected async Task WaitForCurrentSnapshots(IEnumerable<PodFacts> speakers)
+    {
+        var marker = $"snapshot-{TimeProvider.System.GetTimestamp()}";
+        await Type($"kubectl label node {N1} test-marker={marker} --overwrite");
+        foreach (var speaker in speakers)
+        {
+            var file = $"/proc/{LabCluster.ProcessesOf(speaker.ContainerId)[0]}/root/run/clarion/snapshot";
+            await Shows("1", $"zcat {file} | grep -c {marker}", seconds: 30);
+        }
+    }
+
     private Task<string> RemoveSharedObjectsAsync() => Type(
         """
         set -e
