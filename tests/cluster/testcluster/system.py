@@ -31,9 +31,11 @@ def enter_host(host):
 
 def start_process(name, host, arguments):
     """Starts a background process on a host. Its output goes to the log with the given name."""
+    # The Kubernetes components are Go programs. Fewer garbage collections trade memory for scarce CPU time.
+    environment = {**os.environ, "GOGC": "300"}
     with open(layout.LOGS / f"{name}.log", "ab") as log:
         process = subprocess.Popen(
-            [*enter_host(host), *arguments],
+            [*enter_host(host), *arguments], env=environment,
             stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
     write_file(PID_FOLDER / name, str(process.pid))
 

@@ -4,6 +4,7 @@ namespace Clarion.Tests.E2E.WrongInput;
 
 /// <summary>The ConfigMap of MetalLB v0.12 and before, with mistakes in it.</summary>
 [RunsAnywhere]
+[SecondCluster]
 public sealed class WrongConfigMapTests(ClusterFixture fixture) : WrongInputTest(fixture)
 {
     private const string Right =

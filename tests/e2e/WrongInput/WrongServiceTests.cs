@@ -3,6 +3,7 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.WrongInput;
 
 [RunsAnywhere]
+[SecondCluster]
 public sealed class WrongServiceTests(ClusterFixture fixture) : WrongInputTest(fixture)
 {
     [Theory]

@@ -20,6 +20,8 @@ public sealed class LabCluster : IAsyncDisposable
             TestTools.Folder,
             Environment.GetEnvironmentVariable("PATH")),
         ["KUBECONFIG"] = Kubeconfig,
+        // kubectl spends about a quarter of its short life on garbage collection by default.
+        ["GOGC"] = "800",
     };
 
     private LabCluster(IDisposable? turn, IEnumerable<string> nodes)
