@@ -27,6 +27,9 @@ public sealed class LabCluster : IAsyncDisposable
     private LabCluster(IDisposable? turn, IEnumerable<string> nodes)
     {
         this.turn = turn;
+        // All test clusters have the same address, so they must not share kubectl's discovery cache.
+        if (!OwnCluster.IsUsed)
+            shellEnvironment["KUBECACHEDIR"] = Path.Combine(LabFolder.State, "kubectl-cache");
         Client = new LabHost("client");
         Far = new LabHost("far");
         Nodes = [.. nodes.Select(name => new LabHost(name))];

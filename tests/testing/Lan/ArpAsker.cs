@@ -66,12 +66,12 @@ public sealed partial class ArpAsker(LabHost host, int interfaceIndex, MacAddres
             socket.Send(request);
             while (TryReceive(socket, buffer, out var length))
             {
-                if (!ArpFrame.TryRead(buffer.AsSpan(0, length), out var heard, out _) || heard.SenderIp != target
-                    || heard.Destination != own || heard.TargetIp.Value < FirstSenderAddress
-                    || heard.TargetIp.Value > FirstSenderAddress + sequence)
+                if (!ArpFrame.TryRead(buffer.AsSpan(0, length), out var reply, out _) || reply.SenderIp != target
+                    || reply.Destination != own || reply.TargetIp.Value < FirstSenderAddress
+                    || reply.TargetIp.Value > FirstSenderAddress + sequence)
                     continue;
-                var requestNumber = (int)(heard.TargetIp.Value - FirstSenderAddress);
-                answers.Add(new ArpAnswer(requestNumber, heard.SenderMac, TimeProvider.System.GetTimestamp()));
+                var requestNumber = (int)(reply.TargetIp.Value - FirstSenderAddress);
+                answers.Add(new ArpAnswer(requestNumber, reply.SenderMac, TimeProvider.System.GetTimestamp()));
                 onAnswer();
             }
         }
