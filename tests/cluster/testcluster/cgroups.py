@@ -17,6 +17,12 @@ ROOT = Path("/sys/fs/cgroup")
 
 def create(node):
     """Creates the node's cgroup in every hierarchy, and returns the file that lists their paths."""
+    if _uses_cgroup_v2():
+        # A container runtime would enable these controllers itself, but it cannot from inside a cgroup namespace.
+        available = (ROOT / "cgroup.controllers").read_text().split()
+        required = [f"+{name}" for name in ["cpu", "cpuset", "memory", "pids"] if name in available]
+        (ROOT / "cgroup.subtree_control").write_text(" ".join(required))
+
     name = f"test-cluster-{node}-{uuid.uuid4().hex[:8]}"
     cgroups = [parent / name for parent in _find_parents()]
     write_file(_get_list_path(node), "".join(f"{cgroup}\n" for cgroup in cgroups))
@@ -39,9 +45,13 @@ def remove(node):
     list_path.unlink()
 
 
+def _uses_cgroup_v2():
+    return (ROOT / "cgroup.controllers").exists()
+
+
 def _find_parents():
     # With cgroup v2, a cgroup that contains processes cannot delegate controllers, so the parent is the root.
-    if (ROOT / "cgroup.controllers").exists():
+    if _uses_cgroup_v2():
         return [ROOT]
 
     # With cgroup v1, the nodes stay within the caller's cgroups, so that the caller's limits apply to them.
