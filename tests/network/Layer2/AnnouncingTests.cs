@@ -22,7 +22,7 @@ public sealed class AnnouncingTests
         var kinds = new List<ArpOperation>();
         foreach (var due in dueMillis)
         {
-            var (_, frame) = await listener.HearArpAsync("10.9.0.200");
+            var frame = await listener.HearArpAsync("10.9.0.200");
             Assert.InRange(TimeProvider.System.GetElapsedTime(begin).TotalMilliseconds, due, double.MaxValue);
             kinds.Add(frame.Operation);
         }
@@ -91,11 +91,11 @@ public sealed class AnnouncingTests
         // All six rounds; what was left of the former address' rounds would be fewer.
         var changed = new MacAddress(0x0200_0000_0055);
         for (var heard = 0; heard < 12;)
-            heard += (await arp.HearArpAsync("10.9.0.200")).Frame.SenderMac == changed ? 1 : 0;
+            heard += (await arp.HearArpAsync("10.9.0.200")).SenderMac == changed ? 1 : 0;
         for (var heard = 0; heard < 6;)
             heard += (await ndp.HearAdvertisementAsync("2001:db8::200")).LinkLayer == changed ? 1 : 0;
 
-        var (code, output) = await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200");
+        var (code, output) = await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200");
         Assert.True(code == 0, output);
         Assert.Contains("[02:00:00:00:00:55]", output, StringComparison.Ordinal);
     }
@@ -113,7 +113,7 @@ public sealed class AnnouncingTests
 
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
         await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
     }
 
     [Fact]

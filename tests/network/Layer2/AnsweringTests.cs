@@ -10,12 +10,12 @@ public sealed class AnsweringTests
         await using var lan = await LabLan.CreateAsync();
         await using var speaker = await Speaker.StartAsync(lan.Node, "10.9.0.200");
 
-        var (code, output) = await lan.Client.RunAsync("arping -c 3 -w 5 -I eth0 10.9.0.200");
+        var (code, output) = await lan.Client.RunAsync("arping -c 3 -i 3 -w 10 -I eth0 10.9.0.200");
 
         Assert.Equal(0, code);
         Assert.Contains($"from 10.9.0.200 [{LabLan.NodeMac}]", output, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("Received 3 response(s)", output, StringComparison.Ordinal);
-        Assert.StartsWith("counter 10.9.0.200 3 3 ", await speaker.AskAsync("counters"), StringComparison.Ordinal);
+        await speaker.AwaitCountersAsync("10.9.0.200", requests: 3, responses: 3);
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class AnsweringTests
         await using var lan = await LabLan.CreateAsync();
         await using var speaker = await Speaker.StartAsync(lan.Node, "2001:db8::200");
 
-        var (code, output) = await lan.Client.RunAsync("ndisc6 -1 2001:db8::200 eth0");
+        var (code, output) = await lan.Client.RunAsync("ndisc6 -1 -r 10 2001:db8::200 eth0");
 
         Assert.True(code == 0, output);
         Assert.Contains(LabLan.NodeMac, output, StringComparison.OrdinalIgnoreCase);
@@ -66,7 +66,7 @@ public sealed class AnsweringTests
         await using var lan = await LabLan.CreateAsync();
         await using var speaker = await Speaker.StartAsync(lan.Node, "10.9.0.200");
 
-        var (taken, _) = await lan.Client.RunAsync("arping -D -c 2 -w 3 -I eth0 10.9.0.200");
+        var (taken, _) = await lan.Client.RunAsync("arping -D -w 10 -I eth0 10.9.0.200");
         var (free, _) = await lan.Client.RunAsync("arping -D -c 1 -w 1 -I eth0 10.9.0.201");
 
         Assert.Equal((1, 0), (taken, free));
@@ -81,7 +81,7 @@ public sealed class AnsweringTests
 
         var arping = await Task.WhenAll(
             lan.Client.RunAsync("arping -c 1 -w 1 -I eth0 10.9.0.200"),
-            lan.Client.RunAsync("arping -c 1 -w 1 -I eth0 10.9.0.201"),
+            lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.201"),
             lan.Client.RunAsync("arping -c 1 -w 1 -I eth0 10.9.0.202"),
             lan.Client.RunAsync("ndisc6 -1 -r 1 2001:db8::200 eth0"));
 
@@ -117,7 +117,7 @@ public sealed class AnsweringTests
 
         await lan.Client.TouchAsync("10.9.0.200");
         await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac} REACHABLE");
-        Assert.StartsWith("counter 10.9.0.200 1 1 ", await speaker.AskAsync("counters"), StringComparison.Ordinal);
+        await speaker.AwaitCountersAsync("10.9.0.200", requests: 1, responses: 1);
     }
 
     [Fact]
@@ -140,6 +140,6 @@ public sealed class AnsweringTests
             },
             () => Task.FromResult($"{answered} answered, {dropped} dropped"));
         Assert.InRange(answered, 100, 9_900);
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
     }
 }

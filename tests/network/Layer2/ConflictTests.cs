@@ -2,6 +2,10 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Layer2;
 
+/// <summary>
+/// Tests address conflict detection. The speaker treats 12 ms without a reply as the absence of a conflict, and
+/// corrects the outcome if it processes a reply later. The tests therefore wait for the final outcome.
+/// </summary>
 public sealed class ConflictTests
 {
     [Theory]
@@ -35,7 +39,9 @@ public sealed class ConflictTests
         await using var speaker = await Speaker.StartIdleAsync(lan.Node);
         await speaker.Host.SayAsync("nodes 10.9.0.2");
 
-        Assert.Equal("10.9.0.200@eth0~eth0:node", await speaker.SetAsync("10.9.0.200"));
+        await speaker.SayAsync("10.9.0.200");
+
+        await speaker.AwaitOutcomeAsync("10.9.0.200@eth0~eth0:node");
     }
 
     [Fact]
@@ -58,10 +64,12 @@ public sealed class ConflictTests
             + "echo 1 > /proc/sys/net/ipv4/conf/eth0/proxy_arp; echo 0 > /proc/sys/net/ipv4/neigh/eth0/proxy_delay; "
             + "ip link add up0 type veth peer name up1; ip link set up0 up; ip link set up1 up; "
             + "ip address add 10.8.0.1/24 dev up0; ip route add default via 10.8.0.2");
-        var (code, output) = await lan.Node.RunAsync("arping -c 1 -w 3 -I eth0 10.7.0.200");
+        var (code, output) = await lan.Node.RunAsync($"{Arping.Once} -I eth0 10.7.0.200");
         Assert.True(code == 0, output);
         await using var speaker = await Speaker.StartIdleAsync(lan.Node);
 
-        Assert.Equal("10.7.0.200@eth0", await speaker.SetAsync("10.7.0.200"));
+        await speaker.SayAsync("10.7.0.200");
+
+        await speaker.AwaitOutcomeAsync("10.7.0.200@eth0");
     }
 }

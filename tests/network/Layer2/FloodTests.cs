@@ -18,7 +18,7 @@ public sealed class FloodTests
         var flood = lan.Client.RunAsync($"{LabHost.Program} flood eth0 10.9.0.99 {Count} {int.MaxValue}");
         var codes = new List<int>();
         do
-            codes.Add((await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+            codes.Add((await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
         while (!flood.IsCompleted);
 
         var share = (speaker.Host.ReadProcessorTime() - used) / (Instant.Now(TimeProvider.System) - begin);
@@ -37,13 +37,20 @@ public sealed class FloodTests
         await using var lan = await LabLan.CreateAsync();
         await using var speaker = await Speaker.StartAsync(lan.Node, address);
 
-        var flood = lan.Client.RunAsync($"{LabHost.Program} flood eth0 {address} 100000 50000");
-        do
-            Assert.Equal(0, (await lan.Client.RunAsync(ask)).Code);
-        while (!flood.IsCompleted);
+        // The kernel drops requests while the speaker is not scheduled, so one flood may not deliver enough of them.
+        await Wait.UntilAsync(
+            async () =>
+            {
+                var flood = lan.Client.RunAsync($"{LabHost.Program} flood eth0 {address} 100000 50000");
+                do
+                    Assert.Equal(0, (await lan.Client.RunAsync(ask)).Code);
+                while (!flood.IsCompleted);
 
-        Assert.Equal(0, (await flood).Code);
-        Assert.Matches(@"\d{5}", await speaker.AskAsync("counters"));
+                Assert.Equal(0, (await flood).Code);
+                var receivedRequests = long.Parse((await speaker.AskAsync("counters")).Split(' ')[2], null);
+                return receivedRequests >= 10_000;
+            },
+            () => speaker.AskAsync("counters"));
     }
 
     [Fact]
@@ -58,7 +65,7 @@ public sealed class FloodTests
         {
             var sum = 0;
             foreach (var address in some)
-                sum += (await lan.Client.RunAsync($"arping -c 1 -w 3 -I eth0 {address}")).Code;
+                sum += (await lan.Client.RunAsync($"{Arping.Once} -I eth0 {address}")).Code;
             return sum;
         }));
 

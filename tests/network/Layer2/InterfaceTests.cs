@@ -16,13 +16,13 @@ public sealed class InterfaceTests
 
         await lan.Node.ConnectAsync("eth1", "02:00:00:00:01:01", lan.Client, "eth1", "02:00:00:00:01:02");
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0,eth1");
-        var (code, output) = await lan.Client.RunAsync("arping -c 1 -w 3 -I eth1 -s 10.9.0.2 10.9.0.200");
+        var (code, output) = await lan.Client.RunAsync($"{Arping.Once} -I eth1 -s 10.9.0.2 10.9.0.200");
         Assert.True(code == 0, output);
         Assert.Contains("[02:00:00:00:01:01]", output, StringComparison.Ordinal);
 
         await lan.Node.IpAsync("link delete eth1");
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
         await speaker.AwaitReadyAndLiveAsync();
     }
 
@@ -45,7 +45,7 @@ public sealed class InterfaceTests
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
         Assert.Equal("unusable -", await speaker.AskAsync("unusable"));
         await speaker.AwaitReadyAndLiveAsync();
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class InterfaceTests
         await Wait.UntilAsync(
             async () => (await lan.Client.RunAsync("arping -c 1 -w 1 -I p0 10.9.0.200")).Code == 0,
             () => Task.FromResult("nobody answers on the new eth0"));
-        var (code, output) = await lan.Client.RunAsync("ndisc6 -1 2001:db8::200 p0");
+        var (code, output) = await lan.Client.RunAsync("ndisc6 -1 -r 10 2001:db8::200 p0");
         Assert.True(code == 0, output);
     }
 
@@ -85,7 +85,7 @@ public sealed class InterfaceTests
             "10.9.0.200@eth1!eth2:Down!eth9:Missing!lo:Loopback!veth2:Excluded 10.9.0.201@!eth9:Missing",
             await speaker.SetAsync("10.9.0.200@eth1,eth2,eth9,lo,veth2", "10.9.0.201@eth9"));
         Assert.Equal(1, (await lan.Client.RunAsync("arping -c 1 -w 1 -I eth0 10.9.0.200")).Code);
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth1 -s 10.9.0.2 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth1 -s 10.9.0.2 10.9.0.200")).Code);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class InterfaceTests
             + "{ ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up; }");
         await speaker.AwaitOutcomeAsync("10.9.0.200@lan0");
 
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
         Assert.Equal("10.9.0.200@lan0 10.9.0.201@!eth0:Missing",
             await speaker.SetAsync("10.9.0.200@lan0", "10.9.0.201@eth0"));
     }
@@ -114,7 +114,7 @@ public sealed class InterfaceTests
         await lan.Node.ShellAsync("ip address delete 10.9.0.1/24 dev eth0; ip address add 10.9.0.9/24 dev eth0");
         await speaker.SetAsync("10.9.0.200", "10.9.0.201");
 
-        while ((await listener.HearArpAsync("10.9.0.9")).Frame.TargetIp.ToString() != "10.9.0.201")
+        while ((await listener.HearArpAsync("10.9.0.9")).TargetIp.ToString() != "10.9.0.201")
         {
         }
     }
@@ -129,7 +129,7 @@ public sealed class InterfaceTests
             + "ip link set br0 up; ip link set eth0 master br0");
 
         await speaker.AwaitOutcomeAsync("10.9.0.200@br0");
-        var (code, output) = await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200");
+        var (code, output) = await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200");
         Assert.True(code == 0, output);
         Assert.Contains("[02:00:00:00:00:B0]", output, StringComparison.Ordinal);
 

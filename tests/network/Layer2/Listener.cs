@@ -1,4 +1,3 @@
-using System.Globalization;
 using Clarion.Neighbors.Arp;
 using Clarion.Neighbors.Ndp;
 using Clarion.Tests.Network.Topology;
@@ -21,13 +20,13 @@ internal sealed class Listener : IAsyncDisposable
     }
 
     /// <summary>Waits for an ARP packet whose sender has the address.</summary>
-    public async Task<(long Millis, ArpFrame Frame)> HearArpAsync(string sender)
+    public async Task<ArpFrame> HearArpAsync(string sender)
     {
         while (true)
         {
-            var (millis, bytes) = Parse(await host.HearAsync("frame"));
+            var bytes = Parse(await host.HearAsync("frame"));
             if (ArpFrame.TryRead(bytes, out var frame, out _) && frame.SenderIp.ToString() == sender)
-                return (millis, frame);
+                return frame;
         }
     }
 
@@ -36,7 +35,7 @@ internal sealed class Listener : IAsyncDisposable
     {
         while (true)
         {
-            var (_, bytes) = Parse(await host.HearAsync("frame"));
+            var bytes = Parse(await host.HearAsync("frame"));
             if (NdpFrame.TryRead(bytes, NdpType.Advertisement, out var message, out _)
                 && message.Target.ToString() == target)
                 return message;
@@ -48,7 +47,7 @@ internal sealed class Listener : IAsyncDisposable
     {
         while (true)
         {
-            var (_, bytes) = Parse(await host.HearAsync("frame"));
+            var bytes = Parse(await host.HearAsync("frame"));
             if (NdpFrame.TryRead(bytes, NdpType.Solicitation, out var message, out _)
                 && message.Target.ToString() == target)
                 return message;
@@ -58,20 +57,16 @@ internal sealed class Listener : IAsyncDisposable
     /// <summary>How many solicitations for the address have come that were not waited for.</summary>
     public int CountSolicitations(string target) => host.Rest()
         .Where(line => line.StartsWith("frame", StringComparison.Ordinal))
-        .Count(line => NdpFrame.TryRead(Parse(line).Bytes, NdpType.Solicitation, out var message, out _)
+        .Count(line => NdpFrame.TryRead(Parse(line), NdpType.Solicitation, out var message, out _)
             && message.Target.ToString() == target);
 
     /// <summary>How many ARP packets of the sender have come that were not waited for.</summary>
     public int CountArp(string sender) => host.Rest()
         .Where(line => line.StartsWith("frame", StringComparison.Ordinal))
-        .Count(line => ArpFrame.TryRead(Parse(line).Bytes, out var frame, out _)
+        .Count(line => ArpFrame.TryRead(Parse(line), out var frame, out _)
             && frame.SenderIp.ToString() == sender);
 
     public ValueTask DisposeAsync() => host.DisposeAsync();
 
-    private static (long Millis, byte[] Bytes) Parse(string line)
-    {
-        var words = line.Split(' ');
-        return (long.Parse(words[1], CultureInfo.InvariantCulture), Convert.FromHexString(words[2]));
-    }
+    private static byte[] Parse(string line) => Convert.FromHexString(line["frame ".Length..]);
 }

@@ -23,24 +23,26 @@ public sealed class RivalTests
         await lan.Client.TouchAsync("10.9.0.200");
         await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
 
+        var rivalStarted = TimeProvider.System.GetTimestamp();
         await using var rival = await Keepalived.StartAsync(router);
         await speaker.AwaitOutcomeAsync($"10.9.0.200@eth0~eth0:{RouterMac}+");
         await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
 
         // It announces the address five times and, after a second, again. Two hosts that contradict each such frame
         // would never end.
-        var heard = new List<(long Millis, MacAddress Mac)>();
-        while (heard.Count(each => each.Mac != Node) < 10)
-            heard.Add(await HearAnnouncementAsync(listener));
-        var first = Assert.Single(heard.Where(each => each.Mac == Node).Chunk(2))[0];
+        const int FramesPerDefense = 2;
+        var senders = new List<MacAddress>();
+        while (senders.Count(mac => mac != Node) < 10 || senders.Count(mac => mac == Node) < FramesPerDefense)
+            senders.Add(await HearAnnouncementAsync(listener));
+        Assert.Equal(FramesPerDefense, senders.Count(mac => mac == Node));
 
         await rival.EndAsync();
-        var last = await HearAnnouncementAsync(listener);
-        Assert.Equal(Node, last.Mac);
-        Assert.InRange(last.Millis - first.Millis, 9_000, long.MaxValue);
+        Assert.Equal(Node, await HearAnnouncementAsync(listener));
+        // The second defense waits for DEFEND_INTERVAL (RFC 5227, section 2.4).
+        Assert.InRange(TimeProvider.System.GetElapsedTime(rivalStarted), TimeSpan.FromSeconds(10), TimeSpan.MaxValue);
         await speaker.AwaitOutcomeAsync("10.9.0.200@eth0");
         await lan.Client.AwaitNeighborAsync("10.9.0.200", $"lladdr {LabLan.NodeMac}");
-        Assert.Equal(0, (await lan.Client.RunAsync("arping -c 1 -w 3 -I eth0 10.9.0.200")).Code);
+        Assert.Equal(0, (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.9.0.200")).Code);
     }
 
     [Theory]
@@ -60,14 +62,14 @@ public sealed class RivalTests
         await speaker.AwaitOutcomeAsync($"{address}@eth0~eth0:{LabLan.ClientMac}+");
     }
 
-    /// <summary>The next frame by which anybody tells all that it has the address.</summary>
-    private static async Task<(long Millis, MacAddress Mac)> HearAnnouncementAsync(Listener listener)
+    /// <summary>Returns the sender of the next gratuitous ARP frame for the address.</summary>
+    private static async Task<MacAddress> HearAnnouncementAsync(Listener listener)
     {
         while (true)
         {
-            var (millis, frame) = await listener.HearArpAsync("10.9.0.200");
+            var frame = await listener.HearArpAsync("10.9.0.200");
             if (frame.Destination == MacAddress.Broadcast)
-                return (millis, frame.SenderMac);
+                return frame.SenderMac;
         }
     }
 

@@ -46,6 +46,12 @@ internal sealed class Speaker : IAsyncDisposable
     public Task AwaitOutcomeAsync(string outcome) =>
         Host.HearAsync(line => line == $"outcome {outcome}");
 
+    /// <summary>Waits for the counters of the only address. A response is counted after it has been sent.</summary>
+    public Task AwaitCountersAsync(string address, int requests, int responses) => Wait.UntilAsync(
+        async () => (await AskAsync("counters"))
+            .StartsWith($"counter {address} {requests} {responses} ", StringComparison.Ordinal),
+        () => AskAsync("counters"));
+
     /// <summary>Asks for one line.</summary>
     public async Task<string> AskAsync(string question)
     {

@@ -71,7 +71,7 @@ public sealed class WrongFrameTests
         await SendAsync(sender, [.. Bytes(Request), .. new byte[18]]);
         await SendAsync(sender, Bytes(Solicitation with { LinkLayer = null }));
 
-        while ((await arp.HearArpAsync("10.9.0.200")).Frame.Destination != Client)
+        while ((await arp.HearArpAsync("10.9.0.200")).Destination != Client)
         {
         }
 

@@ -5,7 +5,7 @@ using Clarion.Primitives;
 
 namespace Clarion.LabHost;
 
-/// <summary>Prints every frame of a protocol that an interface receives: <c>frame MILLISECONDS HEX</c>.</summary>
+/// <summary>Prints every frame of a protocol that an interface receives: <c>frame HEX</c>.</summary>
 internal static class ListenVerb
 {
     /// <summary>All of IPv6: the tests look for what they want.</summary>
@@ -30,16 +30,12 @@ internal static class ListenVerb
     private static void Listen(PacketSocket socket, ReadinessWait wait)
     {
         var buffer = new byte[PacketSocket.FrameBytesMax];
-        var start = Instant.Now(TimeProvider.System);
         wait.Watch([socket]);
         while (true)
         {
             wait.Wait(timeoutMillis: 1_000);
             while (socket.TryReceive(buffer, out var length, out _))
-            {
-                var millis = (long)(Instant.Now(TimeProvider.System) - start).TotalMilliseconds;
-                Console.Out.WriteLine($"frame {millis} {Convert.ToHexStringLower(buffer.AsSpan(0, length))}");
-            }
+                Console.Out.WriteLine($"frame {Convert.ToHexStringLower(buffer.AsSpan(0, length))}");
         }
     }
 }
