@@ -80,6 +80,9 @@ public sealed partial class BfdTests
     {
         const string Spec = """, "bfdProfile": "usual" """;
         await using var node = await RoutedNode.StartAsync(router, ["bfd"], Spec);
+        // The first connection attempt may precede the router's start. A new session has no such error in its status.
+        await node.IsAsync("Established 0 Up");
+        await node.ConnectAsync(Spec);
         for (var i = 0; i < 5; i++)
         {
             await node.IsAsync("Established 0 Up");

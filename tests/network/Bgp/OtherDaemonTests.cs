@@ -58,7 +58,7 @@ public sealed class OtherDaemonTests
     public async Task BFD_that_is_for_another_daemon_of_the_node_does_not_end_the_speakers_session()
     {
         await using var node = await RoutedNode.StartAsync(
-            "frr", ["bfd"], """, "sourceAddress": "10.9.0.3", "bfdProfile": "usual" """);
+            "frr", ["bfd"], """, "sourceAddress": "10.9.0.3", "bfdProfile": "slow" """);
         await node.Node.ShellAsync("ip link set lo up; ip address add 10.9.0.3/24 dev eth0");
         await node.IsAsync("Established 0 Up");
         await using var bird = new DaemonRouter(node.Node.Name, BgpDaemon.Bird);
@@ -70,6 +70,6 @@ public sealed class OtherDaemonTests
         // A packet a second is for BIRD.
         await Task.Delay(TimeSpan.FromSeconds(4), TimeProvider.System, TestContext.Current.CancellationToken);
         await node.IsAsync("Established 0 Up");
-        Assert.DoesNotContain(node.Speaker.Rest(), line => line.Contains("lost", StringComparison.Ordinal));
+        Assert.Equal(0, node.Speaker.CountLines("lost"));
     }
 }

@@ -34,22 +34,21 @@ public sealed class ReturnPathTests
         await Wait.UntilAsync(
             async () => (await router.IpAsync($"route show {Service}")).Contains("10.9.0.2", StringComparison.Ordinal),
             () => Task.FromResult("the router has no route"));
-        Assert.False(await ReachesAsync(far));
+        Assert.False(await ReachesAsync(far, TimeSpan.FromSeconds(2)));
 
         await node.ShellAsync("for i in all eth0; do echo 2 > /proc/sys/net/ipv4/conf/$i/rp_filter; done");
-        Assert.True(await ReachesAsync(far));
-        routed.Speaker.Rest();
+        Assert.True(await ReachesAsync(far, Wait.Patience));
+        var warningCount = routed.Speaker.CountLines("may fail");
         await routed.ConnectAsync("");
         await routed.IsAsync("Established");
-        Assert.DoesNotContain(routed.Speaker.Rest(), line => line.Contains("may fail", StringComparison.Ordinal));
+        Assert.Equal(warningCount, routed.Speaker.CountLines("may fail"));
     }
 
-    private static async Task<bool> ReachesAsync(LabNode far)
+    private static async Task<bool> ReachesAsync(LabNode far, TimeSpan timeout)
     {
         using var client = await far.SocketAsync(IPAddress.Any);
         var connecting = client.ConnectAsync(IPAddress.Parse(Service), 80);
-        return await Task.WhenAny(
-            connecting, Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, TestContext.Current.CancellationToken))
-            == connecting && connecting.IsCompletedSuccessfully;
+        await Task.WhenAny(connecting, Task.Delay(timeout, TimeProvider.System, TestContext.Current.CancellationToken));
+        return connecting.IsCompletedSuccessfully;
     }
 }

@@ -82,10 +82,10 @@ public sealed class SessionOptionTests
         await left.SayAsync($"follow {Neighbor(2, Password("new"))}");
         await right.SayAsync($"follow {Neighbor(1, Password("new"))}");
         // Longer than the hold time: with one side alone the session is lost by then.
-        await Task.Delay(TimeSpan.FromSeconds(5), TimeProvider.System, TestContext.Current.CancellationToken);
+        await Task.Delay(TimeSpan.FromSeconds(11), TimeProvider.System, TestContext.Current.CancellationToken);
         await RoutedNode.IsAsync(left, "Established");
-        Assert.DoesNotContain(
-            left.Rest().Concat(right.Rest()), line => line.Contains("lost", StringComparison.Ordinal));
+        Assert.Equal(0, left.CountLines("lost"));
+        Assert.Equal(0, right.CountLines("lost"));
         await left.SayAsync($"follow {Neighbor(2, Password("newer"))}");
         await left.HearAsync(line => line.Contains("lost", StringComparison.Ordinal));
     }
@@ -114,8 +114,10 @@ public sealed class SessionOptionTests
         await lan.Client.ShellAsync("nft 'add table inet far; add chain inet far out { type filter hook output "
             + "priority 0; }; add rule inet far out tcp dport 179 ip ttl set 64'");
         await right.SayAsync($"peer {Neighbor(1, "")}");
-        Assert.Contains(
-            "closed the connection", await RoutedNode.IsAsync(right, "Active"), StringComparison.Ordinal);
+        await Wait.UntilAsync(
+            async () => (await RoutedNode.IsAsync(right, "Active"))
+                .Contains("closed the connection", StringComparison.Ordinal),
+            () => RoutedNode.IsAsync(right, ""));
         await lan.Client.ShellAsync("nft delete table inet far");
         await RoutedNode.IsAsync(right, "Established");
     }
@@ -133,6 +135,6 @@ public sealed class SessionOptionTests
     }
 
     private static string Neighbor(int number, string options) =>
-        $$"""{"myASN": 64500, "peerASN": 64500, "holdTime": "3s", "connectTime": "1s", """
+        $$"""{"myASN": 64500, "peerASN": 64500, "holdTime": "9s", "connectTime": "1s", """
         + $$""" "routerID": "10.9.0.{{3 - number}}", "peerAddress": "10.9.0.{{number}}"{{options}}}""";
 }

@@ -15,9 +15,7 @@ public sealed class BrokenLabTests
 
         await KillAsync(name, "controller");
 
-        Assert.Contains(
-            "controller exited unexpectedly with 137; the end of its log:\n{",
-            (await LabProgram.RunAsync(name, "status")).Output, StringComparison.Ordinal);
+        await AwaitAsync(name, "controller exited unexpectedly with 137; the end of its log:\n{");
         var add = LabProgram.RunAsync(name, "add");
         Assert.Equal(0, (await LabProgram.RunAsync(name, "status")).ExitCode);
         Assert.Equal(

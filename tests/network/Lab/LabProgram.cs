@@ -43,6 +43,14 @@ internal static partial class LabProgram
     public static Task<CommandResult> RunAsync(string name, params IEnumerable<string> words) =>
         Command(name, words).RunAsync(TestContext.Current.CancellationToken);
 
+    /// <summary>
+    /// Repeats a lab's <c>status</c> command until it names the node that replies to ARP. The command prints the lab's
+    /// latest sample, which has no node if the reply took over 200 ms.
+    /// </summary>
+    public static Task<string> AwaitOwnerAsync(Command status) => Eventually.HoldsAsync(
+        "the status names the node that replies to ARP", Patience, status.RunOrThrowAsync,
+        OwnerLine().IsMatch, TestContext.Current.CancellationToken);
+
     /// <summary>What there is of a lab on this machine; empty when nothing is left.</summary>
     public static async Task<string> TracesAsync(string name)
     {
@@ -92,6 +100,9 @@ internal static partial class LabProgram
                 await Command(name, "down").RunOrThrowAsync(TestContext.Current.CancellationToken);
         }
     }
+
+    [GeneratedRegex(@"answered by n\d")]
+    private static partial Regex OwnerLine();
 
     [GeneratedRegex("^t([0-9]+)x[0-9]+$")]
     private static partial Regex OwnerName();

@@ -22,8 +22,7 @@ public sealed class LeftoverTests
 
         foreach (var (name, running) in new[] { (first, next), (second, other) })
         {
-            var status = await LabProgram.RunAsync(name, "status");
-            Assert.Contains("answered by n", status.Output, StringComparison.Ordinal);
+            await LabProgram.AwaitOwnerAsync(LabProgram.Command(name, "status"));
             var down = await LabProgram.RunAsync(name, "down");
             Assert.Equal(($"lab '{name}' stopped\n", ""), (down.Output, down.Error));
             Assert.Equal(0, (await running.WaitAsync(TestContext.Current.CancellationToken)).ExitCode);
@@ -69,8 +68,7 @@ public sealed class LeftoverTests
 
         await using var next = await LabProgram.StayAsync(name);
 
-        Assert.Contains(
-            "answered by n", (await LabProgram.RunAsync(name, "status")).Output, StringComparison.Ordinal);
+        await LabProgram.AwaitOwnerAsync(LabProgram.Command(name, "status"));
         await LabProgram.RunAsync(name, "down");
         Assert.Equal("", await LabProgram.TracesAsync(name));
     }

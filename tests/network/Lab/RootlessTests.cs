@@ -21,7 +21,7 @@ public sealed class RootlessTests
         var kubeconfig = $"{user.Home}/.clarion/labs/{name}/kubeconfig";
 
         Assert.Contains($"export KUBECONFIG={kubeconfig}\n", lab.Output, StringComparison.Ordinal);
-        Assert.Matches(@"answered by n\d", await user.Lab(name, "status").RunOrThrowAsync(Cancel));
+        await LabProgram.AwaitOwnerAsync(user.Lab(name, "status"));
         Assert.Equal("n2 is powered off", await user.Lab(name, "crash", "n2").RunOrThrowAsync(Cancel));
         var services = await user.Run(user.ClarionExecutable, "services", "--kubeconfig", kubeconfig).RunAsync(Cancel);
         Assert.Contains("10.0.8.1", services.Output, StringComparison.Ordinal);

@@ -42,5 +42,5 @@ public sealed class RunningLabTests(SharedLab lab) : IClassFixture<SharedLab>
     }
 
     private static async Task AssertRunningAsync(string name) =>
-        Assert.Matches(@"answered by n\d", (await LabProgram.RunAsync(name, "status")).Output);
+        await LabProgram.AwaitOwnerAsync(LabProgram.Command(name, "status"));
 }

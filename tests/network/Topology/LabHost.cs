@@ -59,7 +59,15 @@ internal sealed class LabHost : IAsyncDisposable
         var rest = new List<string>();
         while (lines.Reader.TryRead(out var line))
             rest.Add(line);
+        seen.AddRange(rest);
         return rest;
+    }
+
+    /// <summary>Counts the output lines that contain a text, including lines that earlier waits skipped.</summary>
+    public int CountLines(string text)
+    {
+        Rest();
+        return seen.Count(line => line.Contains(text, StringComparison.Ordinal));
     }
 
     /// <summary>How long a processor has worked for it.</summary>

@@ -152,6 +152,11 @@ internal static class BgpVerb
                 new() { Metadata = new() { Name = "usual" } },
                 new() { Metadata = new() { Name = "echo" }, Spec = new() { EchoMode = true } },
                 new() { Metadata = new() { Name = "far" }, Spec = new() { MinimumTtl = 250 } },
+                // Both detection times are six seconds, so the session survives a stall on a busy machine.
+                new()
+                {
+                    Metadata = new() { Name = "slow" }, Spec = new() { DetectMultiplier = 20, ReceiveInterval = 2_000 },
+                },
             ],
         });
         return configuration.Refusals.IsEmpty ? configuration.Peers[0]

@@ -57,7 +57,8 @@ public sealed class ProxyTests
 
         await setup.Proxy.ApplyAsync([ToFront([], new(true, false, refuses))]);
 
-        Assert.Equal(expected, await setup.ProblemAsync());
+        var timeout = TimeSpan.FromSeconds(expected == SocketError.TimedOut ? 2 : 20);
+        Assert.Equal(expected, await setup.ProblemAsync(timeout));
     }
 
     private static ProxyFront ToFront(IReadOnlyList<ProxyTarget> targets, ProxyPolicy policy) =>
@@ -101,10 +102,10 @@ public sealed class ProxyTests
             return answers;
         }
 
-        public async Task<SocketError> ProblemAsync()
+        public async Task<SocketError> ProblemAsync(TimeSpan timeout)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-            limit.CancelAfter(TimeSpan.FromSeconds(2));
+            limit.CancelAfter(timeout);
             try
             {
                 using var reader = await PageReader.ConnectAsync(network.Client, Server, "/", limit.Token);
