@@ -6,16 +6,26 @@ namespace Clarion.Tests.Integration.Controller;
 /// <summary>Two controllers for the tests of one class, and a pool that was applied before they ran.</summary>
 public sealed class ControllerPairFixture : IAsyncLifetime
 {
-    public ControllerPair Pair { get; private set; } = null!;
+    private ControllerPair? pair;
+
+    /// <summary>The controllers. Skips the test if the Kubernetes binaries are missing.</summary>
+    public ControllerPair Pair
+    {
+        get
+        {
+            Assert.SkipWhen(pair is null, TestTools.KubernetesSkipReason);
+            return pair;
+        }
+    }
 
     public async ValueTask InitializeAsync()
     {
         if (!TestTools.TryFindKubernetes(out var programs))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        Pair = await ControllerPair.InstallAsync(programs, CancellationToken.None);
-        await Pair.Typed(ServiceLoad.CreatePool).RunOrThrowAsync(CancellationToken.None);
-        await Pair.StartAsync(CancellationToken.None);
+            return;
+        pair = await ControllerPair.InstallAsync(programs, CancellationToken.None);
+        await pair.Typed(ServiceLoad.CreatePool).RunOrThrowAsync(CancellationToken.None);
+        await pair.StartAsync(CancellationToken.None);
     }
 
-    public ValueTask DisposeAsync() => Pair?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => pair?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

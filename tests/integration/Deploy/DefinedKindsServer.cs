@@ -1,20 +1,33 @@
+using Clarion.Testing.Sources;
+
 namespace Clarion.Tests.Integration.Deploy;
 
 /// <summary>An API server with everything installed, and the example objects.</summary>
 public sealed class DefinedKindsServer : IAsyncLifetime
 {
+    private string? applied;
+
     public DeployServer Server { get; } = new();
 
-    /// <summary>What kubectl said about the examples.</summary>
-    public string Applied { get; private set; } = "";
+    /// <summary>kubectl's output for the examples. Skips the test if the Kubernetes binaries are missing.</summary>
+    public string Applied
+    {
+        get
+        {
+            Assert.SkipWhen(applied is null, TestTools.KubernetesSkipReason);
+            return applied;
+        }
+    }
 
     public async ValueTask InitializeAsync()
     {
         await Server.InitializeAsync();
+        if (!Server.IsRunning)
+            return;
         await Server.KubectlAsync("apply", "-k", "deploy/manifests");
         await Server.KubectlAsync("wait", "--for=condition=Established", "crd", "--all");
         const string folder = "tests/integration/Deploy/Examples";
-        Applied = await Server.KubectlAsync(
+        applied = await Server.KubectlAsync(
             "apply", "--validate=strict", "-f", $"{folder}/layer2.yaml", "-f", $"{folder}/bgp.yaml");
     }
 

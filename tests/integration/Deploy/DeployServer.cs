@@ -5,33 +5,54 @@ using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Deploy;
 
-/// <summary>A real API server with kubectl, whose definitions of kinds the tests here change.</summary>
+/// <summary>
+/// A real API server for tests that change CRDs. If the Kubernetes binaries are missing, its members skip the calling
+/// test. Initialization must not skip, because xUnit reports every exception of a fixture as a failure.
+/// </summary>
 public sealed class DeployServer : IAsyncLifetime
 {
     private LocalApiServer? local;
-    private string programs = "";
+    private HttpClient? api;
 
-    /// <summary>Speaks to the API server as an administrator.</summary>
-    public HttpClient Api { get; private set; } = null!;
+    /// <summary>Whether the Kubernetes binaries were found and the API server was started.</summary>
+    public bool IsRunning => local is not null;
+
+    /// <summary>A client with the administrator's credentials.</summary>
+    public HttpClient Api
+    {
+        get
+        {
+            Assert.SkipWhen(api is null, TestTools.KubernetesSkipReason);
+            return api;
+        }
+    }
+
+    private LocalApiServer Local
+    {
+        get
+        {
+            Assert.SkipWhen(local is null, TestTools.KubernetesSkipReason);
+            return local;
+        }
+    }
 
     public async ValueTask InitializeAsync()
     {
         if (!TestTools.TryFindKubernetes(out var folder))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        programs = folder;
+            return;
         // It looks for the pods of a webhook and finds none, instead of calling a ClusterIP that leads nowhere.
-        local = await LocalApiServer.StartAsync(programs, "--enable-aggregator-routing");
-        Api = new(new HttpClientHandler
+        local = await LocalApiServer.StartAsync(folder, "--enable-aggregator-routing");
+        api = new HttpClient(new HttpClientHandler
         {
             ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
         });
-        Api.BaseAddress = new(Address);
-        Api.DefaultRequestHeaders.Authorization = new("Bearer", LocalApiServer.AdminToken);
+        api.BaseAddress = new(Address);
+        api.DefaultRequestHeaders.Authorization = new("Bearer", LocalApiServer.AdminToken);
     }
 
     public async ValueTask DisposeAsync()
     {
-        Api?.Dispose();
+        api?.Dispose();
         if (local is not null)
             await local.DisposeAsync();
     }
@@ -39,16 +60,16 @@ public sealed class DeployServer : IAsyncLifetime
     /// <summary>Runs kubectl as an administrator, in the root of the checkout; it must succeed.</summary>
     /// <returns>What it wrote to standard output.</returns>
     public Task<string> KubectlAsync(params string[] arguments) => new Command(
-        Path.Combine(programs, "kubectl"),
+        Path.Combine(TestTools.Folder, "kubectl"),
         ["--server", Address, "--token", LocalApiServer.AdminToken, "--insecure-skip-tls-verify",
-            "--cache-dir", Path.Combine(local!.Folder, "kubectl"), .. arguments])
+            "--cache-dir", Path.Combine(Local.Folder, "kubectl"), .. arguments])
     {
         WorkingDirectory = LabFolder.Repository,
     }.RunOrThrowAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Runs helm as an administrator, for namespace metallb-system; it must succeed.</summary>
     public Task<string> HelmAsync(params string[] arguments) => new Command(
-        Path.Combine(programs, "helm"),
+        Path.Combine(TestTools.Folder, "helm"),
         ["-n", "metallb-system", "--kube-apiserver", Address, "--kube-token", LocalApiServer.AdminToken,
             "--kube-insecure-skip-tls-verify", .. arguments])
     {
@@ -63,7 +84,7 @@ public sealed class DeployServer : IAsyncLifetime
     }
 
     /// <summary>Returns the minor version of the API server, such as 34 for Kubernetes 1.34.</summary>
-    public Task<int> GetMinorVersionAsync() => local!.GetMinorVersionAsync(TestContext.Current.CancellationToken);
+    public Task<int> GetMinorVersionAsync() => Local.GetMinorVersionAsync(TestContext.Current.CancellationToken);
 
-    private string Address => $"https://127.0.0.1:{local!.Port}";
+    private string Address => $"https://127.0.0.1:{Local.Port}";
 }

@@ -39,7 +39,6 @@ public sealed class GatewaySchemaTests
         [MemberData(nameof(GatewayExample.Names), MemberType = typeof(GatewayExample))]
         public async Task An_object_is_judged_as_the_example_says(string about)
         {
-            Assert.SkipUnless(gateway.HasDefinitions, "Gateway API's experimental channel needs Kubernetes 1.32");
             var example = GatewayExample.Of(about);
             var answer = await gateway.Server.SendAsync(
                 HttpMethod.Post, $"/apis/{example.ApiVersion}/namespaces/default/{example.Plural}?dryRun=All",

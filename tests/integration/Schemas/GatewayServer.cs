@@ -1,25 +1,46 @@
+using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Deploy;
 
 namespace Clarion.Tests.Integration.Schemas;
 
-/// <summary>An API server with the kinds of the Gateway API.</summary>
+/// <summary>An API server with the CRDs of Gateway API's experimental channel.</summary>
 public sealed class GatewayServer : IAsyncLifetime
 {
-    public DeployServer Server { get; } = new();
+    private readonly DeployServer server = new();
+    private string? skipReason;
 
-    /// <summary>False for Kubernetes 1.31, which rejects the CEL rules of the experimental channel.</summary>
-    public bool HasDefinitions { get; private set; }
+    /// <summary>The API server. Skips the test if the CRDs could not be installed.</summary>
+    public DeployServer Server
+    {
+        get
+        {
+            if (skipReason is not null)
+                Assert.Skip(skipReason);
+            return server;
+        }
+    }
 
     public async ValueTask InitializeAsync()
     {
-        await Server.InitializeAsync();
-        HasDefinitions = await Server.GetMinorVersionAsync() >= 32;
-        if (!HasDefinitions)
+        if (TestTools.Find("gateway-api/experimental.yaml") is not { } definitions)
+        {
+            skipReason = TestTools.GatewayApiSkipReason;
             return;
-        // Created, not applied: the definitions are too long for the annotation of the latter.
-        await Server.KubectlAsync("create", "-f", GatewayDefinitions.PathOf("experimental"));
-        await Server.KubectlAsync("wait", "--for=condition=Established", "crd", "--all");
+        }
+
+        await server.InitializeAsync();
+        if (!server.IsRunning)
+            return;
+        if (await server.GetMinorVersionAsync() < 32)
+        {
+            skipReason = "Gateway API's experimental channel needs Kubernetes 1.32 or later for its CEL rules.";
+            return;
+        }
+
+        // The CRDs are too long for the annotation that "kubectl apply" writes.
+        await server.KubectlAsync("create", "-f", definitions);
+        await server.KubectlAsync("wait", "--for=condition=Established", "crd", "--all");
     }
 
-    public ValueTask DisposeAsync() => Server.DisposeAsync();
+    public ValueTask DisposeAsync() => server.DisposeAsync();
 }

@@ -27,9 +27,9 @@ internal static class ServerFolder
         {
             Directory.Delete(folder, recursive: true);
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Another run removes it at the same moment.
+            // Another run is removing the folder, or the folder belongs to another user.
         }
     }
 }
