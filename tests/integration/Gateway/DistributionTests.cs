@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
@@ -113,10 +111,7 @@ public sealed class DistributionTests : IDisposable
 
     private async Task<int> ListenAsync(SnapshotSource source)
     {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        var port = ((IPEndPoint)probe.LocalEndpoint).Port;
-        probe.Stop();
+        var port = FreePorts.Take(1)[0];
         _ = new SnapshotServer(source, port, TimeProvider.System, NullLogger.Instance).RunAsync(authority, Cancel);
         await Task.Yield();
         return port;

@@ -95,12 +95,14 @@ public sealed class FilterTests : ProxyTest
     [InlineData(2)]
     public async Task A_WebSocket_passes_both_ways_and_outlives_the_timeout_of_its_rule(int version)
     {
-        await ServeAsync(Rule() with { Timeout = TimeSpan.FromSeconds(3) });
+        // The handshake is subject to the timeout, so the timeout must be long enough for a busy machine.
+        var timeout = TimeSpan.FromSeconds(8);
+        await ServeAsync(Rule() with { Timeout = timeout });
         using var socket = new ClientWebSocket();
         socket.Options.HttpVersion = new(version, version == 1 ? 1 : 0);
         socket.Options.HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact;
         await socket.ConnectAsync(new($"ws://127.0.0.1:{Port}/"), Client, Cancel);
-        await Task.Delay(TimeSpan.FromSeconds(3.5), TimeProvider.System, Cancel);
+        await Task.Delay(timeout + TimeSpan.FromSeconds(0.5), TimeProvider.System, Cancel);
         for (var i = 0; i < 3; i++)
         {
             await socket.SendAsync(Encoding.ASCII.GetBytes($"message {i}"), WebSocketMessageType.Text, true, Cancel);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Gateway;
 
@@ -189,14 +190,21 @@ public sealed class ProxyTests : ProxyTest
     [Fact]
     public async Task A_request_that_has_begun_is_answered_by_a_proxy_that_ends()
     {
-        await ServeAsync(Rule());
+        var requestReceived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var echo = await Pod.StartAsync(async context =>
+        {
+            requestReceived.TrySetResult();
+            using var body = new StreamReader(context.Request.Body);
+            await context.Response.WriteAsync(await body.ReadToEndAsync(Cancel), Cancel);
+        });
+        await Proxy.ServeAsync(new RoutingSnapshot(
+            [PortWith(Rule())], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [echo.Endpoint] }));
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(IPAddress.Loopback, Port, Cancel);
         await using var stream = new NetworkStream(socket);
         await stream.WriteAsync(
-            "POST / HTTP/1.1\r\nHost: a.example\r\nContent-Length: 4\r\nx-answer: later\r\n\r\nbo"u8.ToArray(), Cancel);
-        // The pod has the beginning by then.
-        await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, Cancel);
+            "POST / HTTP/1.1\r\nHost: a.example\r\nContent-Length: 4\r\n\r\nbo"u8.ToArray(), Cancel);
+        await requestReceived.Task.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
         Proxy.BeginToEnd();
         Assert.True((await GetAsync("/")).Headers.ConnectionClose);
         var end = Proxy.StopAsync(Cancel);

@@ -3,11 +3,14 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Kubernetes.Informers;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Gateway;
 
 /// <summary>Tests that a weighted split spreads each backend's share over all of its endpoints.</summary>
+/// <remarks>The tests run alone, because the proxy ejects an endpoint if a connection takes over 250 ms.</remarks>
+[Collection(nameof(WholeProcess))]
 public sealed class WeightedSplitTests : ProxyTest
 {
     private const int EndpointsPerBackend = 5;

@@ -125,9 +125,10 @@ public abstract class AnnouncingTests(ServerFixture api)
     }
 
     [Fact]
-    public async Task Without_its_advertisement_a_Service_is_withdrawn_after_the_grace()
+    public async Task A_Service_stays_announced_if_its_advertisement_is_replaced_within_the_grace_period()
     {
         await using var cluster = await StartAsync("a");
+        cluster.OrphanGrace = TimeSpan.FromHours(1);
         await cluster.PoolAsync("first", "10.7.0.0/24");
         await cluster.AdvertiseAsync("all");
         await cluster.ServiceAsync("web", "10.7.0.1");
@@ -140,8 +141,20 @@ public abstract class AnnouncingTests(ServerFixture api)
         await cluster.ServiceAsync("more", "10.7.0.2");
         await speaker.AnnouncesAsync("10.7.0.1 10.7.0.2", Cancel);
         Assert.Equal(calls + 1, (await speaker.AnnouncerAsync()).CallCount);
+    }
 
-        await cluster.DeleteAsync("l2advertisements", "again");
+    [Fact]
+    public async Task A_Service_without_an_advertisement_is_withdrawn_after_the_grace_period()
+    {
+        await using var cluster = await StartAsync("a");
+        await cluster.PoolAsync("first", "10.7.0.0/24");
+        await cluster.AdvertiseAsync("all");
+        await cluster.ServiceAsync("web", "10.7.0.1");
+        var speaker = cluster.StartSpeaker("a");
+        await speaker.AnnouncesAsync("10.7.0.1", Cancel);
+
+        await cluster.DeleteAsync("l2advertisements", "all");
+
         await speaker.AnnouncesAsync("", Cancel);
     }
 

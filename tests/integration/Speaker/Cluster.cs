@@ -35,6 +35,9 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Where speakers keep the last state of the cluster; null: nowhere. It goes with this.</summary>
     public string? SnapshotFolder { get; set; }
 
+    /// <summary>The <see cref="SpeakerOptions.OrphanGrace"/> of the speakers that are started from now on.</summary>
+    public TimeSpan OrphanGrace { get; set; } = TimeSpan.FromSeconds(1);
+
     /// <summary>A cluster with these nodes, each Ready and with a Ready speaker's pod.</summary>
     public static async Task<Cluster> StartAsync(TestServer server, CancellationToken cancel, params string[] nodes)
     {
@@ -60,7 +63,7 @@ internal sealed class Cluster : IAsyncDisposable
         var options = new SpeakerOptions(new(NodeName(node)), $"speaker-{node}", Namespace)
         {
             LoadBalancerClass = $"test/{Namespace}",
-            OrphanGrace = TimeSpan.FromSeconds(1),
+            OrphanGrace = OrphanGrace,
             SnapshotFile = SnapshotFolder is null ? null : Path.Combine(SnapshotFolder, node),
         };
         var speaker = new RunningSpeaker(client, options, interfaces.IsEmpty ? ["eth0"] : interfaces);
@@ -104,10 +107,9 @@ internal sealed class Cluster : IAsyncDisposable
         SendAsync(HttpMethod.Delete, $"/api/v1/namespaces/{Namespace}/pods/speaker-{node}", null);
 
     /// <summary>Writes what a kubelet says of a speaker's pod.</summary>
-    public Task SetPodReadyAsync(string node, bool isReady, int restarts = 0, int sinceSeconds = 0)
+    public Task SetPodReadyAsync(string node, bool isReady, int restarts = 0)
     {
-        var changed = (TimeProvider.System.GetUtcNow() - TimeSpan.FromSeconds(sinceSeconds))
-            .ToString("yyyy-MM-ddTHH:mm:ssZ", null);
+        var changed = TimeProvider.System.GetUtcNow().ToString("yyyy-MM-ddTHH:mm:ssZ", null);
         var (status, ready) = isReady ? ("True", "true") : ("False", "false");
         var address = $"192.168.7.{node[0] - 'a' + 1}";
         return PatchAsync(Kinds.Pod, new(Namespace, $"speaker-{node}"), $$$$"""

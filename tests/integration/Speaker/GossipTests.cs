@@ -79,7 +79,12 @@ public abstract class GossipTests(ServerFixture api)
         await speaker.AnnouncesAsync(Address, Cancel);
 
         if (isReplaced)
+        {
             await cluster.DeletePodAsync(owner);
+            // Otherwise the speaker gives the API server only one second to report that the pod was deleted.
+            speaker.Time.Freeze();
+        }
+
         await speaker.StopAsync();
         Assert.Equal(isReplaced, !speaker.Gossip.HasSaidGoodbye);
     }

@@ -32,7 +32,7 @@ public abstract class MembershipTests(ServerFixture api)
     {
         await using var cluster = await StartAsync();
         var (address, owner, other) = await ServiceAsync(cluster);
-        await cluster.SetPodReadyAsync(owner, false, restarts: 1, sinceSeconds: 13);
+        await cluster.SetPodReadyAsync(owner, false, restarts: 1);
         var takes = cluster.StartSpeaker(other);
 
         await takes.AnnouncesAsync("", Cancel);

@@ -49,7 +49,9 @@ public sealed class WrongRouterTests
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Cancellation);
         }
 
-        Assert.Contains("nothing came from the peer for the hold time", Assert.Single(log.Texts(1371)));
+        // The session publishes its status before it logs the reason.
+        await log.UntilAsync(1371, "nothing came from the peer for the hold time", Cancellation);
+        Assert.Single(log.Texts(1371));
     }
 
     [Fact]

@@ -94,7 +94,7 @@ public sealed class ServerOutageTests(OwnApiServerFixture api) : IClassFixture<O
         await server.TerminateServerAsync();
 
         // Its connections stay open for a minute with silent watches; requests are refused, or answered with 503.
-        var refused = await follower.Client.CreateAsync(Kinds.ConfigMap, Map("x"), TimeSpan.FromSeconds(1), Cancel);
+        var refused = await follower.Client.CreateAsync(Kinds.ConfigMap, Map("x"), TimeSpan.FromSeconds(30), Cancel);
         Assert.True(refused.Error is { Reason: ApiErrorReason.Unreachable or ApiErrorReason.ServiceUnavailable });
         await server.KillServerAsync();
         await server.StartServerAsync();

@@ -80,7 +80,13 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task A_leader_that_cannot_reach_the_server_stops_before_another_begins()
     {
-        UseShortLease();
+        // These values tolerate a stall of five seconds, both before the outage and when the first leader stops.
+        options = options with
+        {
+            LeaseDuration = TimeSpan.FromSeconds(9),
+            RenewDeadline = TimeSpan.FromSeconds(6),
+            WriteTimeout = TimeSpan.FromSeconds(2),
+        };
         await using var proxy = TcpProxy.To(server.Port);
         await using var first = Stand("first", proxy.Port);
         await first.LeadsAsync(Cancel);
@@ -101,14 +107,13 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task A_connection_that_dies_silently_is_replaced_before_the_leader_must_stop()
     {
-        // As the controller has it: the time is that of the connection, which no option makes shorter.
-        options = options with
-        {
-            LeaseDuration = TimeSpan.FromSeconds(11),
-            RenewDeadline = TimeSpan.FromSeconds(8),
-            RetryPeriod = TimeSpan.FromSeconds(2),
-            WriteTimeout = TimeSpan.FromSeconds(2),
-        };
+        // The controller's renew deadline is checked by calculation, so that the speed of the machine does not matter.
+        // HttpClient checks each of the two ping limits once per second, and a failed renewal is retried early.
+        var controllerRenewDeadline = TimeSpan.FromSeconds(8);
+        options = options with { RetryPeriod = TimeSpan.FromSeconds(2), WriteTimeout = TimeSpan.FromSeconds(2) };
+        var detectionTime = ClientLimits.PingDelay + ClientLimits.PingTimeout + TimeSpan.FromSeconds(2);
+        Assert.InRange(detectionTime + (options.RetryPeriod / 4), TimeSpan.Zero, controllerRenewDeadline);
+
         await using var proxy = TcpProxy.To(server.Port);
         await using var leader = Stand("leader", proxy.Port);
         await leader.LeadsAsync(Cancel);
@@ -122,7 +127,13 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task A_leader_that_dies_is_followed_after_lease_and_write_time_out()
     {
-        UseShortLease();
+        // The test asserts only a lower bound. LeaderElectionOnScriptTests checks the exact times.
+        options = options with
+        {
+            LeaseDuration = TimeSpan.FromSeconds(3),
+            RenewDeadline = TimeSpan.FromSeconds(2),
+            WriteTimeout = TimeSpan.FromSeconds(0.5),
+        };
         await using var second = Stand("second");
         await second.LeadsAsync(Cancel);
         await second.StopAsync();
@@ -146,13 +157,15 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task A_leader_whose_lease_was_taken_stops_at_its_next_renewal_and_stands_again()
     {
-        UseShortLease();
+        options = options with { WriteTimeout = TimeSpan.FromSeconds(2) };
         await using var first = Stand("first");
         await first.LeadsAsync(Cancel);
         await HoldAsync("usurper");
         await first.EndedAsync(Cancel);
         Assert.False(first.Elector.IsLeader);
         Assert.Contains("usurper holds it", Assert.Single(first.Log.Texts(1032)), StringComparison.Ordinal);
+
+        await HoldAsync("usurper", leaseDuration: TimeSpan.FromSeconds(1));
         await first.LeadsAsync(Cancel);
         Assert.Equal(2, first.Terms.Count);
     }
@@ -206,16 +219,6 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         Assert.True(one.Elector.IsLeader ^ two.Elector.IsLeader);
     }
 
-    /// <summary>
-    /// Lets the Lease expire during a test. <see cref="LeaderElectionOnScriptTests"/> checks the exact times.
-    /// </summary>
-    private void UseShortLease() => options = options with
-    {
-        LeaseDuration = TimeSpan.FromSeconds(3),
-        RenewDeadline = TimeSpan.FromSeconds(2),
-        WriteTimeout = TimeSpan.FromSeconds(0.5),
-    };
-
     private Candidate Stand(string identity, int? port = null) =>
         new(server.Configuration(port), options with { Identity = identity });
 
@@ -233,12 +236,13 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     }
 
     /// <summary>Makes somebody the holder who will never renew.</summary>
-    private async Task HoldAsync(string identity)
+    private async Task HoldAsync(string identity, TimeSpan? leaseDuration = null)
     {
+        var seconds = (leaseDuration ?? options.LeaseDuration).TotalSeconds;
         var body = $$"""
             {"apiVersion":"coordination.k8s.io/v1","kind":"Lease",
              "metadata":{"name":"{{options.Lease.Name}}","namespace":"{{options.Lease.Namespace}}"},
-             "spec":{"holderIdentity":"{{identity}}","leaseDurationSeconds":{{options.LeaseDuration.TotalSeconds}} } }
+             "spec":{"holderIdentity":"{{identity}}","leaseDurationSeconds":{{seconds}} } }
             """;
         await admin.PutAsync(Kinds.Lease, options.Lease, body, Cancel);
     }
