@@ -81,8 +81,9 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
     /// <summary>Runs a line as the administrator types it; its output.</summary>
     protected Task<string> Type(string line) => Cluster.TypeAsync(line, Cancellation);
 
-    /// <summary>Applies objects.</summary>
-    protected Task<string> Apply(string yaml) => Type($"kubectl apply -f - <<'EOF'\n{yaml}\nEOF");
+    /// <summary>Applies objects. kubectl's built-in patch strategies need less CPU time than OpenAPI's.</summary>
+    protected Task<string> Apply(string yaml) =>
+        Type($"kubectl apply --openapi-patch=false -f - <<'EOF'\n{yaml}\nEOF");
 
     /// <summary>Asks the cluster until the answer is this.</summary>
     protected Task<string> Shows(string expected, string line, double seconds = 15) => Eventually.HoldsAsync(

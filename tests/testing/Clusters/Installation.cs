@@ -34,7 +34,9 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
     /// </summary>
     public async Task InstallAsync(CancellationToken cancellation)
     {
-        await cluster.TypeAsync($"kubectl apply -f {NamespaceManifest} -f {Manifest}", cancellation);
+        // Most tests apply the manifests again. Patching with OpenAPI schemas would add over 1 s of CPU time.
+        await cluster.TypeAsync(
+            $"kubectl apply --openapi-patch=false -f {NamespaceManifest} -f {Manifest}", cancellation);
         var pods = await WaitReadyAsync(cancellation);
         var restarted = pods.Where(pod => pod.Restarts > 0).Select(pod => pod.Name).ToList();
         if (restarted.Count > 0)
