@@ -79,7 +79,7 @@ gateway:
   enabled: false
   # Number of gateway controllers. All of them serve the proxies, and the leader writes to the API server.
   replicas: 2
-  # Evict one gateway controller at a time. The budget is omitted if the cluster has only one untainted node.
+  # Evict one gateway controller at a time. The budget is omitted unless two nodes accept the pods.
   podDisruptionBudget:
     enabled: true
   controller:

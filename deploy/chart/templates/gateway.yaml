@@ -237,22 +237,12 @@ spec:
             capabilities:
               drop: [ALL]
 {{- /*
-If only one node accepts the pods, the budget would block kubectl drain forever. Taints with the prefix
-node.kubernetes.io/ are temporary, so those nodes count. Without a cluster, lookup returns no nodes.
+Unless two nodes accept the pods, the budget would block kubectl drain forever.
+Without a cluster, as in "helm template", lookup returns no nodes.
 */}}
-{{- $usableNodes := 0 }}
-{{- range (lookup "v1" "Node" "" "").items }}
-{{- $isUsable := true }}
-{{- range (.spec | default dict).taints }}
-{{- if and (ne .effect "PreferNoSchedule") (not (hasPrefix "node.kubernetes.io/" .key)) }}
-{{- $isUsable = false }}
-{{- end }}
-{{- end }}
-{{- if $isUsable }}
-{{- $usableNodes = add1 $usableNodes }}
-{{- end }}
-{{- end }}
-{{- if and .Values.gateway.podDisruptionBudget.enabled (ne (int $usableNodes) 1) }}
+{{- $nodes := (lookup "v1" "Node" "" "").items }}
+{{- $acceptingNodeCount := include "clarion.countAcceptingNodes" (list $nodes .Values.gateway.controller) | int }}
+{{- if and .Values.gateway.podDisruptionBudget.enabled (or (not $nodes) (ge $acceptingNodeCount 2)) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

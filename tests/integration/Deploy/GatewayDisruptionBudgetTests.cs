@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using Clarion.Tests.Integration.Kubernetes;
+
+namespace Clarion.Tests.Integration.Deploy;
+
+/// <summary>Tests that the chart omits the gateway controller's budget where it would block every drain.</summary>
+[NeedsApiServer]
+public sealed class GatewayDisruptionBudgetTests(DeployServer server) : IClassFixture<DeployServer>
+{
+    private const string Worker = "{}";
+    private const string Infra = """{"metadata": {"labels": {"role": "infra"}}}""";
+    private const string Cordoned =
+        """{"spec": {"taints": [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}]}}""";
+    private const string Tainted = """{"spec": {"taints": [{"key": "team", "value": "a", "effect": "NoSchedule"}]}}""";
+    private const string SelectInfra = """{"nodeSelector": {"role": "infra"}}""";
+
+    [Theory]
+    [InlineData("{}", true, Worker, Worker)]
+    [InlineData("{}", true, Worker, Cordoned)]
+    [InlineData("{}", false, Worker)]
+    [InlineData("{}", false, Worker, Tainted)]
+    [InlineData(SelectInfra, false, Worker, Worker, Infra)]
+    [InlineData(SelectInfra, true, Worker, Infra, Infra)]
+    [InlineData("""{"tolerations": [{"operator": "Exists"}]}""", false, Tainted)]
+    [InlineData("""{"tolerations": [{"key": "team", "operator": "Exists"}]}""", true, Tainted, Tainted)]
+    [InlineData("""{"tolerations": [{"key": "team", "value": "a"}]}""", true, Worker, Tainted)]
+    [InlineData("""{"tolerations": [{"key": "team", "value": "b"}]}""", false, Worker, Tainted)]
+    [InlineData("""{"tolerations": [{"operator": "Exists", "effect": "NoExecute"}]}""", false, Worker, Tainted)]
+    public async Task The_budget_exists_only_if_two_nodes_accept_the_pods(
+        string controllerValues, bool hasBudget, params string[] nodes)
+    {
+        await server.SendAsync(HttpMethod.Delete, "/api/v1/nodes", "{}");
+        foreach (var (index, text) in nodes.Index())
+        {
+            var node = JsonNode.Parse(text)!;
+            node["metadata"] ??= new JsonObject();
+            node["metadata"]!["name"] = $"n{index}";
+            var created = await server.SendAsync(HttpMethod.Post, "/api/v1/nodes", node.ToJsonString());
+            Assert.Equal("Node", (string?)created["kind"]);
+        }
+
+        var manifest = await server.HelmAsync(
+            "template", "deploy/chart", "--dry-run=server", "--show-only=templates/gateway.yaml",
+            "--set=gateway.enabled=true", $"--set-json=gateway.controller={controllerValues}");
+
+        Assert.Equal(hasBudget, manifest.Contains("kind: PodDisruptionBudget", StringComparison.Ordinal));
+    }
+}
