@@ -31,7 +31,7 @@ internal static class Parser
     public static TimeSpan Duration(string text)
     {
         if (!GoDuration.TryParse(text, out var parsed))
-            throw new FormatException("is not a duration; use for example 500ms, 10s or 1m");
+            throw new FormatException("is not a duration; use for example 500ms, 10s or 1m30s");
         if (parsed.Nanoseconds < 0)
             throw new FormatException("is negative; use 0 or a positive duration");
         var duration = parsed.ToTimeSpan();

@@ -50,8 +50,10 @@ public readonly record struct GoDuration(long Nanoseconds)
         {
             if (!rest.StartsWith(name, StringComparison.Ordinal))
                 continue;
-            // The bound keeps the product within what a decimal holds.
-            nanoseconds = Math.Min(number, long.MaxValue) * length;
+            // The check precedes the multiplication, which could overflow even a decimal.
+            if (number > long.MaxValue / length)
+                return false;
+            nanoseconds = number * length;
             rest = rest[name.Length..];
             return true;
         }

@@ -20,16 +20,16 @@ public sealed class CommandLineTests
         "speaker --node-name n1 --ping-misses 2", "--ping-misses: '2' is not a whole number from 3 to 100")]
     [InlineData(
         "controller --orphan-grace soon",
-        "--orphan-grace: 'soon' is not a duration; use for example 500ms, 10s or 1m")]
+        "--orphan-grace: 'soon' is not a duration; use for example 500ms, 10s or 1m30s")]
     [InlineData(
         "controller --orphan-grace NaNs",
-        "--orphan-grace: 'NaNs' is not a duration; use for example 500ms, 10s or 1m")]
+        "--orphan-grace: 'NaNs' is not a duration; use for example 500ms, 10s or 1m30s")]
     [InlineData(
         "controller --orphan-grace 8760h1s",
         "--orphan-grace: '8760h1s' is longer than the maximum of 8760h")]
     [InlineData(
         "controller --orphan-grace 9999999h",
-        "--orphan-grace: '9999999h' is not a duration; use for example 500ms, 10s or 1m")]
+        "--orphan-grace: '9999999h' is not a duration; use for example 500ms, 10s or 1m30s")]
     [InlineData(
         "controller --orphan-grace=-1s", "--orphan-grace: '-1s' is negative; use 0 or a positive duration")]
     [InlineData(

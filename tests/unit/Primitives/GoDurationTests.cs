@@ -26,5 +26,7 @@ public sealed class GoDurationTests
     [InlineData("1.2.3s")]
     [InlineData("1d")]
     [InlineData("999999999h")]
+    [InlineData("99999999999999999h")]
+    [InlineData("99999999999999999999m")]
     public void Anything_else_is_none(string text) => Assert.False(GoDuration.TryParse(text, out _));
 }
