@@ -66,7 +66,8 @@ internal static class RuleLimits
     public static string? FindUnsupported(HttpRouteFilter filter) => filter switch
     {
         { Type: "ExternalAuth", ExternalAuth: not { Protocol: "HTTP" or "GRPC" } } =>
-            $"names no server for ExternalAuth (see the annotation {Annotations.ExternalAuth})",
+            $"has no valid server for ExternalAuth (the annotation {Annotations.ExternalAuth} must be "
+            + "http://SERVICE[.NAMESPACE][:PORT][/PATH] without a query, or grpc://SERVICE[.NAMESPACE]:PORT)",
         { ExternalAuth.ForwardBody.MaxSize: > ForwardBodyMax } =>
             $"has a filter ExternalAuth with forwardBody.maxSize above {ForwardBodyMax}",
         _ when ChangedBy(filter).FirstOrDefault(OfConnections.Contains) is { } name =>
