@@ -208,7 +208,9 @@ public sealed class LocalApiServer : TestServer
     private async Task<JsonNode> PostToEtcdAsync(string path, string json, CancellationToken cancellationToken)
     {
         using var content = new StringContent(json, Encoding.UTF8, new MediaTypeHeaderValue("application/json"));
-        using var response = await Administrator.PostAsync(
+        // etcd 3.4 rejects the administrator's bearer token, even though its authentication is disabled.
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var response = await client.PostAsync(
             new Uri($"http://127.0.0.1:{etcdPort}{path}"), content, cancellationToken);
         var body = await response.Content.ReadAsStringAsync(cancellationToken);
         return response.IsSuccessStatusCode

@@ -7,9 +7,27 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
 {
     private const string FromTheStart = "watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
 
-    /// <summary>Whether kube-apiserver can stream lists depends on its version and on the version of etcd.</summary>
+    /// <summary>
+    /// Whether kube-apiserver can stream lists depends on its version and on the version of etcd. Recent versions also
+    /// treat a watch without a resourceVersion as a streaming list.
+    /// </summary>
     public sealed class OnHub(HubFixture server) : WatchTests(server)
     {
+        [Fact]
+        public async Task A_watch_begins_with_what_is_there_and_goes_on_with_what_changes()
+        {
+            await CreateMapAsync("a");
+            using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true");
+            Assert.Equal("application/json", watch.ContentType);
+            var first = (await watch.NextAsync())!;
+            Assert.Equal("ADDED a", first.ToString());
+            Assert.Equal(("ConfigMap", "v1"), (first.At("kind"), first.At("apiVersion")));
+            await SetLabelAsync("a", "\"1\"");
+            await CreateMapAsync("b");
+            (await Api.DeleteAsync($"{ConfigMaps}/a")).Is(200);
+            Assert.Equal(["MODIFIED a", "ADDED b", "DELETED a"], Texts(await watch.NextAsync(3)));
+        }
+
         [Fact]
         public async Task A_watch_that_begins_with_the_list_marks_its_end()
         {
@@ -43,21 +61,6 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
     public sealed class OnApiServer(ApiServerFixture server) : WatchTests(server);
 
     [Fact]
-    public async Task A_watch_begins_with_what_is_there_and_goes_on_with_what_changes()
-    {
-        await CreateMapAsync("a");
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true");
-        Assert.Equal("application/json", watch.ContentType);
-        var first = (await watch.NextAsync())!;
-        Assert.Equal("ADDED a", first.ToString());
-        Assert.Equal(("ConfigMap", "v1"), (first.At("kind"), first.At("apiVersion")));
-        await SetLabelAsync("a", "\"1\"");
-        await CreateMapAsync("b");
-        (await Api.DeleteAsync($"{ConfigMaps}/a")).Is(200);
-        Assert.Equal(["MODIFIED a", "ADDED b", "DELETED a"], Texts(await watch.NextAsync(3)));
-    }
-
-    [Fact]
     public async Task A_watch_from_a_version_tells_exactly_what_came_after_it()
     {
         var version = (await CreateMapAsync("before")).At("metadata", "resourceVersion");
@@ -76,7 +79,7 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
     [Fact]
     public async Task With_a_selector_an_object_comes_and_goes_with_its_labels()
     {
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true&labelSelector=k%3D1");
+        using var watch = await WatchFromNowAsync("labelSelector=k%3D1");
         await CreateMapAsync("a");
         await SetLabelAsync("a", "\"1\"");
         (await Api.PatchAsync($"{ConfigMaps}/a", RawApi.Merge, """{"data":{"k":"2"}}""")).Is(200);
@@ -90,7 +93,7 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
     [Fact]
     public async Task One_object_can_be_watched_by_its_name()
     {
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true&fieldSelector=metadata.name%3Db");
+        using var watch = await WatchFromNowAsync("fieldSelector=metadata.name%3Db");
         await CreateMapAsync("a");
         await CreateMapAsync("b");
         Assert.Equal("ADDED b", (await watch.NextAsync())!.ToString());
@@ -110,14 +113,14 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
     [Fact]
     public async Task A_watch_ends_when_its_time_is_over()
     {
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true&timeoutSeconds=1");
+        using var watch = await WatchFromNowAsync("timeoutSeconds=1");
         Assert.Null(await watch.NextAsync());
     }
 
     [Fact]
     public async Task A_watch_may_be_asked_to_last_for_ever()
     {
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true&timeoutSeconds=2147483647");
+        using var watch = await WatchFromNowAsync("timeoutSeconds=2147483647");
         await CreateMapAsync("a");
         Assert.Equal("ADDED a", (await watch.NextAsync())!.ToString());
         await CreateMapAsync("b");
@@ -127,7 +130,7 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
     [Fact]
     public async Task A_write_that_was_only_tried_is_not_told()
     {
-        using var watch = await Api.WatchAsync($"{ConfigMaps}?watch=true");
+        using var watch = await WatchFromNowAsync();
         (await Api.PostAsync($"{ConfigMaps}?dryRun=All", """{"metadata":{"name":"a"}}""")).Is(201);
         await CreateMapAsync("b");
         Assert.Equal("ADDED b", (await watch.NextAsync())!.ToString());
@@ -145,6 +148,13 @@ public abstract class WatchTests(ServerFixture server) : Behaviour(server)
 
     private static IEnumerable<string> Texts(IEnumerable<WatchedEvent> events) =>
         events.Select(item => item.ToString());
+
+    /// <summary>Watches this test's ConfigMaps from their current resourceVersion.</summary>
+    private async Task<OpenedWatch> WatchFromNowAsync(string query = "")
+    {
+        var version = (await Api.GetAsync(ConfigMaps)).Is(200).At("metadata", "resourceVersion");
+        return await Api.WatchAsync($"{ConfigMaps}?watch=true&resourceVersion={version}&{query}");
+    }
 
     private async Task<Answer> SetLabelAsync(string name, string value) => (await Api.PatchAsync(
         $"{ConfigMaps}/{name}", RawApi.Merge, $$$$"""{"metadata":{"labels":{"k":{{{{value}}}}}}}""")).Is(200);
