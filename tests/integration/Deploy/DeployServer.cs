@@ -74,6 +74,8 @@ public sealed class DeployServer : IAsyncLifetime
             "--kube-insecure-skip-tls-verify", .. arguments])
     {
         WorkingDirectory = LabFolder.Repository,
+        // Ports are reused, so the default cache could contain the discovery document of an earlier API server.
+        Environment = new Dictionary<string, string> { ["KUBECACHEDIR"] = Path.Combine(Local.Folder, "kubectl") },
     }.RunOrThrowAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Applies the definitions of all kinds over whatever is there and waits until they serve.</summary>

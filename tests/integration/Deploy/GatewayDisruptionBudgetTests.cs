@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;
@@ -13,6 +14,16 @@ public sealed class GatewayDisruptionBudgetTests(DeployServer server) : IClassFi
         """{"spec": {"taints": [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}]}}""";
     private const string Tainted = """{"spec": {"taints": [{"key": "team", "value": "a", "effect": "NoSchedule"}]}}""";
     private const string SelectInfra = """{"nodeSelector": {"role": "infra"}}""";
+
+    /// <summary>Helm requires a CRD for every rendered object, but this test needs no schema.</summary>
+    private const string GatewayClassCrd = """
+        {"metadata": {"name": "gatewayclasses.gateway.networking.k8s.io",
+           "annotations": {"api-approved.kubernetes.io": "unapproved"}},
+         "spec": {"group": "gateway.networking.k8s.io", "scope": "Cluster",
+           "names": {"kind": "GatewayClass", "plural": "gatewayclasses"},
+           "versions": [{"name": "v1", "served": true, "storage": true,
+             "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}
+        """;
 
     [Theory]
     [InlineData("{}", true, Worker, Worker)]
@@ -29,6 +40,12 @@ public sealed class GatewayDisruptionBudgetTests(DeployServer server) : IClassFi
     public async Task The_budget_exists_only_if_two_nodes_accept_the_pods(
         string controllerValues, bool hasBudget, params string[] nodes)
     {
+        await server.SendAsync(
+            HttpMethod.Post, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", GatewayClassCrd);
+        await Eventually.HoldsAsync(
+            "the API server lists GatewayClass in its discovery document", TimeSpan.FromSeconds(60),
+            _ => server.KubectlAsync("api-resources", "--api-group=gateway.networking.k8s.io", "-o", "name"),
+            names => names.Length > 0, TestContext.Current.CancellationToken);
         await server.SendAsync(HttpMethod.Delete, "/api/v1/nodes", "{}");
         foreach (var (index, text) in nodes.Index())
         {
