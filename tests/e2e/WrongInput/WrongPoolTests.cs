@@ -22,10 +22,10 @@ public sealed class WrongPoolTests(ClusterFixture fixture) : WrongInputTest(fixt
     [Theory]
     [InlineData("[10.89.0.250-10.89.0.252]", "spec.addresses[0]", "overlap")]
     [InlineData("[]", "spec.addresses", "")]
-    [InlineData("[10.99.0.9-10.99.0.1]", "spec.addresses[0]", "10.99.0.9-10.99.0.1")]
-    [InlineData("[10.99.0.0/24, 10.98.0.0/33]", "spec.addresses[1]", "10.98.0.0/33")]
-    [InlineData("[\"10.99.0.1-fd99::9\"]", "spec.addresses[0]", "10.99.0.1-fd99::9")]
-    [InlineData("[the-lan]", "spec.addresses[0]", "the-lan")]
+    [InlineData("[10.99.0.9-10.99.0.1]", "spec.addresses[0]", "must not be after its last")]
+    [InlineData("[10.99.0.0/24, 10.98.0.0/33]", "spec.addresses[1]", "must be a prefix such as 192.0.2.0/24")]
+    [InlineData("[\"10.99.0.1-fd99::9\"]", "spec.addresses[0]", "must be IPv4, or both IPv6")]
+    [InlineData("[the-lan]", "spec.addresses[0]", "both ends of a range must be addresses")]
     public async Task A_wrong_pool_is_refused_alone_with_its_field_and_the_reason(
         string addresses, string field, string reason)
     {
