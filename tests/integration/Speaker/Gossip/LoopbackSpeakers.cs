@@ -58,9 +58,10 @@ internal sealed class LoopbackSpeakers : IDisposable
 
     public static NodeName NameOf(int i) => new($"node-{i}");
 
-    /// <summary>Starts them, and gives each an address.</summary>
+    /// <summary>Starts the speakers and gives each an address. Skips the test if they cannot send pings.</summary>
     public void Start()
     {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Pings need root for raw sockets. Run the tests with sudo.");
         Run(seconds: 5);
         for (var i = 0; i < Loops.Count; i++)
             Told[i].Enqueue(new MembershipInput.Claiming([new(IpFamily.IPv4, (UInt128)(100 + i))]));
