@@ -63,21 +63,30 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
     }
 
     [Fact]
-    public async Task Only_connections_through_a_drained_node_break_also_if_all_speakers_are_replaced_meanwhile()
+    public async Task A_drain_breaks_only_rehashed_connections_and_lasts_while_all_speakers_are_replaced()
     {
         await Announce("Cluster", AllNodes);
         var (opened, broken) = await TrafficWhile(async () =>
         {
             await Type($"clarion drain {N2}");
             await Leads(Service, $"{N1} {N3}");
-            await ReplaceSpeakers();
-            await Leads(Service, $"{N1} {N3}");
-            await Type($"clarion undrain {N2}");
-            await Leads(AllNodes);
         });
         Assert.Equal(0, opened.Refused);
-        // A third of them went through it.
-        Assert.InRange(broken, 0, BusyCount / 2);
+        // The router uses hash-threshold ECMP (RFC 2992, section 2.2), and FRR does not sort its next hops. Removing
+        // the second of three moves a third of the flows, and removing another moves half. The margin is six sigma.
+        var tolerance = 6 * Math.Sqrt(BusyCount * 0.5 * 0.5);
+        Assert.InRange(broken, 0, (BusyCount * 0.5) + tolerance);
+
+        await KeepsEveryRouteWhile(async () =>
+        {
+            await ReplaceSpeakers();
+            await Leads(Service, $"{N1} {N3}");
+        });
+
+        await using var afterUndrain = NewConnections.Open(Far, Service);
+        await Type($"clarion undrain {N2}");
+        await Leads(AllNodes);
+        Assert.Equal(0, (await afterUndrain.EndAsync()).Refused);
     }
 
     [Fact]
