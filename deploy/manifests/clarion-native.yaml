@@ -1732,6 +1732,291 @@ spec:
     subresources:
       status: {}
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: speakerreports.clarion-lb.dev
+  labels:
+    app: metallb
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: clarion-lb.dev
+  names:
+    kind: SpeakerReport
+    listKind: SpeakerReportList
+    plural: speakerreports
+    singular: speakerreport
+  scope: Namespaced
+  conversion:
+    strategy: None
+  versions:
+  - name: v1alpha1
+    served: true
+    storage: true
+    additionalPrinterColumns:
+    - name: Pod
+      type: string
+      jsonPath: ".speaker.pod"
+    - name: Version
+      type: string
+      jsonPath: ".speaker.version"
+    - name: Age
+      type: date
+      jsonPath: ".metadata.creationTimestamp"
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          bgp:
+            type: object
+            properties:
+              sessions:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    address:
+                      type: string
+                      description: "The address and port of the peer or, for a discovered peer, the interface name."
+                    bfd:
+                      type: string
+                      description: "The BFD session state: Up, Init, Down or AdminDown. It is absent if BFD is not running."
+                    error:
+                      type: string
+                      description: "Why the session is down. It is absent in the other states."
+                    families:
+                      type: array
+                      items:
+                        type: string
+                      description: "The negotiated address families: IPv4, IPv6 or both."
+                    localAddress:
+                      type: string
+                      description: "The local address of the session. It is absent unless the session is established."
+                    omittedPrefixes:
+                      type: integer
+                      format: int32
+                      description: "The number of prefix entries that were left out because of the size limit."
+                    peer:
+                      type: string
+                      description: "The name of the BGPPeer."
+                    routes:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          asPath:
+                            type: array
+                            items:
+                              type: integer
+                              format: int64
+                              minimum: 0
+                              maximum: 4294967295
+                            description: "The AS_PATH. It is empty for an iBGP peer."
+                          communities:
+                            type: array
+                            items:
+                              type: string
+                            description: "The standard and large communities."
+                          extendedCommunities:
+                            type: array
+                            items:
+                              type: string
+                            description: "The extended communities, each as 16 hexadecimal digits."
+                          localPref:
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 4294967295
+                            description: "The LOCAL_PREF attribute. It is absent if it was not sent."
+                          med:
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 4294967295
+                            description: "The MULTI_EXIT_DISC attribute. It is absent if it was not sent."
+                          nextHop:
+                            type: string
+                            description: "The next hop."
+                          prefixes:
+                            type: array
+                            items:
+                              type: string
+                            description: "The prefixes in CIDR notation. Consecutive host routes are written as a range, such as 192.0.2.1-192.0.2.9."
+                      description: "The routes that were sent to the peer, grouped by their path attributes."
+                    state:
+                      type: string
+                      description: "Established, Connecting (no attempt has failed yet) or Down. The states of RFC 4271 are not reported, because they change with every connection attempt."
+                    warning:
+                      type: string
+                      description: "Why traffic may fail although the session is established. It is absent if no problem is known."
+                description: "One entry for each BGPPeer that selects the node, sorted by name."
+            description: "The node's BGP sessions and the routes that were sent."
+          host:
+            type: object
+            properties:
+              gateways:
+                type: array
+                items:
+                  type: string
+                description: "The gateway addresses of the node's routes, sorted."
+              interfaces:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    addresses:
+                      type: array
+                      items:
+                        type: string
+                      description: "The addresses with their prefix lengths, such as 192.0.2.11/24. Link-local addresses are left out."
+                    hasCarrier:
+                      type: boolean
+                      description: "Whether the interface is up and has a carrier."
+                    mac:
+                      type: string
+                      description: "The MAC address. It is absent if the interface is not an Ethernet interface."
+                    name:
+                      type: string
+                      description: "The interface name."
+                    unusableReason:
+                      type: string
+                      description: "The reason code that explains why the speaker does not announce on the interface. It is absent if the interface is usable."
+                description: "The interfaces, sorted by name. The loopback interface and the interfaces of pods are left out."
+              omittedInterfaces:
+                type: integer
+                format: int32
+                description: "The number of interfaces that were left out because of the size limit."
+              problems:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    detail:
+                      type: string
+                      description: "The location and the value of the setting."
+                    reason:
+                      type: string
+                      description: "The reason code, such as StrictArpOff."
+                description: "The node settings that interfere with layer 2 announcements."
+            description: "The node's interfaces, gateways and kernel settings."
+          layer2:
+            type: object
+            properties:
+              addresses:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    address:
+                      type: string
+                      description: "The load balancer IP."
+                    conflicts:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          interface:
+                            type: string
+                            description: "The interface on which the other host was detected."
+                          isDefended:
+                            type: boolean
+                            description: "Whether the other host appeared after the IP was announced. The IP then stays announced."
+                          isNode:
+                            type: boolean
+                            description: "Whether the other host is a cluster node. The IP is then announced despite the conflict."
+                          mac:
+                            type: string
+                            description: "The MAC address of the other host."
+                      description: "The other hosts that use the IP."
+                    interfaces:
+                      type: array
+                      items:
+                        type: string
+                      description: "The interfaces on which the node replies for the IP. The list is empty if the node does not reply."
+                    unusableInterfaces:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: "The interface name."
+                          reason:
+                            type: string
+                            description: "The reason code, such as Missing or NotRunning."
+                      description: "The interfaces that an L2Advertisement lists for the IP but that the node cannot use."
+                description: "The load balancer IPs that the node owns, sorted."
+              omittedAddresses:
+                type: integer
+                format: int32
+                description: "The number of IPs that were left out because of the size limit."
+            description: "The IPs that the node announces with ARP and NDP."
+          membership:
+            type: object
+            properties:
+              omittedPeers:
+                type: integer
+                format: int32
+                description: "The number of monitored nodes that were left out because of the size limit."
+              peers:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    isIcmpBlocked:
+                      type: boolean
+                      description: "Whether the node's speaker is reachable by gossip while the node does not reply to ICMP probes."
+                    isKernelDead:
+                      type: boolean
+                      description: "Whether the node's kernel has stopped replying to probes, and not only its speaker."
+                    node:
+                      type: string
+                      description: "The name of the node."
+                    status:
+                      type: string
+                      description: "The membership status: Unknown, Present, Silent, SpeakerGone, Leaving, Gone or Unheard. Gone means that the node is dead."
+                description: "The nodes that the speaker monitors, sorted by name."
+              phase:
+                type: string
+                description: "The node's connection to the other nodes: Syncing, Connected or Isolated."
+            description: "The other nodes, as the failure detector observes them."
+          speaker:
+            type: object
+            properties:
+              isKubeProxyUnhealthy:
+                type: boolean
+                description: "Whether the health endpoint of the node's kube-proxy reports that its rules are out of date."
+              notReadyReason:
+                type: string
+                description: "Why the speaker is not ready. It is absent if the speaker is ready."
+              pod:
+                type: string
+                description: "The name of the speaker's pod. The report is outdated once that pod no longer exists."
+              podUid:
+                type: string
+                description: "The UID of the speaker's pod. It is absent if the speaker has not found its pod."
+              version:
+                type: string
+                description: "The Clarion version of the speaker."
+            description: "The speaker that wrote the report."
+          stableFlows:
+            type: object
+            properties:
+              isEnabled:
+                type: boolean
+                description: "Whether the speaker runs with stable flows enabled."
+            description: "The node's support for stable flows."
+          apiVersion:
+            type: string
+            description: "The group and version of this object, for example metallb.io/v1beta1."
+          kind:
+            type: string
+            description: "The kind of this object."
+          metadata:
+            type: object
+        description: "SpeakerReport contains what the speaker on one node observes. It is named after the node, and the speaker writes it only when the content changes. The controller and the CLI derive the health of each load balancer IP from it."
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -1842,6 +2127,9 @@ rules:
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
     verbs: [patch]
+  - apiGroups: [clarion-lb.dev]
+    resources: [speakerreports]
+    verbs: [get, list, watch]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [config]
@@ -1902,6 +2190,9 @@ rules:
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
     verbs: [patch]
+  - apiGroups: [clarion-lb.dev]
+    resources: [speakerreports]
+    verbs: [get, list, watch, create, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

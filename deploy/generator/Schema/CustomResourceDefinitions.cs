@@ -9,8 +9,6 @@ namespace Clarion.Manifests.Schema;
 /// </summary>
 internal static class CustomResourceDefinitions
 {
-    private const string Group = "metallb.io";
-
     public static IReadOnlyList<JsonObject> GenerateAll()
     {
         var assembly = typeof(CustomResourceAttribute).Assembly;
@@ -34,14 +32,14 @@ internal static class CustomResourceDefinitions
             ["kind"] = "CustomResourceDefinition",
             ["metadata"] = new JsonObject
             {
-                ["name"] = $"{attribute.Plural}.{Group}",
+                ["name"] = $"{attribute.Plural}.{attribute.Group}",
                 ["labels"] = new JsonObject { ["app"] = "metallb" },
                 // Keep the CRDs on helm uninstall, because deleting them would also delete the pools.
                 ["annotations"] = new JsonObject { ["helm.sh/resource-policy"] = "keep" },
             },
             ["spec"] = new JsonObject
             {
-                ["group"] = Group,
+                ["group"] = attribute.Group,
                 ["names"] = CreateNames(attribute),
                 ["scope"] = "Namespaced",
                 ["conversion"] = CreateConversion(versions),
@@ -83,7 +81,8 @@ internal static class CustomResourceDefinitions
         if (columns.Count > 0)
             version["additionalPrinterColumns"] = new JsonArray([.. columns.Select(CreateColumn)]);
         version["schema"] = new JsonObject { ["openAPIV3Schema"] = schemaWriter.CreateRootSchema(type) };
-        version["subresources"] = new JsonObject { ["status"] = new JsonObject() };
+        if (type.GetProperty("Status") is not null)
+            version["subresources"] = new JsonObject { ["status"] = new JsonObject() };
         return version;
     }
 

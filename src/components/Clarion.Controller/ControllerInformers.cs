@@ -2,6 +2,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Reports;
 using Clarion.Api.Vocabulary;
 using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
@@ -23,6 +24,7 @@ internal sealed class ControllerInformers
         var ownScope = new InformerScope(ownNamespace);
         SpeakerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.SpeakerPodSelector }, time, logger);
+        SpeakerReports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, ownScope, time, logger);
         CreateStateInformer = () =>
             new Informer<ConfigurationState>(client, Kinds.ConfigurationState, ownScope, time, logger);
         GossipSecret = new Informer<Secret>(
@@ -51,6 +53,12 @@ internal sealed class ControllerInformers
 
     public Informer<Pod> SpeakerPods { get; }
 
+    /// <summary>
+    /// Gets the informer for the speakers' reports. It never syncs if the CRD or the permission is missing, so nothing
+    /// may wait for it.
+    /// </summary>
+    public Informer<SpeakerReport> SpeakerReports { get; }
+
     public Informer<Secret> GossipSecret { get; }
 
     public ConfigurationInformers Configuration { get; }
@@ -65,5 +73,5 @@ internal sealed class ControllerInformers
     public IEnumerable<IInformer> Required =>
         [Services, Namespaces, Nodes, Configuration.Hosts.EndpointSlices, .. Configuration.All];
 
-    public IEnumerable<IInformer> All => [.. Required, EndpointSlices, SpeakerPods, GossipSecret];
+    public IEnumerable<IInformer> All => [.. Required, EndpointSlices, SpeakerPods, SpeakerReports, GossipSecret];
 }

@@ -36,6 +36,9 @@ internal static partial class Log
     [LoggerMessage(1330, LogLevel.Warning, "Cannot write the status object of {Service}, retrying: {Error}")]
     public static partial void StatusWriteFailed(ILogger logger, ServiceName service, string error);
 
+    [LoggerMessage(1329, LogLevel.Warning, "Cannot write SpeakerReport {Name}, retrying: {Error}")]
+    public static partial void ReportWriteFailed(ILogger logger, string name, string error);
+
     [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy reports that it is unhealthy; check its log")]
     public static partial void KubeProxyUnhealthy(ILogger logger);
 }

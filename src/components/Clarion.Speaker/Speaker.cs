@@ -79,6 +79,12 @@ public sealed class Speaker : IDisposable
     /// <summary>The effective configuration, or null before the initial sync.</summary>
     internal Configuration? Configuration => configurations.IsSynced ? configurations.Current : null;
 
+    /// <summary>Whether this node's kube-proxy reports that its rules are out of date.</summary>
+    internal bool IsKubeProxyUnhealthy => Volatile.Read(ref health)?.IsKubeProxyUnhealthy == true;
+
+    /// <summary>Called when the membership changes. It must not block. Set it before <see cref="RunAsync"/>.</summary>
+    internal Action? OnMembershipChanged { get; set; }
+
     /// <summary>The meter for the speaker's metrics.</summary>
     public Meter Meter { get; } = new("Clarion.Speaker");
 
@@ -194,6 +200,7 @@ public sealed class Speaker : IDisposable
                 informers, configurations, planConsumers, gossip, options, time, logger)
             {
                 GetHealth = () => Volatile.Read(ref health),
+                OnMembershipChanged = OnMembershipChanged,
             };
             Volatile.Write(ref planningLoop, speakerLoop);
             await speakerLoop.RunAsync(cancellationToken);

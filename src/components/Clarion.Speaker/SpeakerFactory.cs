@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
@@ -9,7 +10,9 @@ using Clarion.Speaker.Flows;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
 using Clarion.Speaker.Layer2.Conflicts;
+using Clarion.Speaker.Layer2.Reporting;
 using Clarion.Speaker.Observers;
+using Clarion.Speaker.Reporting;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker;
@@ -46,7 +49,8 @@ public static class SpeakerFactory
                 time, loggers.CreateLogger<Layer2Announcer>(), onOutcome),
             (informers, hasCarrier) => new GossipThread(
                 options, new GossipKeys(informers.UserGossipSecret, informers.ManagedGossipSecret).Read, hasCarrier,
-                time, loggers.CreateLogger(LoggerName)));
+                time, loggers.CreateLogger(LoggerName)),
+            linkMonitor);
         speaker.AddLoop(new Hosting.Loops.HostedLoop("links", linkMonitor.RunAsync) { StopsLast = true });
         return speaker;
     }
@@ -60,7 +64,8 @@ public static class SpeakerFactory
         TimeProvider time,
         ILoggerFactory loggers,
         Func<ClusterInformers, AnnouncerFactory> createAnnouncerFactory,
-        GossipFactory createGossip)
+        GossipFactory createGossip,
+        LinkMonitor? linkMonitor = null)
     {
         var logger = loggers.CreateLogger(LoggerName);
         var informers = new ClusterInformers(client, options, time, loggers);
@@ -97,6 +102,10 @@ public static class SpeakerFactory
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
         speaker.AddLoop("node health", new NodeHealthMonitor(layer2, speaker.SetHealth, time, logger).RunAsync);
+        var buildReport = CreateReportBuilder(speaker, layer2, gossip, bgp, flows, linkMonitor, time);
+        var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger);
+        speaker.OnMembershipChanged = reportWriter.Signal;
+        speaker.AddLoop("speaker report", reportWriter.RunAsync);
         if (options.SnapshotFile is { } file)
         {
             var owner = $"Clarion {options.Version}, {options.Namespace}/{options.Pod} on {options.Node} "
@@ -105,6 +114,36 @@ public static class SpeakerFactory
         }
 
         return speaker;
+    }
+
+    /// <summary>Returns a function that builds the speaker's report, or returns null before the initial sync.</summary>
+    private static Func<SpeakerReport?> CreateReportBuilder(
+        Speaker speaker,
+        Layer2Protocol layer2,
+        IGossip gossip,
+        BgpProtocol bgp,
+        StableFlows? flows,
+        LinkMonitor? linkMonitor,
+        TimeProvider time)
+    {
+        var hostSection = new HostSectionBuilder(layer2, linkMonitor, time);
+        var layer2Section = new Layer2SectionBuilder(layer2);
+        var membershipSection = new MembershipSectionBuilder(gossip);
+        var bgpSection = new BgpSectionBuilder(bgp, time);
+        var flowsSection = new StableFlowsSectionBuilder(flows);
+        return () => speaker.Configuration is null ? null : new SpeakerReport
+        {
+            Speaker = new SpeakerSection
+            {
+                NotReadyReason = speaker.NotReadyReason,
+                IsKubeProxyUnhealthy = speaker.IsKubeProxyUnhealthy,
+            },
+            Host = hostSection.Build(),
+            Layer2 = layer2Section.Build(),
+            Membership = membershipSection.Build(),
+            Bgp = bgpSection.Build(),
+            StableFlows = flowsSection.Build(),
+        };
     }
 }
 

@@ -85,6 +85,9 @@ internal sealed class SpeakerLoop : IDisposable
     /// <summary>Returns this node's current health, or null if it is not known yet.</summary>
     public Func<PlacementInput.HealthUpdated?> GetHealth { get; init; } = () => null;
 
+    /// <summary>Called after a new membership snapshot has been applied. It must not block.</summary>
+    public Action? OnMembershipChanged { get; init; }
+
     /// <summary>Whether the first plan has been computed from the initial sync.</summary>
     public bool HasInitialPlan => Volatile.Read(ref hasInitialPlan);
 
@@ -130,6 +133,7 @@ internal sealed class SpeakerLoop : IDisposable
         var newInputs = inputSource.Drain();
         inputs.AddRange(newInputs);
         memberDiscovery.Update();
+        var previousMembership = ownership.Membership;
         ObserveGossip();
         // While other nodes may have taken over this node's addresses, announcements and planning are suspended and the
         // inputs stay queued.
@@ -139,6 +143,8 @@ internal sealed class SpeakerLoop : IDisposable
         tracker.Handle(newInputs, ownership.ClusterState.ReadyNodes, now);
         PublishPlan();
         claimPublisher.OnAnnounced(Instant.Now(time));
+        if (!ReferenceEquals(previousMembership, ownership.Membership))
+            OnMembershipChanged?.Invoke();
     }
 
     private void ObserveGossip()

@@ -9,6 +9,7 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Reports;
 
 namespace Clarion.Api;
 
@@ -39,6 +40,7 @@ namespace Clarion.Api;
 [JsonSerializable(typeof(ObjectList<BfdProfile>))]
 [JsonSerializable(typeof(ObjectList<ServiceL2Status>))]
 [JsonSerializable(typeof(ObjectList<ServiceBgpStatus>))]
+[JsonSerializable(typeof(ObjectList<SpeakerReport>))]
 [JsonSerializable(typeof(ObjectList<GatewayClass>))]
 [JsonSerializable(typeof(ObjectList<Gateway>))]
 [JsonSerializable(typeof(ObjectList<HttpRoute>))]

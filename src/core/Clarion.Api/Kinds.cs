@@ -8,6 +8,7 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Reports;
 
 namespace Clarion.Api;
 
@@ -154,6 +155,10 @@ public static class Kinds
     public static ObjectKind<ServiceBgpStatus> ServiceBgpStatus => field ??= new(
         MetalLbGroup, "v1beta1", "ServiceBGPStatus", "servicebgpstatuses", true,
         ApiJson.Default.ServiceBgpStatus, ApiJson.Default.ObjectListServiceBgpStatus);
+
+    public static ObjectKind<SpeakerReport> SpeakerReport => field ??= new(
+        "clarion-lb.dev", "v1alpha1", "SpeakerReport", "speakerreports", true,
+        ApiJson.Default.SpeakerReport, ApiJson.Default.ObjectListSpeakerReport);
 
     private static ObjectKind<StreamRoute> CreateStreamRouteKind(string kind, string plural) => new(
         GatewayGroup, "v1", kind, plural, true, ApiJson.Default.StreamRoute, ApiJson.Default.ObjectListStreamRoute)

@@ -1,5 +1,10 @@
 using System.Text;
 using Clarion.Flows.Planning;
+using Clarion.Health.Addresses;
+using Clarion.Health.Bgp;
+using Clarion.Health.General;
+using Clarion.Health.Layer2;
+using Clarion.Health.Membership;
 using Clarion.Inspection.Findings;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Validation;
@@ -78,7 +83,28 @@ internal static class ReasonPage
             `clarion status`, `clarion warnings` and `clarion explain` detect these problems in addition to the
             problems that the controller and the speakers report.
             """, FindingReasons.Catalog);
+        AppendHealthSections(page);
         return page.ToString();
+    }
+
+    private static void AppendHealthSections(StringBuilder page)
+    {
+        AppendSection(page, "Health", """
+            These reasons explain the [health](../concepts/health.md) of a load balancer IP. They appear in the
+            `clarion-lb.dev/Healthy` condition of a Service, in Events, in metrics and in the CLI.
+            """, HealthReasons.Catalog);
+        AppendSection(page, "Health: addresses", """
+            These health findings concern the IPs that Services have or request.
+            """, AddressHealthReasons.Catalog);
+        AppendSection(page, "Health: layer 2", """
+            These health findings concern ARP and NDP announcements.
+            """, Layer2HealthReasons.Catalog);
+        AppendSection(page, "Health: failure detection", """
+            These health findings concern the probes and the gossip between nodes.
+            """, MembershipHealthReasons.Catalog);
+        AppendSection(page, "Health: BGP", """
+            These health findings concern BGP sessions and routes.
+            """, BgpHealthReasons.Catalog);
     }
 
     private static void AppendSection<TReason>(

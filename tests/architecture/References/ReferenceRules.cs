@@ -20,6 +20,11 @@ internal static class ReferenceRules
         ["Clarion.Flows"] = ["Clarion.Primitives"],
         ["Clarion.Neighbors"] = ["Clarion.Primitives"],
         ["Clarion.Routing"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Model"],
+        ["Clarion.Health"] =
+        [
+            "Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Membership", "Clarion.Placement",
+            "Clarion.Neighbors", "Clarion.Flows",
+        ],
     };
 
     public static readonly IReadOnlyDictionary<string, string[]> Platform = new Dictionary<string, string[]>
@@ -36,7 +41,7 @@ internal static class ReferenceRules
         ["Clarion.Inputs"] =
         [
             "Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Ipam", "Clarion.Membership",
-            "Clarion.Placement", "Clarion.Flows", "Clarion.Kubernetes", "Clarion.Hosting",
+            "Clarion.Placement", "Clarion.Flows", "Clarion.Health", "Clarion.Kubernetes", "Clarion.Hosting",
         ],
     };
 

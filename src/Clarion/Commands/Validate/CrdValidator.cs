@@ -22,7 +22,8 @@ internal sealed class CrdValidator
         using var stream = typeof(CrdValidator).Assembly.GetManifestResourceStream(CrdResourceName)!;
         var documents = YamlText.ParseAll(new StreamReader(stream).ReadToEnd(), out var error);
         Invariant.Check(error is null, $"Cannot parse the embedded CRDs: {error}");
-        foreach (var spec in documents.Select(document => document.Root?["spec"]).OfType<JsonObject>())
+        var specs = documents.Select(document => document.Root?["spec"]).OfType<JsonObject>();
+        foreach (var spec in specs.Where(spec => spec.GetString("group") == Group))
         {
             foreach (var version in spec.GetArray("versions").EnumerateObjects())
             {

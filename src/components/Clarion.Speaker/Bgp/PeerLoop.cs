@@ -217,6 +217,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             Parameters = machine.Parameters,
             Messages = machine.Counts,
             AdvertisedRouteCount = machine.AdvertisedRouteCount,
+            SentRoutes = machine.SentRoutes,
             ReceivedRouteCount = machine.ReceivedRouteCount,
             Bfd = bfdBinding.State,
             BfdStatistics = bfdBinding.Statistics,

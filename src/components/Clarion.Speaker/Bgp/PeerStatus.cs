@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Bfd;
+using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
 using Clarion.Model.Peers;
 using Clarion.Speaker.Bfd;
@@ -34,6 +35,9 @@ internal sealed record PeerStatus(string Peer, string Address, PeerState State)
     public MessageCounts? Messages { get; init; }
 
     public int AdvertisedRouteCount { get; init; }
+
+    /// <summary>The routes that were sent in this session. It is the same instance until they change.</summary>
+    public IReadOnlyList<KeyValuePair<Prefix, RouteAttributes>> SentRoutes { get; init; } = [];
 
     public long ReceivedRouteCount { get; init; }
 

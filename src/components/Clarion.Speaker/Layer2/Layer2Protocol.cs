@@ -87,6 +87,9 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     /// <summary>The addresses that are actually announced on the network.</summary>
     public AnnouncerView AnnouncerView => announcer.View;
 
+    /// <summary>The node settings that interfere with layer 2 announcements.</summary>
+    public IReadOnlyList<HostFinding> HostFindings => hostReporter.Findings;
+
     /// <summary>The announcements that the planner has assigned to this node.</summary>
     public LocalAnnouncements Announcements => Volatile.Read(ref announcements) ?? LocalAnnouncements.None;
 

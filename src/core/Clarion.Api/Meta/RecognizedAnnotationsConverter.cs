@@ -19,7 +19,7 @@ public sealed class RecognizedAnnotationsConverter : JsonConverter<IReadOnlyDict
             reader.Read();
             if (reader.TokenType != JsonTokenType.String)
                 throw new JsonException($"The value of annotation \"{name}\" must be a string.");
-            if (Annotations.HasClarionOrMetalLbPrefix(name))
+            if (Annotations.HasClarionOrMetalLbPrefix(name) || ForeignAnnotations.FindProduct(name) is not null)
             {
                 annotations ??= new Dictionary<string, string>(StringComparer.Ordinal);
                 annotations[name] = reader.GetString()!;

@@ -1,15 +1,18 @@
 namespace Clarion.Api.Schema;
 
 /// <summary>
-/// Marks a record as one version of a custom resource in the <c>metallb.io</c> group. The CRD generator derives the
-/// schema from the record. The other attributes in this namespace add the constraints that C# types cannot express, and
-/// the XML summaries become the descriptions.
+/// Marks a record as one version of a custom resource. The CRD generator derives the schema from the record. The other
+/// attributes in this namespace add the constraints that C# types cannot express, and the XML summaries become the
+/// descriptions.
 /// </summary>
 /// <param name="version">The API version, for example <c>v1beta1</c>.</param>
 /// <param name="plural">The resource name in API paths, for example <c>ipaddresspools</c>.</param>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class CustomResourceAttribute(string version, string kind, string plural) : Attribute
 {
+    /// <summary>The API group.</summary>
+    public string Group { get; init; } = "metallb.io";
+
     public string Version { get; } = version;
 
     public string Kind { get; } = kind;

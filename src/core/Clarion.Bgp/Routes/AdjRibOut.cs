@@ -21,9 +21,17 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
     private readonly Queue<IpFamily> pendingRefreshBegins = new();
     private readonly Queue<IpFamily> pendingRefreshEnds = new();
     private IReadOnlyDictionary<Prefix, RouteAttributes>? desired;
+    private KeyValuePair<Prefix, RouteAttributes>[]? sent;
 
     /// <summary>The number of routes advertised to the peer.</summary>
     public int Count => advertised.Count;
+
+    /// <summary>A snapshot of the routes that were sent. It is the same instance until an UPDATE is written.</summary>
+    public IReadOnlyList<KeyValuePair<Prefix, RouteAttributes>> Sent => sent ??=
+    [
+        .. advertised.Where(route => route.Value is not null)
+            .Select(route => KeyValuePair.Create(route.Key, route.Value!)),
+    ];
 
     /// <summary>
     /// Replaces the set of routes that the peer should have. Routes of other families are skipped, as are routes with
@@ -101,6 +109,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
                 advertised[prefix] = batch.Attributes;
         }
 
+        sent = null;
         batch.SentCount += count;
         if (batch.SentCount == batch.Prefixes.Length)
             batches.Dequeue();

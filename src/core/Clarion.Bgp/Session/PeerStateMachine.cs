@@ -1,4 +1,5 @@
 using Clarion.Bgp.Messages;
+using Clarion.Bgp.Routes;
 
 namespace Clarion.Bgp.Session;
 
@@ -91,6 +92,10 @@ public sealed class PeerStateMachine
 
     /// <summary>The number of routes currently advertised to the peer.</summary>
     public int AdvertisedRouteCount => EstablishedConnection?.AdvertisedRoutes?.Count ?? 0;
+
+    /// <summary>An immutable snapshot of the routes that were sent in this session, with their attributes.</summary>
+    public IReadOnlyList<KeyValuePair<Prefix, RouteAttributes>> SentRoutes =>
+        EstablishedConnection?.AdvertisedRoutes?.Sent ?? [];
 
     /// <summary>The number of route advertisements received in this session, including repeated ones.</summary>
     public long ReceivedRouteCount => EstablishedConnection?.ReceivedRouteCount ?? 0;

@@ -61,6 +61,22 @@ public sealed record ClusterState
     internal ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>> ServicesByAddress { get; init; } =
         ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>>.Empty;
 
+    /// <summary>
+    /// Creates a snapshot from a complete list of inputs, as a newly started speaker would. It has no ready nodes.
+    /// </summary>
+    public static ClusterState Create(IEnumerable<PlacementInput> inputs)
+    {
+        var update = new ClusterStateUpdate(Empty);
+        foreach (var input in inputs)
+            update.Apply(input);
+        var cluster = update.ToClusterState();
+        return cluster with
+        {
+            L2Rules = new OrphanTracker<L2Rule>(TimeSpan.Zero, state => state.L2Rules).Initialize(cluster),
+            BgpRules = new OrphanTracker<BgpRule>(TimeSpan.Zero, state => state.BgpRules).Initialize(cluster),
+        };
+    }
+
     /// <summary>Returns a copy of the snapshot with a different set of ready nodes.</summary>
     /// <param name="readyNodes">The nodes that can announce.</param>
     /// <param name="silentNodes">The ready nodes that keep their addresses but must not be assigned new ones.</param>

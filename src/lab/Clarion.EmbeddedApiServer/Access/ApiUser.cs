@@ -103,7 +103,7 @@ internal static class Authorizer
         ["selfsubjectaccessreviews", "selfsubjectrulesreviews", "selfsubjectreviews"];
 
     private static readonly string[] ReportingResources =
-        ["events", "leases", "servicel2statuses", "servicebgpstatuses", "configurationstates"];
+        ["events", "leases", "servicel2statuses", "servicebgpstatuses", "configurationstates", "speakerreports"];
 
     /// <summary>Returns whether a role permits a verb on a resource.</summary>
     /// <param name="resource">The plural resource name, optionally followed by a slash and a subresource.</param>

@@ -1,0 +1,49 @@
+using Clarion.Api.Core;
+using Clarion.Api.Discovery;
+using Clarion.Api.Reports;
+using Clarion.Health;
+using Clarion.Model.Services;
+using Clarion.Model.Tracking;
+using Clarion.Placement.Cluster;
+
+namespace Clarion.Inputs;
+
+/// <summary>Builds the input of <see cref="HealthEvaluator"/> for the controller and the CLI.</summary>
+public static class HealthInputReader
+{
+    /// <param name="loadBalancerClass">The class of the managed Services. Empty selects those without a class.</param>
+    /// <param name="services">The Services. Those that Clarion does not manage are ignored.</param>
+    /// <param name="speakerPods">The speaker pods, without the pods of the other components.</param>
+    public static HealthInput Read(
+        Configuration configuration,
+        string loadBalancerClass,
+        IEnumerable<Service> services,
+        IEnumerable<EndpointSlice> slices,
+        IReadOnlyList<Node> nodes,
+        IReadOnlyList<Pod> speakerPods,
+        IReadOnlyList<SpeakerReport> reports)
+    {
+        var slicesByService = slices.ToLookup(FactsReader.GetServiceName);
+        var managed = (
+            from service in services
+            where service.Spec.Type == "LoadBalancer" && ServiceParser.IsManaged(service, loadBalancerClass)
+            let request = ServiceParser.Parse(service)
+            select new ManagedService(service, request, [.. slicesByService[request.Name]])).ToList();
+        var converter = new PlacementInputs(loadBalancerClass, EligibilityOptions.FromPods(speakerPods));
+        var cluster = ClusterState.Create(
+        [
+            new PlacementInput.ConfigurationUpdated(configuration),
+            .. nodes.Select(node => new PlacementInput.NodeUpdated(FactsReader.Read(node, converter.Eligibility))),
+            .. managed.SelectMany(service => service.Slices)
+                .Select(slice => new PlacementInput.EndpointsUpdated(FactsReader.Read(slice)!)),
+            .. managed.Select(service => converter.FromService(service.Resource, service.Request)),
+        ]);
+        return new HealthInput(cluster)
+        {
+            Services = managed,
+            Nodes = nodes,
+            SpeakerPods = speakerPods,
+            Reports = reports,
+        };
+    }
+}

@@ -1,0 +1,52 @@
+using Clarion.Api.Meta;
+using Clarion.Api.Schema;
+
+namespace Clarion.Api.Reports;
+
+/// <summary>
+/// SpeakerReport contains what the speaker on one node observes. It is named after the node, and the speaker writes it
+/// only when the content changes. The controller and the CLI derive the health of each load balancer IP from it.
+/// </summary>
+[CustomResource("v1alpha1", "SpeakerReport", "speakerreports", Group = "clarion-lb.dev")]
+[PrinterColumn(1, "Pod", "string", ".speaker.pod")]
+[PrinterColumn(2, "Version", "string", ".speaker.version")]
+[PrinterColumn(3, "Age", "date", ".metadata.creationTimestamp")]
+public sealed record SpeakerReport() : ApiObject("clarion-lb.dev/v1alpha1", "SpeakerReport")
+{
+    /// <summary>The speaker that wrote the report.</summary>
+    public SpeakerSection Speaker { get; init => field = value ?? new(); } = new();
+
+    /// <summary>The node's interfaces, gateways and kernel settings.</summary>
+    public HostSection Host { get; init => field = value ?? new(); } = new();
+
+    /// <summary>The IPs that the node announces with ARP and NDP.</summary>
+    public Layer2Section Layer2 { get; init => field = value ?? new(); } = new();
+
+    /// <summary>The other nodes, as the failure detector observes them.</summary>
+    public MembershipSection Membership { get; init => field = value ?? new(); } = new();
+
+    /// <summary>The node's BGP sessions and the routes that were sent.</summary>
+    public BgpSection Bgp { get; init => field = value ?? new(); } = new();
+
+    /// <summary>The node's support for stable flows.</summary>
+    public StableFlowsSection StableFlows { get; init => field = value ?? new(); } = new();
+}
+
+/// <summary>The identity and readiness of the speaker that wrote a report.</summary>
+public sealed record SpeakerSection
+{
+    /// <summary>The name of the speaker's pod. The report is outdated once that pod no longer exists.</summary>
+    public string Pod { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The UID of the speaker's pod. It is absent if the speaker has not found its pod.</summary>
+    public string? PodUid { get; init; }
+
+    /// <summary>The Clarion version of the speaker.</summary>
+    public string Version { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Why the speaker is not ready. It is absent if the speaker is ready.</summary>
+    public string? NotReadyReason { get; init; }
+
+    /// <summary>Whether the health endpoint of the node's kube-proxy reports that its rules are out of date.</summary>
+    public bool IsKubeProxyUnhealthy { get; init; }
+}

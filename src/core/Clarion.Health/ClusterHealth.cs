@@ -1,0 +1,66 @@
+using Clarion.Health.Facts;
+using Clarion.Model.Services;
+
+namespace Clarion.Health;
+
+/// <summary>The result of <see cref="HealthEvaluator.Evaluate"/>.</summary>
+/// <param name="Addresses">The verdict for each assigned load balancer IP.</param>
+/// <param name="Services">The verdict for each managed LoadBalancer Service, including those without an IP.</param>
+/// <param name="Nodes">What is known about each node.</param>
+/// <param name="ClusterFindings">The findings about nodes, peers and the configuration, root cause first.</param>
+/// <param name="Unchecked">One sentence for each check that could not be made.</param>
+public sealed record ClusterHealth(
+    IReadOnlyDictionary<IpAddress, AddressHealth> Addresses,
+    IReadOnlyDictionary<ServiceName, ServiceHealth> Services,
+    IReadOnlyDictionary<NodeName, ObservedNode> Nodes,
+    ImmutableArray<HealthFinding> ClusterFindings,
+    ImmutableArray<string> Unchecked)
+{
+    /// <summary>Returns every finding of the cluster, the Services and the IPs once, root cause first.</summary>
+    public ImmutableArray<HealthFinding> GetAllFindings() => HealthEvaluator.Sort(
+        ClusterFindings.Concat(Services.Values.OrderBy(service => service.Name).SelectMany(service => service.Findings))
+            .Distinct());
+}
+
+/// <summary>The verdict for one load balancer IP.</summary>
+/// <param name="Findings">The findings, root cause first. Unless the IP is Healthy, the first one explains why.</param>
+/// <param name="Services">The Services that use the IP, sorted.</param>
+/// <param name="Layer2Nodes">The nodes that report replying to ARP or NDP requests for the IP, sorted.</param>
+/// <param name="BgpNodes">The nodes that report having sent a route for the IP to a peer, sorted.</param>
+public sealed record AddressHealth(
+    IpAddress Address,
+    HealthState State,
+    ImmutableArray<HealthFinding> Findings,
+    ImmutableArray<ServiceName> Services,
+    ImmutableArray<NodeName> Layer2Nodes,
+    ImmutableArray<NodeName> BgpNodes)
+{
+    /// <summary>Whether any node reports announcing the IP with either protocol.</summary>
+    public bool IsAnnounced => !Layer2Nodes.IsEmpty || !BgpNodes.IsEmpty;
+}
+
+/// <summary>The verdicts of a Service's IPs, without the findings about other Services that share them.</summary>
+/// <param name="State">Down if every IP is down for this Service or there is no IP. Otherwise, the worst state.</param>
+/// <param name="Findings">The findings, root cause first.</param>
+/// <param name="Addresses">The verdicts of the IPs, in the order of the Service's status.</param>
+public sealed record ServiceHealth(
+    ServiceName Name,
+    HealthState State,
+    ImmutableArray<HealthFinding> Findings,
+    ImmutableArray<AddressHealth> Addresses);
+
+/// <summary>The health of an IP or a Service, from the best to the worst. The names are metric label values.</summary>
+public enum HealthState
+{
+    /// <summary>A node announces the IP, and no rule has found a problem.</summary>
+    Healthy,
+
+    /// <summary>No problem is known, but a fact is missing that is needed to decide whether the IP works.</summary>
+    Unknown,
+
+    /// <summary>Some traffic may fail, or a configured protection is not in effect.</summary>
+    Degraded,
+
+    /// <summary>No traffic can reach an endpoint.</summary>
+    Down,
+}

@@ -1,0 +1,86 @@
+using Clarion.Api.Core;
+using Clarion.Api.Meta;
+using Clarion.Api.Reports;
+using Clarion.Api.Vocabulary;
+using Clarion.Membership;
+
+namespace Clarion.Health.Facts;
+
+/// <summary>
+/// Decides which reports are current. Reports have no heartbeat, so a stale one is recognized from the state of its
+/// pod, the state of its node and the reports of the other speakers.
+/// </summary>
+public static class NodeObserver
+{
+    /// <summary>Returns every node, sorted by name.</summary>
+    public static ImmutableArray<ObservedNode> Observe(
+        IEnumerable<Node> nodes, IEnumerable<Pod> speakerPods, IEnumerable<SpeakerReport> reports)
+    {
+        var podsByNode = speakerPods.ToLookup(pod => pod.Spec.NodeName);
+        var reportsByNode = reports.ToLookup(report => report.Metadata.Name);
+        var observed = nodes
+            .Select(node => Observe(
+                node, [.. podsByNode[node.Metadata.Name]], reportsByNode[node.Metadata.Name].FirstOrDefault()))
+            .OrderBy(node => node.Name)
+            .ToList();
+        var votes = (
+            from node in observed
+            from peer in node.Report?.Membership.Peers ?? []
+            select new Vote(node.Name, new NodeName(peer.Node), peer.Status)).ToLookup(vote => vote.Target);
+        return [.. observed.Select(node => ApplyVotes(node, votes))];
+    }
+
+    private static ObservedNode Observe(Node node, List<Pod> pods, SpeakerReport? report)
+    {
+        var author = pods.Find(pod => pod.Metadata.Name == report?.Speaker.Pod
+            && (report.Speaker.PodUid is null || report.Speaker.PodUid == pod.Metadata.Uid));
+        var pod = author ?? pods.MaxBy(candidate => IsReady(candidate.Status.Conditions));
+        return new ObservedNode(node, pod, report, GetState());
+
+        ReportState GetState()
+        {
+            if (pod is null)
+                return ReportState.NoSpeaker;
+            if (!IsReady(node.Status.Conditions))
+                return ReportState.NodeNotReady;
+            if (!IsReady(pod.Status.Conditions))
+                return pods.TrueForAll(IsStopped) ? ReportState.SpeakerStopped : ReportState.SpeakerNotReady;
+            if (report is null)
+                return ReportState.Missing;
+            return author is null ? ReportState.Outdated : ReportState.Current;
+        }
+    }
+
+    private static ObservedNode ApplyVotes(ObservedNode node, ILookup<NodeName, Vote> votes)
+    {
+        // Two nodes that report each other as failed were both alive when they lost contact: the network is split.
+        var failures = votes[node.Name]
+            .Where(vote => vote.IsFailure
+                && !votes[vote.Voter].Any(reverse => reverse.Voter == node.Name && reverse.IsFailure))
+            .ToList();
+        if (failures.Count == 0)
+            return node;
+
+        // The last report of a failed node still lists the nodes that failed with it as present.
+        var refutations = votes[node.Name].Count(vote => vote.Status == nameof(MemberStatus.Present)
+            && !votes[vote.Voter].Any(other => other.IsFailure));
+        if (failures.Count <= refutations)
+            return node;
+        if (failures.Exists(vote => vote.Status == nameof(MemberStatus.Gone)))
+            return node with { State = ReportState.NodeDead };
+        return node.Pod is null ? node : node with { State = ReportState.SpeakerStopped };
+    }
+
+    private static bool IsReady(IReadOnlyList<Condition>? conditions) =>
+        conditions?.Any(condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True }) == true;
+
+    private static bool IsStopped(Pod pod) => pod.Status.Phase is "Pending" or "Failed" or "Succeeded"
+        || pod.Status.ContainerStatuses?.Any(container => container.State?.Waiting is not null) == true;
+
+    /// <summary>The status that one node reports for another.</summary>
+    private sealed record Vote(NodeName Voter, NodeName Target, string Status)
+    {
+        public bool IsFailure =>
+            Status is nameof(MemberStatus.Gone) or nameof(MemberStatus.SpeakerGone) or nameof(MemberStatus.Leaving);
+    }
+}

@@ -1,0 +1,82 @@
+using Clarion.Api.Reports;
+using Clarion.Model.Peers;
+using Clarion.Model.Tracking;
+using Clarion.Placement.Cluster;
+
+namespace Clarion.Health.Facts;
+
+/// <summary>The input of one evaluation, indexed for the health rules.</summary>
+internal sealed class ObservedCluster
+{
+    public ObservedCluster(HealthInput input)
+    {
+        Input = input;
+        Nodes = NodeObserver.Observe(input.Nodes, input.SpeakerPods, input.Reports);
+        NodesByName = Nodes.ToDictionary(node => node.Name);
+        Reporting = [.. Nodes.Where(node => node.Report is not null).Select(node => (node, node.Report!))];
+        var runningNodes = Nodes.Where(node => node.Report is not null || node.IsUnobserved);
+        State = input.Cluster.WithReadyNodes([.. runningNodes.Select(node => node.Name)], []);
+        PeersByName = Configuration.Peers.DistinctBy(peer => peer.Name).ToDictionary(peer => peer.Name);
+        Services =
+            [.. input.Services.Select(service => new ObservedService(service, State)).OrderBy(service => service.Name)];
+    }
+
+    public HealthInput Input { get; }
+
+    /// <summary>The placement facts. The ready nodes are those on which a speaker may be running.</summary>
+    public ClusterState State { get; }
+
+    public Configuration Configuration => State.Configuration;
+
+    /// <summary>The active BGPPeers.</summary>
+    public IReadOnlyDictionary<string, Peer> PeersByName { get; }
+
+    /// <summary>All nodes, sorted by name.</summary>
+    public ImmutableArray<ObservedNode> Nodes { get; }
+
+    public IReadOnlyDictionary<NodeName, ObservedNode> NodesByName { get; }
+
+    /// <summary>The nodes that have a current report, each with that report, sorted by name.</summary>
+    public ImmutableArray<(ObservedNode Node, SpeakerReport Report)> Reporting { get; }
+
+    /// <summary>The managed LoadBalancer Services, sorted by name.</summary>
+    public ImmutableArray<ObservedService> Services { get; }
+
+    /// <summary>Computes the facts of each assigned IP in turn, so that they need not all be in memory.</summary>
+    public IEnumerable<AddressFacts> GetAddresses()
+    {
+        var owners = GetOwners().ToLookup(entry => entry.Address, entry => entry.Owner);
+        var sessions = (
+            from entry in Reporting
+            from session in entry.Report.Bgp.Sessions
+            where session.State == BgpSessionReport.Established
+            select new SessionRoutes(entry.Node, session)).ToList();
+        var servicesByAddress =
+            from service in Services
+            from address in service.Request.AssignedAddresses
+            group service by address;
+        foreach (var services in servicesByAddress)
+        {
+            var routes = new List<SentRoute>(sessions.Count);
+            foreach (var session in sessions)
+            {
+                if (session.Find(services.Key) is { } route)
+                    routes.Add(route);
+            }
+
+            yield return new AddressFacts(services.Key, [.. services], [.. owners[services.Key]], routes);
+        }
+    }
+
+    private IEnumerable<(IpAddress Address, Layer2Owner Owner)> GetOwners()
+    {
+        foreach (var (node, report) in Reporting)
+        {
+            foreach (var entry in report.Layer2.Addresses)
+            {
+                if (IpAddress.TryParse(entry.Address, out var address))
+                    yield return (address, new Layer2Owner(node, entry));
+            }
+        }
+    }
+}

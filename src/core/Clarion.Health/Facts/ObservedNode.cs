@@ -1,0 +1,47 @@
+using Clarion.Api.Core;
+using Clarion.Api.Reports;
+
+namespace Clarion.Health.Facts;
+
+/// <summary>A node with its speaker and the report of that speaker.</summary>
+/// <param name="Pod">The speaker pod, or null if there is none. Of two pods, it is the one that reported.</param>
+/// <param name="LastReport">The stored report, which may be stale, or null if there is none.</param>
+public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastReport, ReportState State)
+{
+    public NodeName Name { get; } = new(Resource.Metadata.Name);
+
+    /// <summary>The report if it describes the present, and otherwise null.</summary>
+    public SpeakerReport? Report => State == ReportState.Current ? LastReport : null;
+
+    /// <summary>Whether a speaker may be announcing IPs on the node without a current report that shows them.</summary>
+    public bool IsUnobserved => State is ReportState.Missing or ReportState.Outdated or ReportState.SpeakerNotReady
+        or ReportState.NodeNotReady;
+}
+
+/// <summary>Whether the report of a node describes the present.</summary>
+public enum ReportState
+{
+    /// <summary>A Ready speaker pod on a live node wrote the report.</summary>
+    Current,
+
+    /// <summary>The node has no speaker pod.</summary>
+    NoSpeaker,
+
+    /// <summary>The speaker has not written a report, or the reports cannot be read.</summary>
+    Missing,
+
+    /// <summary>An earlier pod wrote the report.</summary>
+    Outdated,
+
+    /// <summary>The speaker pod is not Ready, but its container may be running.</summary>
+    SpeakerNotReady,
+
+    /// <summary>The speaker's container is not running, or other speakers report that it has stopped.</summary>
+    SpeakerStopped,
+
+    /// <summary>The node is not Ready, so its speaker may be unable to update the report.</summary>
+    NodeNotReady,
+
+    /// <summary>Other speakers report that the node is dead.</summary>
+    NodeDead,
+}

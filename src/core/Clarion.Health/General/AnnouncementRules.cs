@@ -1,0 +1,152 @@
+using Clarion.Api.Reports;
+using Clarion.Health.Facts;
+using Clarion.Health.Layer2;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Health.General;
+
+/// <summary>
+/// Checks that each IP is announced with every protocol that is configured for it. The reports decide whether an IP is
+/// announced. The objects only explain a missing announcement.
+/// </summary>
+internal sealed class AnnouncementRules : HealthRules
+{
+    /// <summary>Reports the BGP sessions that are down. The same error on several nodes becomes one finding.</summary>
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
+        from entry in cluster.Reporting
+        from session in entry.Report.Bgp.Sessions
+        where session.State == BgpSessionReport.Down
+        group entry.Node.Name by (session.Peer, session.Error) into sessions
+        let nodes = sessions.ToList()
+        select HealthReason.SessionDown.ToFinding(Impact.Degraded, CauseRank.Session,
+            $"The BGP session with BGPPeer {sessions.Key.Peer} on {NameList.FormatNodes(nodes)} is down: "
+            + sessions.Key.Error) with
+        {
+            Subject = $"BGPPeer/{sessions.Key.Peer}",
+            Node = nodes is [var node] ? node : null,
+            Affects = address => nodes.Exists(name => ShouldAdvertise(address, name, sessions.Key.Peer, cluster)),
+        };
+
+    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
+    {
+        var isAnnounced = !address.Layer2Nodes.IsEmpty || !address.BgpNodes.IsEmpty;
+        if (!isAnnounced && address.Services.All(service => service.Eligibility.FindObstacle() is not null))
+            return DescribeObstacles(address);
+
+        var findings = new List<HealthFinding>();
+        if (address.Layer2Nodes.IsEmpty && CheckMissingReply(address, cluster) is { } layer2Finding)
+            findings.Add(layer2Finding);
+        if (address.BgpNodes.IsEmpty && CheckMissingRoute(address, cluster) is { } bgpFinding)
+            findings.Add(bgpFinding);
+
+        // The failure of one protocol does not make the IP Down while the other protocol works or may work.
+        if (isAnnounced || findings.Exists(finding => finding.Impact == Impact.Unknown))
+        {
+            findings = findings.ConvertAll(
+                finding => finding.Impact == Impact.Down ? finding with { Impact = Impact.Degraded } : finding);
+        }
+
+        if (address.Layer2Nodes.Length > 1 && !Layer2Rules.IsSpread(address))
+        {
+            findings.Add(HealthReason.SeveralNodesReply.ToFinding(Impact.Degraded, CauseRank.Announcement,
+                $"Nodes {NameList.Format(address.Layer2Nodes)} all reply for {address.Address}"));
+        }
+
+        return findings;
+    }
+
+    /// <summary>Explains why no node may announce the IP. <see cref="EndpointRules"/> covers endpoints.</summary>
+    private static IEnumerable<HealthFinding> DescribeObstacles(AddressFacts address) =>
+        from service in address.Services
+        let reason = service.Eligibility.FindObstacle()!.Value
+        where reason != PlacementReason.NoEndpoints
+        select HealthFinding.Create(Impact.Down, CauseRank.Configuration, PlacementReasons.Catalog[reason], null) with
+        {
+            Service = service.Name,
+        };
+
+    /// <summary>Checks an IP for which no node replies. Returns null if no node is supposed to reply.</summary>
+    private static HealthFinding? CheckMissingReply(AddressFacts address, ObservedCluster cluster)
+    {
+        if (address.Owners is [var owner, ..])
+        {
+            // Layer2Rules names the cause if the report contains one.
+            if (owner.Entry.Conflicts.Any(conflict => !conflict.IsNode) || owner.Entry.UnusableInterfaces.Count > 0)
+                return null;
+            var finding = HealthReason.AnnouncementMissing.ToFinding(Impact.Down, CauseRank.Announcement,
+                $"Node {owner.Node.Name} owns {address.Address}, but does not reply for it on any interface");
+            return finding with { Node = owner.Node.Name };
+        }
+
+        var eligible = address.Services.SelectMany(service => service.Eligibility.Layer2Nodes).Distinct()
+            .Select(name => cluster.NodesByName[name]).ToList();
+        var unobserved = eligible.Find(node => node.IsUnobserved || node.Report?.Layer2.OmittedAddresses > 0);
+        if (unobserved is not null)
+            return SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
+        if (eligible.Count == 0)
+            return null;
+        return HealthReason.AnnouncementMissing.ToFinding(Impact.Down, CauseRank.Announcement,
+            $"No node replies to {(address.Address.Family == IpFamily.IPv4 ? "ARP" : "NDP")} requests for "
+            + address.Address);
+    }
+
+    /// <summary>Checks an IP for which no route was sent. Returns null if no route is expected.</summary>
+    private static HealthFinding? CheckMissingRoute(AddressFacts address, ObservedCluster cluster)
+    {
+        if (!address.UsesBgp)
+            return null;
+        var nodes = cluster.Nodes.Where(node => cluster.Configuration.Peers.Any(
+            peer => ShouldAdvertise(address, node.Name, peer.Name, cluster))).ToList();
+        if (nodes.Count == 0)
+        {
+            // An IP that is announced on layer 2 needs no peer for its family.
+            if (address.Owners.Count > 0 || address.Services.Any(service => service.Eligibility.Layer2Nodes.Any()))
+                return null;
+            return HealthFinding.Create(Impact.Down, CauseRank.Configuration,
+                PlacementReasons.Catalog[PlacementReason.NoPeer],
+                $"No eligible node has a BGPPeer that carries {address.Address.Family} routes for {address.Address}");
+        }
+
+        var sessions = (
+            from node in nodes
+            from session in node.Report?.Bgp.Sessions ?? []
+            where ShouldAdvertise(address, node.Name, session.Peer, cluster)
+            select (Node: node, Session: session)).ToList();
+        var unobserved = nodes.Find(node => node.IsUnobserved)
+            ?? sessions.Find(entry => entry.Session.OmittedPrefixes > 0).Node;
+        return unobserved is null
+            ? DescribeMissingRoute(address, sessions.ConvertAll(entry => entry.Session))
+            : SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
+    }
+
+    private static HealthFinding DescribeMissingRoute(AddressFacts address, List<BgpSessionReport> sessions)
+    {
+        if (sessions.Find(session => session.State == BgpSessionReport.Connecting) is { } connecting)
+        {
+            return HealthReason.RouteNotSent.ToFinding(Impact.Unknown, CauseRank.Session,
+                $"No route for {address.Address} has been sent yet, because the session with BGPPeer "
+                + $"{connecting.Peer} is still connecting");
+        }
+
+        if (sessions is [var first, ..] && sessions.TrueForAll(session => session.State == BgpSessionReport.Down))
+        {
+            return HealthReason.SessionDown.ToFinding(Impact.Down, CauseRank.Session,
+                $"No node has a BGP session to advertise {address.Address} on; the session with BGPPeer {first.Peer} "
+                + $"is down: {first.Error}");
+        }
+
+        var warning = sessions.Select(session => session.Warning).FirstOrDefault(text => text is not null);
+        return HealthReason.RouteNotSent.ToFinding(Impact.Down, CauseRank.Announcement,
+            $"No node has sent a route for {address.Address} to a BGP peer{(warning is null ? "" : $": {warning}")}");
+    }
+
+    /// <summary>Returns whether the configuration makes a node advertise the IP to a peer.</summary>
+    private static bool ShouldAdvertise(AddressFacts address, NodeName node, string peerName, ObservedCluster cluster)
+    {
+        if (!cluster.PeersByName.TryGetValue(peerName, out var peer) || !peer.CarriesFamily(address.Address.Family))
+            return false;
+        var labels = cluster.State.Nodes[node].Labels;
+        return peer.SelectsNode(labels) && address.Services.Any(service => service.Eligibility.IsEligibleForBgp(node)
+            && service.Eligibility.BgpRules.Any(rule => rule.SelectsPeer(peerName) && rule.SelectsNode(labels)));
+    }
+}

@@ -1,0 +1,102 @@
+using Clarion.Api.Discovery;
+using Clarion.Api.Vocabulary;
+using Clarion.Health.Facts;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Health.General;
+
+/// <summary>Checks that the traffic that arrives for an IP can be forwarded to an endpoint of the IP's family.</summary>
+internal sealed class EndpointRules : HealthRules
+{
+    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster) =>
+        from service in address.Services
+        from finding in CheckEndpoints(service, address, cluster)
+        select finding with { Service = service.Name };
+
+    private static IEnumerable<HealthFinding> CheckEndpoints(
+        ObservedService service, AddressFacts address, ObservedCluster cluster)
+    {
+        var usable = service.GetEndpoints(address.Address.Family)
+            .Where(endpoint => IsReady(endpoint) || endpoint.Conditions?.Serving == true).ToList();
+        if (usable.Count == 0)
+        {
+            yield return DescribeNoEndpoints(service, address.Address.Family);
+            yield break;
+        }
+
+        // kube-proxy uses terminating endpoints only if no endpoint is ready.
+        var ready = usable.FindAll(IsReady);
+        if (ready.Count == 0)
+        {
+            var finding = HealthReason.EndpointsTerminating.ToFinding(Impact.Degraded, CauseRank.Endpoints,
+                $"All endpoints of Service {service.Name} are terminating");
+            yield return finding with { IsTransient = true };
+        }
+
+        if (CheckDeadNodes(service, ready.Count > 0 && !service.IsLocal ? ready : usable, cluster) is { } deadFinding)
+            yield return deadFinding;
+        if (service.IsLocal && CheckLocalEndpoints(service, address, usable) is { } localFinding)
+            yield return localFinding;
+    }
+
+    private static HealthFinding DescribeNoEndpoints(ObservedService service, IpFamily family)
+    {
+        var finding = HealthFinding.Create(Impact.Down, CauseRank.Endpoints,
+            PlacementReasons.Catalog[PlacementReason.NoEndpoints],
+            $"Service {service.Name} has no ready {family} endpoints");
+        if (service.Resource.Spec.Selector is { Count: > 0 })
+            return finding;
+        return finding with
+        {
+            Fix = $"Add a selector, or create an {family} EndpointSlice with the label "
+                + $"{EndpointSlice.ServiceNameLabel}={service.Name.Name}.",
+        };
+    }
+
+    /// <summary>Reports the endpoints that kube-proxy still selects although their node is dead.</summary>
+    private static HealthFinding? CheckDeadNodes(
+        ObservedService service, List<Endpoint> endpoints, ObservedCluster cluster)
+    {
+        var dead = endpoints.FindAll(endpoint => endpoint.NodeName is { } name
+            && cluster.NodesByName.GetValueOrDefault(new NodeName(name))?.State == ReportState.NodeDead);
+        if (dead.Count == 0)
+            return null;
+
+        // With the Local policy or with stable flows, the remaining nodes do not forward to the dead node.
+        var areAllDead = dead.Count == endpoints.Count;
+        if (!areAllDead && (service.IsLocal || HasStableFlows(service)))
+            return null;
+        List<NodeName> nodes = [.. dead.Select(endpoint => new NodeName(endpoint.NodeName!)).Distinct().Order()];
+        var finding = HealthReason.EndpointsOnDeadNode.ToFinding(
+            areAllDead ? Impact.Down : Impact.Degraded,
+            CauseRank.Endpoints,
+            $"Service {service.Name} has {dead.Count} of its {endpoints.Count} ready endpoints on dead "
+            + NameList.FormatNodes(nodes));
+        return finding with { Node = nodes[0], IsTransient = true };
+    }
+
+    /// <summary>Reports the nodes that receive traffic for a Service with the Local policy but must drop it.</summary>
+    private static HealthFinding? CheckLocalEndpoints(
+        ObservedService service, AddressFacts address, List<Endpoint> endpoints)
+    {
+        // Routers use the longest prefix, so an aggregate attracts no traffic while a host route exists.
+        var longestPrefix = address.Routes.Max(route => (int?)route.PrefixLength);
+        var receivers = address.Routes.Where(route => route.PrefixLength == longestPrefix)
+            .Select(route => route.Node.Name).Union(address.Layer2Nodes).ToList();
+        var nodesWithEndpoints = endpoints.Select(endpoint => endpoint.NodeName).ToHashSet();
+        var dropping = receivers.FindAll(node => !nodesWithEndpoints.Contains(node.Value));
+        if (dropping.Count == 0)
+            return null;
+        var finding = HealthReason.AnnouncedWithoutLocalEndpoint.ToFinding(
+            dropping.Count == receivers.Count ? Impact.Down : Impact.Degraded,
+            CauseRank.Forwarding,
+            $"Traffic for {address.Address} arrives at {NameList.FormatNodes(dropping)}, where Service {service.Name} "
+            + "with externalTrafficPolicy Local has no ready endpoint");
+        return finding with { Node = dropping[0] };
+    }
+
+    private static bool IsReady(Endpoint endpoint) => endpoint.Conditions?.Ready != false;
+
+    private static bool HasStableFlows(ObservedService service) => (service.Resource.Status.Conditions ?? [])
+        .Any(condition => condition is { Type: ConditionTypes.StableFlows, Status: ConditionTypes.True });
+}

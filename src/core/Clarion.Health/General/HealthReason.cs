@@ -1,0 +1,73 @@
+namespace Clarion.Health.General;
+
+/// <summary>The reasons for health findings that do not depend on one protocol.</summary>
+public enum HealthReason
+{
+    FactsMissing,
+    SpeakerWaits,
+    NodeDead,
+    KubeProxyUnhealthy,
+    AnnouncementMissing,
+    SeveralNodesReply,
+    SessionDown,
+    RouteNotSent,
+    EndpointsTerminating,
+    EndpointsOnDeadNode,
+    AnnouncedWithoutLocalEndpoint,
+    ForeignAnnotation,
+}
+
+/// <summary>The messages for <see cref="HealthReason"/>.</summary>
+public static class HealthReasons
+{
+    public static readonly ReasonCatalog<HealthReason> Catalog = new(Describe);
+
+    /// <summary>Creates a finding with this reason.</summary>
+    /// <param name="detail">One sentence that names the object and the offending value.</param>
+    internal static HealthFinding ToFinding(
+        this HealthReason reason, Impact impact, CauseRank rank, string detail) =>
+        HealthFinding.Create(impact, rank, Catalog[reason], detail);
+
+    private static (string Sentence, string Remedy) Describe(HealthReason reason) => reason switch
+    {
+        HealthReason.FactsMissing => (
+            "A report or an object that is needed to decide whether the IP works is missing or out of date.",
+            "Check the speaker pods and that the SpeakerReport CRD is installed: kubectl -n metallb-system get "
+            + "pods,speakerreports."),
+        HealthReason.SpeakerWaits => (
+            "A speaker is not ready to announce addresses.",
+            "Check the node's network interfaces and the speaker log."),
+        HealthReason.NodeDead => (
+            "The other speakers report that a node is dead.",
+            "Check the power and the network connection of the node."),
+        HealthReason.KubeProxyUnhealthy => (
+            "kube-proxy reports that its rules are out of date, so traffic that arrives at the node may be "
+            + "dropped.",
+            "Check the log of kube-proxy on that node."),
+        HealthReason.AnnouncementMissing => (
+            "No node replies to ARP or NDP requests for the IP, although a node is eligible.",
+            "Check the log and the /readyz endpoint of the speakers on the eligible nodes."),
+        HealthReason.SeveralNodesReply => (
+            "More than one node replies to ARP or NDP requests for the IP (split brain).",
+            "Allow ICMP and the gossip port (UDP 7946 by default) between these nodes."),
+        HealthReason.SessionDown => (
+            "A BGP session is down, so the router receives no routes from the node.",
+            "Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md."),
+        HealthReason.RouteNotSent => (
+            "No node has sent a route for the IP to a BGP peer.",
+            "Check that a BGPPeer and the router both carry the IP's address family: clarion bgp neighbors."),
+        HealthReason.EndpointsTerminating => (
+            "All endpoints of the Service that can receive traffic are terminating.",
+            "Check why no new pod becomes ready: kubectl get pods."),
+        HealthReason.EndpointsOnDeadNode => (
+            "Endpoints on a dead node are still marked as ready, so connections to them fail.",
+            "Restore the node, or wait until Kubernetes marks its pods as not ready."),
+        HealthReason.AnnouncedWithoutLocalEndpoint => (
+            "externalTrafficPolicy is Local, and a node that receives traffic for the IP has no ready endpoint.",
+            "Run one of the Service's pods on that node, or set externalTrafficPolicy to Cluster."),
+        HealthReason.ForeignAnnotation => (
+            "The Service has an annotation of another load balancer, which Clarion does not use.",
+            "Remove the annotation."),
+        _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
+    };
+}

@@ -1,0 +1,68 @@
+using Clarion.Api.Vocabulary;
+using Clarion.Health.Facts;
+using Clarion.Model.Validation;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Health.General;
+
+/// <summary>Checks that a Service has an IP, and reports the annotations that have no effect.</summary>
+internal sealed class ServiceRules : HealthRules
+{
+    public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
+    {
+        if (service.Request.AssignedAddresses.IsEmpty)
+            yield return DescribeMissingAddress(service);
+
+        if (service.Request.Warning is { } warning)
+        {
+            var finding = HealthFinding.Create(Impact.Notice, CauseRank.Configuration,
+                ValidationReasons.Catalog[warning.Reason], $"{warning.Field}: {warning.Detail}");
+            yield return warning.HasSpecificFix ? finding with { Fix = "" } : finding;
+        }
+
+        var metadata = service.Resource.Metadata;
+        foreach (var name in Annotations.GetUnknownServiceAnnotations(metadata))
+        {
+            yield return HealthFinding.Create(Impact.Notice, CauseRank.Configuration,
+                ValidationReasons.Catalog[ValidationReason.UnknownAnnotation],
+                $"Unknown annotation \"{name}\" has no effect");
+        }
+
+        foreach (var name in (metadata.Annotations?.Keys ?? []).Order(StringComparer.Ordinal))
+        {
+            if (ForeignAnnotations.FindProduct(name) is { } product)
+                yield return DescribeForeignAnnotation(name, product);
+        }
+    }
+
+    /// <summary>Repeats the controller's explanation of a failed allocation, if the Service has one.</summary>
+    private static HealthFinding DescribeMissingAddress(ObservedService service)
+    {
+        var failure = service.Resource.Status.Conditions?.FirstOrDefault(
+            condition => condition is { Type: ConditionTypes.AddressAllocated, Status: "False" })?.Message;
+        var finding = HealthFinding.Create(Impact.Down, CauseRank.Allocation,
+            PlacementReasons.Catalog[PlacementReason.NoAddress],
+            failure ?? $"Service {service.Name} has no load balancer IP");
+        return failure is null ? finding : finding with { Fix = "" };
+    }
+
+    private static HealthFinding DescribeForeignAnnotation(string name, string product)
+    {
+        var finding = HealthReason.ForeignAnnotation.ToFinding(Impact.Notice, CauseRank.Configuration,
+            $"Annotation \"{name}\" configures {product} and has no effect in Clarion");
+        return FindEquivalent(name) is { } equivalent ? finding with { Fix = $"Use {equivalent} instead." } : finding;
+    }
+
+    private static string? FindEquivalent(string name) => name switch
+    {
+        "lbipam.cilium.io/ips" or "io.cilium/lb-ipam-ips" or "kube-vip.io/loadbalancerIPs" or "purelb.io/addresses"
+            or "projectcalico.org/loadBalancerIPs" or "eip.openelb.kubesphere.io/v1alpha1"
+            => $"{Annotations.MetalLbPrefix}loadBalancerIPs",
+        "lbipam.cilium.io/sharing-key" or "io.cilium/lb-ipam-sharing-key" or "purelb.io/allow-shared-ip"
+            => $"{Annotations.MetalLbPrefix}allow-shared-ip",
+        "purelb.io/service-group" or "eip.openelb.kubesphere.io/v1alpha2" or "projectcalico.org/ipv4pools"
+            or "projectcalico.org/ipv6pools"
+            => $"{Annotations.MetalLbPrefix}address-pool",
+        _ => null,
+    };
+}

@@ -1,0 +1,157 @@
+using Clarion.Health.Addresses;
+using Clarion.Health.Bgp;
+using Clarion.Health.Facts;
+using Clarion.Health.Flows;
+using Clarion.Health.General;
+using Clarion.Health.Layer2;
+using Clarion.Health.Membership;
+using Clarion.Model.Services;
+
+namespace Clarion.Health;
+
+/// <summary>
+/// Turns the Kubernetes objects and the speakers' reports into a verdict for each load balancer IP. Conditions, Events,
+/// metrics and the CLI all show this verdict.
+/// </summary>
+/// <remarks>
+/// <list type="number">
+/// <item><see cref="ObservedCluster"/> decides which reports are current and indexes them.</item>
+/// <item>The rules of each area check the cluster, each Service and each IP.</item>
+/// <item>The strongest impact among the findings of an IP determines its state.</item>
+/// </list>
+/// </remarks>
+public sealed class HealthEvaluator
+{
+    /// <summary>
+    /// The maximum number of cluster findings in the verdict of one IP. A problem that every node has would otherwise
+    /// be repeated for every pair of node and IP.
+    /// </summary>
+    private const int MaxClusterFindingsPerAddress = 10;
+
+    private static readonly ImmutableArray<HealthRules> Rules =
+    [
+        new AnnouncementRules(),
+        new EndpointRules(),
+        new SpeakerRules(),
+        new ServiceRules(),
+        new AddressRules(),
+        new Layer2Rules(),
+        new MembershipRules(),
+        new BgpRules(),
+        new FlowHealthRules(),
+    ];
+
+    private readonly ObservedCluster cluster;
+    private readonly SortedSet<string> uncheckedItems = new(StringComparer.Ordinal);
+    private readonly Dictionary<ServiceName, ImmutableArray<HealthFinding>> serviceFindings = [];
+    private readonly Dictionary<IpAddress, AddressHealth> addresses = [];
+    private ImmutableArray<HealthFinding> clusterFindings = [];
+
+    private HealthEvaluator(HealthInput input) => cluster = new ObservedCluster(input);
+
+    /// <summary>Evaluates the health of every IP. The result depends only on the input.</summary>
+    public static ClusterHealth Evaluate(HealthInput input) => new HealthEvaluator(input).EvaluateCluster();
+
+    /// <summary>Sorts findings by impact and then by root cause. Equal findings keep their order.</summary>
+    internal static ImmutableArray<HealthFinding> Sort(IEnumerable<HealthFinding> findings) =>
+        [.. findings.OrderByDescending(finding => finding.Impact).ThenBy(finding => finding.Rank)];
+
+    private ClusterHealth EvaluateCluster()
+    {
+        if (cluster.Input.ObjectsError is { } error)
+            uncheckedItems.Add(error);
+        else
+            clusterFindings = Sort(RunRules(rules => rules.CheckCluster(cluster)).Select(SetNodeSubject));
+
+        foreach (var service in cluster.Services)
+        {
+            var findings = RunRules(rules => rules.CheckService(service, cluster));
+            serviceFindings[service.Name] =
+                [.. findings.Select(finding => SetSubject(finding with { Service = service.Name }, service.Name))];
+        }
+
+        foreach (var address in cluster.GetAddresses())
+            addresses[address.Address] = EvaluateAddress(address);
+
+        var services = cluster.Services.ToDictionary(service => service.Name, EvaluateService);
+        return new ClusterHealth(addresses, services, cluster.NodesByName, clusterFindings, [.. uncheckedItems]);
+    }
+
+    private AddressHealth EvaluateAddress(AddressFacts address)
+    {
+        ImmutableArray<ServiceName> services = [.. address.Services.Select(service => service.Name)];
+        var ownFindings = cluster.Input.ObjectsError is null
+            ? RunRules(rules => rules.CheckAddress(address, cluster))
+            : [SpeakerRules.CreateObjectsUnreadable(address)];
+        var findings = Sort(
+        [
+            .. services.SelectMany(service => serviceFindings[service]),
+            .. ownFindings.Select(
+                finding => SetSubject(finding with { Address = address.Address }, finding.Service ?? services[0])),
+            .. clusterFindings.Where(finding => finding.Affects?.Invoke(address) == true)
+                .Take(MaxClusterFindingsPerAddress),
+        ]);
+        var state = Combine([.. services.Select(service => GetState(SelectForService(findings, service)))]);
+        return new AddressHealth(
+            address.Address, state, findings, services, address.Layer2Nodes, address.BgpNodes);
+    }
+
+    private ServiceHealth EvaluateService(ObservedService service)
+    {
+        ImmutableArray<AddressHealth> verdicts =
+            [.. service.Request.AssignedAddresses.Select(address => addresses[address])];
+        var ownFindings = serviceFindings[service.Name];
+        var findings = verdicts.Select(verdict => SelectForService(verdict.Findings, service.Name).ToList()).ToList();
+        var state = verdicts.IsEmpty ? HealthState.Down : Combine([.. findings.Select(GetState)]);
+        return new ServiceHealth(
+            service.Name, state, Sort(ownFindings.Union(findings.SelectMany(list => list))), verdicts);
+    }
+
+    /// <summary>Runs one check of every area, and sets aside the findings about checks that were not made.</summary>
+    private List<HealthFinding> RunRules(Func<HealthRules, IEnumerable<HealthFinding>> check)
+    {
+        var findings = new List<HealthFinding>();
+        foreach (var rules in Rules)
+        {
+            foreach (var finding in check(rules))
+            {
+                if (finding.Impact == Impact.NotChecked)
+                    uncheckedItems.Add(finding.Message);
+                else
+                    findings.Add(finding);
+            }
+        }
+
+        return findings;
+    }
+
+    private static HealthFinding SetNodeSubject(HealthFinding finding) => finding.Subject.Length > 0
+        ? finding
+        : finding with { Subject = finding.Node is { } node ? $"Node/{node}" : "Cluster" };
+
+    private static HealthFinding SetSubject(HealthFinding finding, ServiceName service) =>
+        finding.Subject.Length > 0 ? finding : finding with { Subject = $"Service/{service}" };
+
+    private static IEnumerable<HealthFinding> SelectForService(
+        ImmutableArray<HealthFinding> findings, ServiceName service) =>
+        findings.Where(finding => finding.Service is null || finding.Service == service);
+
+    private static HealthState GetState(IEnumerable<HealthFinding> findings) =>
+        findings.Max(finding => (Impact?)finding.Impact) switch
+        {
+            Impact.Down => HealthState.Down,
+            Impact.Degraded => HealthState.Degraded,
+            Impact.Unknown => HealthState.Unknown,
+            _ => HealthState.Healthy,
+        };
+
+    /// <summary>
+    /// Combines the states of the Services that share an IP, or of the IPs of a Service. The whole is Down only if
+    /// every part is.
+    /// </summary>
+    private static HealthState Combine(List<HealthState> states)
+    {
+        var worst = states.Max();
+        return worst == HealthState.Down && states.Min() != HealthState.Down ? HealthState.Degraded : worst;
+    }
+}

@@ -1,0 +1,33 @@
+using Clarion.Api.Core;
+using Clarion.Api.Discovery;
+using Clarion.Api.Reports;
+using Clarion.Model.Services;
+using Clarion.Placement.Cluster;
+
+namespace Clarion.Health;
+
+/// <summary>The Kubernetes objects and the speakers' reports from which health is evaluated.</summary>
+/// <param name="Cluster">The configuration and the placement facts of the Services, endpoints and nodes.</param>
+public sealed record HealthInput(ClusterState Cluster)
+{
+    /// <summary>The LoadBalancer Services that Clarion manages, including those without an IP.</summary>
+    public IReadOnlyList<ManagedService> Services { get; init; } = [];
+
+    public IReadOnlyList<Node> Nodes { get; init; } = [];
+
+    public IReadOnlyList<Pod> SpeakerPods { get; init; } = [];
+
+    public IReadOnlyList<SpeakerReport> Reports { get; init; } = [];
+
+    /// <summary>Why the reports could not be read, or null if <see cref="Reports"/> is complete.</summary>
+    public string? ReportsError { get; init; }
+
+    /// <summary>
+    /// Why the nodes, the speaker pods, the EndpointSlices or the configuration could not be read, or null if all are
+    /// complete. Every IP is then Unknown, because an unreadable object cannot be distinguished from a missing one.
+    /// </summary>
+    public string? ObjectsError { get; init; }
+}
+
+/// <summary>A LoadBalancer Service that Clarion manages, with its parsed request and its EndpointSlices.</summary>
+public sealed record ManagedService(Service Resource, ServiceRequest Request, IReadOnlyList<EndpointSlice> Slices);

@@ -1,0 +1,42 @@
+namespace Clarion.Health.Layer2;
+
+/// <summary>The reasons for health findings about layer 2 announcements.</summary>
+public enum Layer2HealthReason
+{
+    InterfaceUnusable,
+    AddressInUse,
+    AddressContested,
+    AddressAnsweredTwice,
+}
+
+/// <summary>The messages for <see cref="Layer2HealthReason"/>.</summary>
+public static class Layer2HealthReasons
+{
+    public static readonly ReasonCatalog<Layer2HealthReason> Catalog = new(Describe);
+
+    /// <summary>Creates a finding with this reason.</summary>
+    /// <param name="detail">One sentence that names the object and the offending value.</param>
+    internal static HealthFinding ToFinding(
+        this Layer2HealthReason reason, Impact impact, CauseRank rank, string detail) =>
+        HealthFinding.Create(impact, rank, Catalog[reason], detail);
+
+    private static (string Sentence, string Remedy) Describe(Layer2HealthReason reason) => reason switch
+    {
+        Layer2HealthReason.InterfaceUnusable => (
+            "An L2Advertisement lists an interface that the announcing node cannot use.",
+            "Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."),
+        Layer2HealthReason.AddressInUse => (
+            "A host outside the cluster is using a Service's address, so the address is not announced.",
+            "Change that host's address, or remove the address from its pool. Clarion checks again every minute."),
+        Layer2HealthReason.AddressContested => (
+            "A host outside the cluster has started using a Service's address, so traffic may reach either the "
+            + "host or the Service.",
+            "Change that host's address, or remove the address from its pool. Clarion continues to announce it."),
+        Layer2HealthReason.AddressAnsweredTwice => (
+            "Another node in the cluster replies to ARP or NDP requests for an address that it should not "
+            + "announce.",
+            "On that node, look for a running MetalLB speaker, the address configured on an interface, or kube- "
+            + "proxy without strictARP."),
+        _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
+    };
+}

@@ -1,0 +1,63 @@
+using Clarion.Model.Advertisements;
+using Clarion.Model.Services;
+using Clarion.Placement.Bgp;
+using Clarion.Placement.Layer2;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Placement.Cluster;
+
+/// <summary>
+/// Determines which nodes the Kubernetes objects allow to announce a Service. It does not choose among those nodes, so
+/// it can explain a missing announcement without predicting the speakers' decisions.
+/// </summary>
+public sealed class ServiceEligibility
+{
+    private readonly ClusterState cluster;
+    private readonly ServiceName name;
+    private readonly Lazy<NodeEligibility<BgpRule>?> bgp;
+    private readonly Lazy<GroupEligibility> layer2;
+
+    /// <param name="name">A Service that is in the snapshot.</param>
+    public ServiceEligibility(ClusterState cluster, ServiceName name)
+    {
+        this.cluster = cluster;
+        this.name = name;
+        var service = cluster.Services[name];
+        var pool = cluster.FindPool(service);
+        Layer2Rules = cluster.L2Rules.GetRules(service, pool);
+        BgpRules = cluster.BgpRules.GetRules(service, pool);
+        bgp = new(() => BgpEligibility.Compute(cluster, service, out _));
+        layer2 = new(() => GroupEligibility.Compute(cluster, cluster.GetGroup(name), [.. cluster.Nodes.Values]));
+    }
+
+    /// <summary>The L2Advertisements that select the Service and its pool.</summary>
+    public ImmutableArray<L2Rule> Layer2Rules { get; }
+
+    /// <summary>The BGPAdvertisements that select the Service and its pool.</summary>
+    public ImmutableArray<BgpRule> BgpRules { get; }
+
+    /// <summary>The nodes that may announce the Service on layer 2, whether or not their speakers are ready.</summary>
+    public IEnumerable<NodeName> Layer2Nodes => Layer2Rules.IsEmpty || layer2.Value.Excluded.ContainsKey(name)
+        ? []
+        : layer2.Value.Group.Eligible.Select(node => node.Node);
+
+    /// <summary>Returns why no node can announce the Service with either protocol, or null if a node can.</summary>
+    public PlacementReason? FindObstacle()
+    {
+        if (layer2.Value.Excluded.TryGetValue(name, out var reason))
+        {
+            if (reason == PlacementReason.AnnouncedByBgp)
+                return null;
+            return cluster.ReadyNodes.Any(IsEligibleForBgp) ? null : reason;
+        }
+
+        var hasSpeaker = Layer2Nodes.Any(cluster.ReadyNodes.Contains) || cluster.ReadyNodes.Any(IsEligibleForBgp);
+        return hasSpeaker ? null : PlacementReason.NoSpeaker;
+    }
+
+    /// <summary>Returns whether a node may advertise the Service over BGP, even if its speaker is not ready.</summary>
+    public bool IsEligibleForBgp(NodeName node) => !BgpRules.IsEmpty
+        && bgp.Value is { } eligibility
+        && cluster.Nodes.TryGetValue(node, out var facts)
+        && eligibility.FindIneligibilityReason(facts) is null;
+}
