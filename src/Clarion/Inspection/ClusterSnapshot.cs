@@ -3,6 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Reports;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Inspection;
@@ -36,6 +37,8 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
 
     public ListResult<ServiceL2Status> Layer2Statuses { get; init; } = ListResult<ServiceL2Status>.Empty;
 
+    public ListResult<SpeakerReport> Reports { get; init; } = ListResult<SpeakerReport>.Empty;
+
     public ListResult<ConfigMap> LegacyConfigMaps { get; init; } = ListResult<ConfigMap>.Empty;
 
     public ListResult<Lease> Lease { get; init; } = ListResult<Lease>.Empty;
@@ -56,7 +59,10 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
     public bool CanComputePlacement => CanComputeAllocation && L2Advertisements.IsLoaded && EndpointSlices.IsLoaded
         && BgpAdvertisements.IsLoaded && BgpPeers.IsLoaded && Nodes.IsLoaded && ClarionPods.IsLoaded;
 
-    /// <summary>An error message for each resource that could not be read.</summary>
+    /// <summary>
+    /// An error message for each resource that could not be read, except for the SpeakerReports. The health verdict
+    /// lists that error.
+    /// </summary>
     public IReadOnlyList<string> ReadErrors =>
     [
         .. new[]

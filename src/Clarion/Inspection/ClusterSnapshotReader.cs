@@ -10,7 +10,7 @@ using Clarion.Model.Legacy;
 namespace Clarion.Inspection;
 
 /// <summary>
-/// Reads a <see cref="ClusterSnapshot"/> with 13 concurrent requests, plus one for the namespaces if a pool selects
+/// Reads a <see cref="ClusterSnapshot"/> with 14 concurrent requests, plus one for the namespaces if a pool selects
 /// them by label. Configuration objects are listed in all namespaces to detect misplaced ones. If the user lacks
 /// permission for a cluster-wide list, only Clarion's namespace is listed.
 /// </summary>
@@ -41,6 +41,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         var communities = ListConfigurationAsync(Kinds.Community, cancellationToken);
         var profiles = ListConfigurationAsync(Kinds.BfdProfile, cancellationToken);
         var statuses = ListAsync(Kinds.ServiceL2Status, ClarionNamespace, cancellationToken);
+        var reports = ListAsync(Kinds.SpeakerReport, ClarionNamespace, cancellationToken);
         var legacy = FindLegacyAsync(cancellationToken);
         var lease = FindAsync(Kinds.Lease, LeaseNames.Controller, cancellationToken);
         var snapshot = new ClusterSnapshot(session.Namespace, session.Time.GetUtcNow())
@@ -56,6 +57,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             Communities = await communities,
             BfdProfiles = await profiles,
             Layer2Statuses = await statuses,
+            Reports = await reports,
             LegacyConfigMaps = await legacy,
             Lease = await lease,
         };

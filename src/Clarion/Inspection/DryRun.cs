@@ -1,6 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
+using Clarion.Health;
 using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
@@ -40,6 +41,7 @@ internal sealed class DryRun
         Nodes =
             [.. snapshot.Nodes.Items.Select(node => FactsReader.Read(node, eligibility)).OrderBy(facts => facts.Name)];
         Configuration = ReadConfiguration();
+        Health = EvaluateHealth();
         var requests = snapshot.Services.Items
             .Select(service => (Object: service, Request: ServiceParser.Parse(service))).ToList();
         var outcomes = snapshot.CanComputeAllocation ? Allocate(requests) : [];
@@ -69,6 +71,9 @@ internal sealed class DryRun
     public ClusterSnapshot Snapshot { get; }
 
     public Configuration Configuration { get; }
+
+    /// <summary>The verdict for each IP, derived from the speakers' reports. It is observed and not predicted.</summary>
+    public ClusterHealth Health { get; }
 
     /// <summary>The controller's allocations. It is empty if the snapshot lacks the data to compute them.</summary>
     public Allocator Allocator { get; } = new(NoGracePeriod);
@@ -173,6 +178,20 @@ internal sealed class DryRun
             .. RouteExplanation.ExplainNodes(Planner.ClusterState, name)
                 .Where(node => node.Reason == NodeReason.Owner).Select(node => node.Node.Value),
         ];
+    }
+
+    private ClusterHealth EvaluateHealth()
+    {
+        var input = HealthInputReader.Read(
+            Configuration, LoadBalancerClass, Snapshot.Services.Items, Snapshot.EndpointSlices.Items,
+            Snapshot.Nodes.Items, [.. Speakers.Select(pod => pod.Object)], Snapshot.Reports.Items);
+        return HealthEvaluator.Evaluate(input with
+        {
+            ReportsError = Snapshot.Reports.Error?.Message,
+            ObjectsError = Snapshot.CanComputePlacement
+                ? null
+                : "The health of the IPs was not checked, because some resources cannot be read.",
+        });
     }
 
     private Configuration ReadConfiguration() => new ConfigurationTracker().Update(new ConfigurationInput()

@@ -36,7 +36,7 @@ public sealed class BgpDiagnosisTests
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Add(Peer);
         await RecordedCli.RunAsync(api, "status");
-        Assert.Equal(17, api.Requests.Count);
+        Assert.Equal(18, api.Requests.Count);
     }
 
     [Fact]
