@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Clarion.Membership;
+using Clarion.Membership.Interfaces;
+using Clarion.Membership.Wire;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
@@ -51,6 +53,21 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     /// </summary>
     public bool IsGossipPortInUse { get; set; }
 
+    /// <summary>The usable interfaces that the speaker publishes, or null if it publishes none.</summary>
+    public NodeInterfaces? Interfaces
+    {
+        get;
+        set
+        {
+            field = value;
+            if (IsRunning)
+                PublishInterfaces();
+        }
+    }
+
+    /// <summary>Whether the speaker is an older version that skips the interface fields of a digest.</summary>
+    public bool IgnoresInterfaceHashes { get; set; }
+
     public bool IsRunning => HasPower && protocol is not null;
 
     public MembershipState? Membership => protocol?.State;
@@ -90,6 +107,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
                     .Select(node => new Member(node.Name, new GossipEndpoint(node.Address, 7946))),
             ]),
             now, outbox));
+        PublishInterfaces();
     }
 
     /// <summary>Begins a graceful shutdown. The speaker keeps announcing until other nodes have taken over.</summary>
@@ -134,7 +152,13 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         inbox.Enqueue(now => protocol?.Handle(new EchoReply(from, sequence, cluster.Now - receivedAt), now, outbox));
     }
 
-    public void Handle(MembershipInput input) => Post(now => protocol?.Handle(input, now, outbox));
+    public void Handle(MembershipInput input)
+    {
+        if (IgnoresInterfaceHashes
+            && input is MembershipInput.MessageReceived { Message: GossipMessage.Digest digest } received)
+            input = received with { Message = new GossipMessage.Digest(digest.Sender, digest.Value) };
+        Post(now => protocol?.Handle(input, now, outbox));
+    }
 
     public void Handle(PlacementInput input) => Post(now =>
     {
@@ -155,6 +179,12 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     public void OnArpReply(IpAddress address, MacAddress owner) =>
         Post(now =>
             conflictDetector.Handle(new ConflictInput.BindingObserved(Link, address, owner), now, conflictProbes));
+
+    private void PublishInterfaces()
+    {
+        if (Interfaces is { } interfaces)
+            Handle(new MembershipInput.InterfacesChanged(interfaces));
+    }
 
     private void ReplyIfAnnounced(IpAddress target, Action reply)
     {

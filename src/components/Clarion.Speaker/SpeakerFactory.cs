@@ -37,21 +37,22 @@ public static class SpeakerFactory
             FramesPerSecond = options.AnnounceRate,
             RefreshInterval = options.RefreshInterval,
         };
+        ClusterAddressReader? addressReader = null;
         var speaker = Create(options, client, time, loggers,
-            informers => (exclusion, onOutcome) => new Layer2Announcer(
-                linkMonitor,
-                new Layer2Options()
-                {
-                    ExcludedInterfaces = exclusion,
-                    Pace = pace,
-                    Cluster = ClusterAddressReader.Create(informers, options.Node),
-                },
-                time, loggers.CreateLogger<Layer2Announcer>(), onOutcome),
+            informers =>
+            {
+                addressReader = new ClusterAddressReader(informers, options.Node, time);
+                var layer2Options = new Layer2Options { Pace = pace, Cluster = addressReader.Addresses };
+                return (exclusion, onOutcome) => new Layer2Announcer(
+                    linkMonitor, layer2Options with { ExcludedInterfaces = exclusion }, time,
+                    loggers.CreateLogger<Layer2Announcer>(), onOutcome);
+            },
             (informers, hasCarrier) => new GossipThread(
                 options, new GossipKeys(informers.UserGossipSecret, informers.ManagedGossipSecret).Read, hasCarrier,
                 time, loggers.CreateLogger(LoggerName)),
             linkMonitor);
         speaker.AddLoop(new Hosting.Loops.HostedLoop("links", linkMonitor.RunAsync) { StopsLast = true });
+        speaker.AddLoop("withdrawn addresses", addressReader!.RunAsync);
         return speaker;
     }
 

@@ -1,4 +1,5 @@
 using Clarion.Membership.Claims;
+using Clarion.Membership.Interfaces;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership;
@@ -7,7 +8,8 @@ namespace Clarion.Membership;
 /// Sends the speaker's periodic messages: a digest of the claim table, which also serves as a heartbeat, or a leave
 /// message. It also challenges the speakers whose digests are missing.
 /// </summary>
-internal sealed class Heartbeats(NodeName self, Peers peers, ClaimExchange claims, Challenger challenger)
+internal sealed class Heartbeats(
+    NodeName self, Peers peers, ClaimExchange claims, InterfaceExchange interfaces, Challenger challenger)
 {
     /// <summary>The number of dead, unwatched peers that are challenged per digest, in round-robin order.</summary>
     private const int MaxDeadPeerChallenges = 8;
@@ -65,7 +67,9 @@ internal sealed class Heartbeats(NodeName self, Peers peers, ClaimExchange claim
     public void SendDigests(ushort round, Instant now, Outbox<Transmission> outbox)
     {
         NextDeadline = now + DigestInterval;
-        var digest = claims.Digest;
+        var digest = interfaces.AddHash(claims.Digest, sendNextDigestToAll);
+        if (!sendNextDigestToAll && interfaces.GetNextUnwatchedPeer() is { } unwatchedPeer)
+            outbox.Add(Transmission.CreateMessage(unwatchedPeer.Endpoint, digest));
         foreach (var peer in sendNextDigestToAll ? peers.All : peers.Active)
         {
             if (!peer.IsDead && (peer.IsWatched || sendNextDigestToAll))

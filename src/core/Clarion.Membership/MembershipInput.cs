@@ -1,3 +1,4 @@
+using Clarion.Membership.Interfaces;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership;
@@ -17,6 +18,9 @@ public abstract record MembershipInput
 
     /// <summary>Reports that a default gateway replied to an ARP request.</summary>
     public sealed record GatewayReplied : MembershipInput;
+
+    /// <summary>Replaces the usable interfaces that this node publishes.</summary>
+    public sealed record InterfacesChanged(NodeInterfaces Interfaces) : MembershipInput;
 
     /// <summary>Claims addresses for this node, regardless of their current owner.</summary>
     public sealed record ClaimAddresses(ImmutableArray<IpAddress> Addresses) : MembershipInput;

@@ -1,4 +1,5 @@
 using Clarion.Membership.Claims;
+using Clarion.Membership.Interfaces;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership;
@@ -32,6 +33,7 @@ public sealed class MembershipProtocol
     private readonly Challenger challenger;
     private readonly MemberStatusTracker statuses;
     private readonly ClaimExchange claims;
+    private readonly InterfaceExchange interfaces;
     private readonly Heartbeats heartbeats;
 
     /// <summary>The sync in progress, or null.</summary>
@@ -61,7 +63,8 @@ public sealed class MembershipProtocol
         detector = new FailureDetector(self, peers, timing, nonces, challenger);
         statuses = new MemberStatusTracker(self, peers, timing);
         claims = new ClaimExchange(self, peers, detector, timing, nonces);
-        heartbeats = new Heartbeats(self, peers, claims, challenger);
+        interfaces = new InterfaceExchange(self, peers, timing, nonces);
+        heartbeats = new Heartbeats(self, peers, claims, interfaces, challenger);
     }
 
     /// <summary>The current membership. Every change produces a new instance.</summary>
@@ -124,6 +127,10 @@ public sealed class MembershipProtocol
                 detector.OnGatewayReply();
                 OnNetworkReachable(now, outbox);
                 break;
+            case MembershipInput.InterfacesChanged { Interfaces: var local }:
+                if (interfaces.SetLocal(local))
+                    heartbeats.ScheduleBroadcast(now);
+                break;
             case MembershipInput.ClaimAddresses { Addresses: var addresses }:
                 claims.Claim(addresses, GetMinEpoch(now), now, outbox);
                 break;
@@ -177,6 +184,7 @@ public sealed class MembershipProtocol
         var isFirstList = !peers.HasMemberList;
         peers.Replace(members);
         statuses.Reset();
+        interfaces.OnMembersChanged();
         detector.MarkMembershipChanged();
 
         // Restart a running sync, so that its timeouts count from the moment when peers can respond.
@@ -204,6 +212,7 @@ public sealed class MembershipProtocol
     private void BeginProbeRound(Instant now, Outbox<Transmission> outbox)
     {
         claims.BeginProbeRound(now);
+        interfaces.BeginProbeRound(outbox);
         detector.BeginProbeRound(now, isIsolated: State.Phase == MembershipPhase.Isolated, outbox);
         if (initialSync is not null)
             initialSync.RequestClaims(now, outbox);
@@ -265,6 +274,8 @@ public sealed class MembershipProtocol
         var sender = peers.Find(message.Sender);
         if (sender is { IsDead: true })
             challenger.Challenge(sender, detector.Round, now, outbox);
+        if (sender is not null)
+            interfaces.OnMessage(sender, message, from, now, outbox);
 
         switch (message)
         {
@@ -446,6 +457,8 @@ public sealed class MembershipProtocol
             || isReceivingClaims != State.IsReceivingClaims;
         if (hasMembershipChanged || hasStatusChanged || hasLocalStateChanged)
             State = statuses.CreateSnapshot(phase, hasDiscoveredSpeakers, isReceivingClaims);
+        if (!ReferenceEquals(State.Interfaces, interfaces.Known))
+            State = State with { Interfaces = interfaces.Known };
     }
 
     private MembershipPhase GetNextPhase(Instant now)

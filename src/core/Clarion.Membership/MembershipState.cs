@@ -1,3 +1,5 @@
+using Clarion.Membership.Interfaces;
+
 namespace Clarion.Membership;
 
 /// <summary>An immutable snapshot of the cluster membership as this node sees it.</summary>
@@ -26,6 +28,13 @@ public sealed record MembershipState(
     /// these nodes, so their failure takes longer to detect.
     /// </summary>
     public ImmutableArray<NodeName> IcmpBlockedNodes { get; init; } = [];
+
+    /// <summary>
+    /// The usable interfaces of each node that has published them, including this node. The instance is reused while
+    /// the interfaces are unchanged.
+    /// </summary>
+    public ImmutableDictionary<NodeName, NodeInterfaces> Interfaces { get; init; } =
+        ImmutableDictionary<NodeName, NodeInterfaces>.Empty;
 
     /// <summary>Whether this node must not announce any address.</summary>
     public bool MustNotAnnounce => Phase == MembershipPhase.Syncing;

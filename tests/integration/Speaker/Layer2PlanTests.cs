@@ -1,48 +1,58 @@
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Interfaces;
+using Clarion.Primitives;
 using Clarion.Speaker.Layer2;
 
 namespace Clarion.Tests.Integration.Speaker;
 
-/// <summary>Tests the message that a layer 2 plan provides when the node has no usable interface.</summary>
+/// <summary>Tests the plan for interface types that the test machine's kernel may lack.</summary>
 public sealed class Layer2PlanTests
 {
-    private const LinkFlags Running = LinkFlags.Up | LinkFlags.Running;
-
-    private const string Remedy =
-        ". Bring up an Ethernet interface, or remove one from the exclusion list in ConfigMap metallb-excludel2";
-
-    [Fact]
-    public void Plan_without_a_usable_interface_lists_each_reason_with_the_easiest_to_fix_first()
-    {
-        Assert.Equal(
-            "no usable network interface: eth1 (NotRunning), eth0 (Down), lo (Loopback)" + Remedy,
-            GetNoInterfaceMessage(
-                CreateLink("lo", LinkFlags.Loopback), CreateLink("eth0"), CreateLink("eth1", LinkFlags.Up)));
-        Assert.Equal("no usable network interface: the node has none" + Remedy, GetNoInterfaceMessage());
-        Assert.Null(GetNoInterfaceMessage(CreateLink("eth0"), CreateLink("eth1", Running)));
-    }
+    /// <summary>A bridge in a VRF, on a VLAN, on a bond. The bridge also has the ports of a pod and a VM.</summary>
+    private static readonly Link[] Links =
+    [
+        CreateLink(2, "eth0", "", master: 4),
+        CreateLink(3, "eth1", "", master: 4),
+        CreateLink(4, "bond0", "bond"),
+        CreateLink(5, "bond0.20", "vlan", master: 6) with { Parent = new InterfaceIndex(4) },
+        CreateLink(6, "br20", "bridge", master: 7),
+        CreateLink(7, "red", "vrf") with { Flags = LinkFlags.Up | LinkFlags.Running | LinkFlags.NoArp },
+        CreateLink(8, "veth1234", "veth", master: 6),
+        CreateLink(9, "vnet0", "tun", master: 6),
+        CreateLink(10, "eth2", ""),
+    ];
 
     [Fact]
-    public void Plan_truncates_the_list_when_the_node_has_many_interfaces()
+    public void VRF_member_is_usable_but_bond_and_bridge_members_are_not() =>
+        Assert.Equal(["bond0", "br20", "eth2"], CreatePlan(Links).Interfaces.Select(plan => plan.Name));
+
+    [Theory]
+    [InlineData("eth1", "bond0 br20")]
+    [InlineData("bond0", "bond0 br20")]
+    [InlineData("bond0.20", "br20")]
+    [InlineData("veth1234", "")]
+    [InlineData("vnet0", "")]
+    public void Path_change_reaches_exactly_the_interfaces_above_an_uplink(string changedLink, string expected)
     {
-        var links = Enumerable.Range(1, 10).Select(number => CreateLink($"veth{number - 1}", Running))
-            .Append(CreateLink("eth0"));
-        Assert.Equal(
-            "no usable network interface: eth0 (Down), veth0 (Excluded), veth1 (Excluded), veth2 (Excluded), "
-            + "veth3 (Excluded), veth4 (Excluded), veth5 (Excluded), veth6 (Excluded) and 3 more" + Remedy,
-            GetNoInterfaceMessage([.. links]));
+        var before = CreatePlan(Links);
+
+        var after = CreatePlan(Links.Select(link => link.Name == changedLink ? link with { PathEpoch = 1 } : link));
+
+        var changed = before.Interfaces.Zip(after.Interfaces)
+            .Where(pair => pair.First.PathVersion != pair.Second.PathVersion);
+        Assert.Equal(expected, string.Join(' ', changed.Select(pair => pair.First.Name)));
     }
 
-    private static string? GetNoInterfaceMessage(params Link[] links) =>
-        Layer2Plan.Create(new LinkSnapshot([.. links]), InterfaceExclusion.Default, []).NoInterfaceMessage;
+    private static Layer2Plan CreatePlan(IEnumerable<Link> links) =>
+        Layer2Plan.Create(new LinkSnapshot([.. links]), InterfaceExclusion.Default, []);
 
-    private static Link CreateLink(string name, LinkFlags flags = LinkFlags.None) => new()
+    private static Link CreateLink(int index, string name, string kind, int? master = null) => new()
     {
-        Index = new Primitives.InterfaceIndex(1),
+        Index = new InterfaceIndex(index),
         Name = name,
-        Mac = new Primitives.MacAddress(0x0200_0000_0001),
-        Flags = flags,
-        Master = null,
+        Kind = kind,
+        Mac = new MacAddress(0x0200_0000_0001),
+        Flags = LinkFlags.Up | LinkFlags.Running,
+        Master = master is { } value ? new InterfaceIndex(value) : null,
     };
 }

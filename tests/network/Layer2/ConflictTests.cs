@@ -47,7 +47,7 @@ public sealed class ConflictTests
     }
 
     [Fact]
-    public async Task Previously_held_address_is_announced_immediately_while_conflict_detection_runs()
+    public async Task Previously_held_address_is_announced_immediately_and_defended()
     {
         await using var lan = await LabLan.CreateAsync();
         await lan.Client.RunIpAsync("address add 10.9.0.200/24 dev eth0");
@@ -55,7 +55,7 @@ public sealed class ConflictTests
         await speaker.Host.WriteLineAsync("held 10.9.0.200");
 
         Assert.Equal("10.9.0.200@eth0", await speaker.AnnounceAsync("10.9.0.200"));
-        await speaker.WaitForOutcomeAsync($"10.9.0.200@~eth0:{LabLan.ClientMac}");
+        await speaker.WaitForOutcomeAsync($"10.9.0.200@eth0~eth0:{LabLan.ClientMac}+");
     }
 
     [Fact]

@@ -97,6 +97,34 @@ public sealed class LinkTableTests
         }
     }
 
+    [Theory]
+    [InlineData(2, false)] // IFLA_EVENT_FEATURES
+    [InlineData(3, true)] // IFLA_EVENT_BONDING_FAILOVER
+    [InlineData(4, true)] // IFLA_EVENT_NOTIFY_PEERS
+    public void Path_epoch_changes_with_a_failover_event(int linkEvent, bool isPathChange)
+    {
+        var table = CreateCompleteTable();
+        var before = table.ToSnapshot().Links[0].PathEpoch;
+
+        table.Apply(CreateNewLinkMessage(2, "eth0", CreateAttribute(44, BitConverter.GetBytes(linkEvent))));
+
+        Assert.Equal(isPathChange, table.ToSnapshot().Links[0].PathEpoch != before);
+    }
+
+    [Fact]
+    public void Path_epoch_changes_when_LACP_stops_using_a_member_that_keeps_its_carrier()
+    {
+        static byte[] CreateMemberInfo(byte state) => CreateAttribute(
+            18, [.. CreateAttribute(4, [.. "bond\0"u8]), .. CreateAttribute(5, CreateAttribute(1, [state]))]);
+        var table = CreateCompleteTable();
+        table.Apply(CreateNewLinkMessage(2, "eth0", CreateMemberInfo(state: 0)));
+        var before = table.ToSnapshot().Links[0].PathEpoch;
+
+        table.Apply(CreateNewLinkMessage(2, "eth0", CreateMemberInfo(state: 1)));
+
+        Assert.NotEqual(before, table.ToSnapshot().Links[0].PathEpoch);
+    }
+
     private static LinkTable CreateCompleteTable()
     {
         var table = new LinkTable();
@@ -106,8 +134,8 @@ public sealed class LinkTableTests
 
     private static IEnumerable<string> GetNames(LinkTable table) => table.ToSnapshot().Links.Select(link => link.Name);
 
-    private static byte[] CreateNewLinkMessage(int index, string name) =>
-        CreateMessage(NetlinkMessage.RTM_NEWLINK, CreateLinkPayload(AF_UNSPEC, index, name));
+    private static byte[] CreateNewLinkMessage(int index, string name, params byte[] attributes) =>
+        CreateMessage(NetlinkMessage.RTM_NEWLINK, [.. CreateLinkPayload(AF_UNSPEC, index, name), .. attributes]);
 
     private static byte[] CreateLinkPayload(byte family, int index, string name) =>
     [

@@ -63,7 +63,10 @@ internal sealed class ActiveInterfaceSet(ResponderThread thread, NeighborBinding
         foreach (var plan in plans.Where(plan => interfaces.ContainsKey(plan.Index)))
         {
             AreAllGroupsJoined &= groups.TryUpdate(plan);
-            scheduleInputs.Add(new AnnouncementInput.AddressesOwned(plan.Index, plan.Mac, plan.Addresses));
+            scheduleInputs.Add(new AnnouncementInput.AddressesOwned(plan.Index, plan.Mac, plan.Addresses)
+            {
+                PathVersion = plan.PathVersion,
+            });
         }
     }
 

@@ -46,12 +46,13 @@ internal sealed record Layer2Plan(
     public static Layer2Plan Create(
         LinkSnapshot links, InterfaceExclusion exclusion, ImmutableArray<AnnouncedAddress> desired)
     {
+        var stack = new LinkStack(links, exclusion);
         var verdicts = new Dictionary<string, InterfaceVerdict>();
         foreach (var link in links.Links)
-            verdicts[link.Name] = InterfaceRules.Evaluate(GetProperties(link), exclusion);
+            verdicts[link.Name] = InterfaceRules.Evaluate(GetProperties(link, stack), exclusion);
         var usable = links.Links.Where(link => verdicts[link.Name] == InterfaceVerdict.Usable).ToImmutableArray();
         return new Layer2Plan(
-            [.. usable.Select(link => CreateInterfacePlan(link, desired))],
+            [.. usable.Select(link => CreateInterfacePlan(link, stack, desired))],
             [.. desired.Select(entry => CreateOutcome(entry, usable, verdicts))],
             [
                 .. verdicts.Where(entry => entry.Value != InterfaceVerdict.Usable)
@@ -60,13 +61,15 @@ internal sealed record Layer2Plan(
             ]);
     }
 
-    private static InterfacePlan CreateInterfacePlan(Link link, ImmutableArray<AnnouncedAddress> desired) =>
+    private static InterfacePlan CreateInterfacePlan(
+        Link link, LinkStack stack, ImmutableArray<AnnouncedAddress> desired) =>
         new InterfacePlan(link.Index, link.Name, link.Mac!.Value,
             [
                 .. desired.Where(entry => InterfaceRules.IsSelected(link.Name, entry.Interfaces))
                     .Select(entry => entry.Address),
             ],
-            link.Ipv6Epoch);
+            link.Ipv6Epoch,
+            stack.GetPathVersion(link));
 
     private static AnnouncementOutcome CreateOutcome(
         AnnouncedAddress desired, ImmutableArray<Link> usable, Dictionary<string, InterfaceVerdict> verdicts) =>
@@ -83,7 +86,7 @@ internal sealed record Layer2Plan(
                     .Where(unusable => unusable.Verdict != InterfaceVerdict.Usable),
             ]);
 
-    private static InterfaceProperties GetProperties(Link link) => new()
+    private static InterfaceProperties GetProperties(Link link, LinkStack stack) => new()
     {
         Name = link.Name,
         Mac = link.Mac,
@@ -91,7 +94,7 @@ internal sealed record Layer2Plan(
         IsRunning = link.Flags.HasFlag(LinkFlags.Running),
         IsLoopback = link.Flags.HasFlag(LinkFlags.Loopback),
         HasNoArp = link.Flags.HasFlag(LinkFlags.NoArp),
-        IsEnslaved = link.Master is not null,
+        IsEnslaved = stack.IsEnslaved(link),
     };
 }
 
@@ -101,8 +104,14 @@ internal sealed record Layer2Plan(
 /// <param name="Mac">The MAC address of the interface.</param>
 /// <param name="Addresses">The addresses, in announcement order.</param>
 /// <param name="Ipv6Epoch">A counter that changes when the interface has lost its multicast group memberships.</param>
+/// <param name="PathVersion">A number that changes when the interface may have moved to another switch port.</param>
 internal sealed record InterfacePlan(
-    InterfaceIndex Index, string Name, MacAddress Mac, ImmutableArray<IpAddress> Addresses, int Ipv6Epoch);
+    InterfaceIndex Index,
+    string Name,
+    MacAddress Mac,
+    ImmutableArray<IpAddress> Addresses,
+    int Ipv6Epoch,
+    int PathVersion = 0);
 
 /// <summary>
 /// The complete set of addresses to announce, wrapped in a reference type so that it can be replaced atomically.

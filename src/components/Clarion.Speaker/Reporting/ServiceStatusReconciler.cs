@@ -89,7 +89,10 @@ internal sealed class ServiceStatusReconciler<TStatus>(
         ServiceName service, DesiredServiceStatus desired, Instant now, CancellationToken cancellationToken)
     {
         var desiredObject = new DesiredStatusObject(
-            options.Namespace, options.Node.Value, CreateNodeOwnerReference(), service, desired.Names);
+            options.Namespace, options.Node.Value, CreateNodeOwnerReference(), service, desired.Names)
+        {
+            IpsInService = desired.IpsInService,
+        };
         var existing = overlay.Merge(
             informer.Store.Find(ClusterInformers.ServiceIndex, service.ToString()), service, now);
         var changes = StatusChanges<TStatus>.Compute(existing, desired.IsAnnounced, desiredObject);
@@ -149,4 +152,7 @@ internal sealed class ServiceStatusReconciler<TStatus>(
 internal readonly record struct DesiredServiceStatus(bool? IsAnnounced, ImmutableArray<string> Names)
 {
     public static readonly DesiredServiceStatus None = new(false, []);
+
+    /// <inheritdoc cref="DesiredStatusObject.IpsInService"/>
+    public string? IpsInService { get; init; }
 }

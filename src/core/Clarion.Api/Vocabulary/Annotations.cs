@@ -189,6 +189,14 @@ public static class Annotations
     /// <remarks>Applies to: Service.</remarks>
     public const string GatewayAnnotations = ClarionPrefix + "gateway-annotations";
 
+    /// <summary>
+    /// Records the load balancer IPs that passed conflict detection. After a failover or restart, a speaker defends
+    /// these IPs instead of giving them up to another host. The speaker writes this annotation. Do not set it.
+    /// </summary>
+    /// <value>A comma-separated list of IP addresses, which can be empty.</value>
+    /// <remarks>Applies to: ServiceL2Status.</remarks>
+    public const string IpsInService = ClarionPrefix + "ips-in-service";
+
     private static readonly MetalLbAnnotation[] MetalLbAnnotations = [AddressPool, LoadBalancerIPs, AllowSharedIp];
 
     /// <summary>Returns whether Clarion reads or writes the annotation on Services.</summary>

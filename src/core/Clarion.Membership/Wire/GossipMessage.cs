@@ -1,4 +1,5 @@
 using Clarion.Membership.Claims;
+using Clarion.Membership.Interfaces;
 
 namespace Clarion.Membership.Wire;
 
@@ -74,9 +75,66 @@ public abstract record GossipMessage(NodeName Sender)
     /// <summary>A heartbeat that carries a hash of the sender's claim table.</summary>
     public sealed record Digest(NodeName Sender, ulong Value) : GossipMessage(Sender)
     {
+        /// <summary>
+        /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
+        /// </summary>
+        public ulong InterfacesHash { get; init; }
+
+        /// <summary>Whether the digest went to all peers. It is sent only with <see cref="InterfacesHash"/>.</summary>
+        public bool IsBroadcast { get; init; }
+
         internal override GossipKind Kind => GossipKind.Digest;
 
-        internal override void WriteBody(ref GossipWriter writer) => writer.WriteUInt64(Value);
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteUInt64(Value);
+            if (InterfacesHash == 0)
+                return;
+            writer.WriteUInt64(InterfacesHash);
+            writer.WriteByte(IsBroadcast ? (byte)1 : (byte)0);
+        }
+    }
+
+    /// <summary>Requests the recipient's usable interfaces.</summary>
+    /// <param name="Sender">The requesting node.</param>
+    /// <param name="Nonce">The value that the response must echo.</param>
+    /// <param name="InterfacesHash">The sender's own <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown.</param>
+    public sealed record InterfaceQuery(NodeName Sender, ulong Nonce, ulong InterfacesHash) : GossipMessage(Sender)
+    {
+        internal override GossipKind Kind => GossipKind.InterfaceQuery;
+
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteUInt64(Nonce);
+            writer.WriteUInt64(InterfacesHash);
+        }
+    }
+
+    /// <summary>Carries one part of the response to an <see cref="InterfaceQuery"/>.</summary>
+    /// <param name="Sender">The node that has the interfaces.</param>
+    /// <param name="Nonce">The nonce of the query.</param>
+    /// <param name="InterfacesHash">The hash of all parts. It keeps the parts of two responses apart.</param>
+    /// <param name="Part">The zero-based index of this part.</param>
+    /// <param name="PartCount">The total number of parts, from 1 to 255.</param>
+    /// <param name="Interfaces">The interfaces in this part.</param>
+    public sealed record InterfaceReport(
+        NodeName Sender,
+        ulong Nonce,
+        ulong InterfacesHash,
+        int Part,
+        int PartCount,
+        ImmutableArray<UsableInterface> Interfaces) : GossipMessage(Sender)
+    {
+        internal override GossipKind Kind => GossipKind.InterfaceReport;
+
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteUInt64(Nonce);
+            writer.WriteUInt64(InterfacesHash);
+            writer.WriteByte((byte)Part);
+            writer.WriteByte((byte)PartCount);
+            writer.WriteInterfaces(Interfaces);
+        }
     }
 
     /// <summary>Requests the recipient's complete claim table.</summary>
@@ -128,4 +186,6 @@ internal enum GossipKind : byte
     Pull = 5,
     ClaimUpdate = 6,
     Leaving = 7,
+    InterfaceQuery = 16,
+    InterfaceReport = 17,
 }

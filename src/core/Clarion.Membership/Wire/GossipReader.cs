@@ -1,5 +1,6 @@
 using System.Text;
 using Clarion.Membership.Claims;
+using Clarion.Membership.Interfaces;
 
 namespace Clarion.Membership.Wire;
 
@@ -52,7 +53,11 @@ public ref struct GossipReader
             case GossipKind.DeadReport:
                 return new GossipMessage.DeadReport(sender, ReadName(), ReadSubject());
             case GossipKind.Digest:
-                return new GossipMessage.Digest(sender, reader.ReadUInt64());
+                return ReadDigest(sender);
+            case GossipKind.InterfaceQuery:
+                return new GossipMessage.InterfaceQuery(sender, reader.ReadUInt64(), reader.ReadUInt64());
+            case GossipKind.InterfaceReport:
+                return ReadInterfaceReport(sender);
             case GossipKind.Pull:
                 return new GossipMessage.Pull(sender, reader.ReadUInt64());
             case GossipKind.ClaimUpdate:
@@ -64,6 +69,55 @@ public ref struct GossipReader
                 isUnknownKind = !reader.IsTruncated;
                 return null;
         }
+    }
+
+    private GossipMessage.Digest ReadDigest(NodeName sender)
+    {
+        var value = reader.ReadUInt64();
+        if (reader.Length < sizeof(ulong) + sizeof(byte))
+            return new GossipMessage.Digest(sender, value);
+        return new GossipMessage.Digest(sender, value)
+        {
+            InterfacesHash = reader.ReadUInt64(),
+            IsBroadcast = reader.ReadByte() != 0,
+        };
+    }
+
+    private GossipMessage.InterfaceReport? ReadInterfaceReport(NodeName sender)
+    {
+        var nonce = reader.ReadUInt64();
+        var hash = reader.ReadUInt64();
+        var part = reader.ReadByte();
+        var partCount = reader.ReadByte();
+        var interfaceCount = reader.ReadUInt16();
+        var interfaces = ImmutableArray.CreateBuilder<UsableInterface>();
+        for (var i = 0; i < interfaceCount; i++)
+        {
+            if (ReadInterface() is not { } item)
+                return null;
+            interfaces.Add(item);
+        }
+
+        if (part >= partCount)
+            return null;
+        return new GossipMessage.InterfaceReport(sender, nonce, hash, part, partCount, interfaces.DrainToImmutable());
+    }
+
+    private UsableInterface? ReadInterface()
+    {
+        var name = ReadText();
+        var subnetCount = reader.ReadByte();
+        var subnets = ImmutableArray.CreateBuilder<Prefix>();
+        for (var i = 0; i < subnetCount; i++)
+        {
+            var network = ReadAddress();
+            var length = reader.ReadByte();
+            if (reader.IsTruncated || length > network.BitCount)
+                return null;
+            subnets.Add(Prefix.Create(network, length));
+        }
+
+        return reader.IsTruncated ? null : new UsableInterface(name, subnets.DrainToImmutable());
     }
 
     private GossipMessage.ClaimUpdate? ReadClaims(NodeName sender)
@@ -92,11 +146,13 @@ public ref struct GossipReader
 
     private SuspicionSubject ReadSubject() => (SuspicionSubject)reader.ReadByte();
 
-    private NodeName ReadName()
+    private NodeName ReadName() => new(ReadText());
+
+    private string ReadText()
     {
         var length = reader.ReadByte();
         var bytes = reader.ReadBytes(length == 0 ? InvalidLength : length);
-        return new NodeName(Encoding.UTF8.GetString(bytes));
+        return Encoding.UTF8.GetString(bytes);
     }
 
     private IpAddress ReadAddress()

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Clarion.Membership.Claims;
+using Clarion.Membership.Interfaces;
 
 namespace Clarion.Membership.Wire;
 
@@ -99,6 +100,22 @@ public ref struct GossipWriter
         }
     }
 
+    /// <summary>Writes the number of interfaces, and then each name with its counted list of subnets.</summary>
+    internal void WriteInterfaces(ImmutableArray<UsableInterface> interfaces)
+    {
+        WriteUInt16((ushort)interfaces.Length);
+        foreach (var item in interfaces)
+        {
+            WriteText(item.Name);
+            WriteByte((byte)item.Subnets.Length);
+            foreach (var subnet in item.Subnets)
+            {
+                WriteAddress(subnet.Network);
+                WriteByte((byte)subnet.Length);
+            }
+        }
+    }
+
     internal void WriteByte(byte value) => destination[position++] = value;
 
     internal void WriteUInt16(ushort value)
@@ -113,9 +130,11 @@ public ref struct GossipWriter
         position += sizeof(ulong);
     }
 
-    internal void WriteName(NodeName name)
+    internal void WriteName(NodeName name) => WriteText(name.Value);
+
+    private void WriteText(string text)
     {
-        var length = Encoding.UTF8.GetBytes(name.Value, destination[(position + 1)..]);
+        var length = Encoding.UTF8.GetBytes(text, destination[(position + 1)..]);
         destination[position] = checked((byte)length);
         position += 1 + length;
     }

@@ -8,10 +8,16 @@ public abstract record AnnouncementInput(InterfaceIndex Interface)
 {
     /// <summary>
     /// The interface is usable and owns exactly these addresses. New addresses are announced in the given order. If the
-    /// MAC address has changed, all addresses are announced again.
+    /// MAC address or the path has changed, all addresses are announced again.
     /// </summary>
     public sealed record AddressesOwned(InterfaceIndex Interface, MacAddress Mac, ImmutableArray<IpAddress> Addresses)
-        : AnnouncementInput(Interface);
+        : AnnouncementInput(Interface)
+    {
+        /// <summary>
+        /// Any number that changes when the interface may have moved to another switch port, as in a bond failover.
+        /// </summary>
+        public int PathVersion { get; init; }
+    }
 
     /// <summary>
     /// Another host has stopped responding for these addresses. They must be announced again to correct the neighbor

@@ -34,7 +34,7 @@ public sealed class AnnouncementSchedule
         {
             case AnnouncementInput.AddressesOwned owned:
                 var announcements = GetOrAddInterface(owned.Interface);
-                announcements.SetAddresses(owned.Mac, owned.Addresses);
+                announcements.SetAddresses(owned.Mac, owned.PathVersion, owned.Addresses);
                 announcements.EmitDueFrames(now, outbox);
                 break;
             case AnnouncementInput.ConflictResolved resolved:

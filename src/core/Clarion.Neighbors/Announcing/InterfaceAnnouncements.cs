@@ -11,6 +11,7 @@ internal sealed class InterfaceAnnouncements(InterfaceIndex index, AnnouncementP
     private readonly Queue<AnnouncementProgress> firstFrames = [];
     private readonly PriorityQueue<AnnouncementProgress, (Instant Due, long Order)> repeats = new();
     private MacAddress mac;
+    private int pathVersion;
     private long nextSequenceNumber;
 
     public Instant? NextDeadline
@@ -28,11 +29,12 @@ internal sealed class InterfaceAnnouncements(InterfaceIndex index, AnnouncementP
     /// <summary>
     /// Replaces the set of addresses. New addresses are queued, and addresses that are no longer listed are removed.
     /// </summary>
-    public void SetAddresses(MacAddress newMac, ImmutableArray<IpAddress> addresses)
+    public void SetAddresses(MacAddress newMac, int newPathVersion, ImmutableArray<IpAddress> addresses)
     {
-        if (mac != newMac)
+        if (mac != newMac || pathVersion != newPathVersion)
             Clear();
         mac = newMac;
+        pathVersion = newPathVersion;
         RemoveAllExcept(addresses);
         Add(addresses);
     }

@@ -5,6 +5,10 @@ namespace Clarion.Neighbors.Conflicts;
 /// a verdict, and another round follows as long as another host replies. A host that used the address first keeps it.
 /// If a host starts to use the address later, this node defends it (RFC 5227, section 2.4, option c).
 /// </summary>
+/// <remarks>
+/// Any host on the link can forge ARP and NDP frames, so an address that is in service is never withdrawn. An address
+/// is in service if the cluster announced it before, or if no host contested it during <see cref="LateReplyWindow"/>.
+/// </remarks>
 internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnounced)
 {
     /// <summary>The number of probes in a round. Detection still works if two of them are lost.</summary>
@@ -53,6 +57,7 @@ internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnou
     private bool isNextRoundScheduled;
     private bool isConflictSuspected;
     private bool isDefending;
+    private bool isInService = wasRecentlyAnnounced;
     private Instant? lastDefendedAt;
 
     public IpAddress Address => address;
@@ -99,6 +104,7 @@ internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnou
             return;
         // A host that used the address first would have replied by now, so this host is a newcomer.
         isDefending |= Verdict == AddressVerdict.Free && now - roundStartedAt >= LateReplyWindow;
+        isInService |= isDefending || Verdict.IsConflictWithNode;
         replyingMacs.Add(mac);
     }
 
@@ -115,6 +121,8 @@ internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnou
         var (kind, conflictingMac) = FindWorstConflict(classifier, now);
         if (kind == NeighborClassifier.HostKind.Unknown)
             return null;
+        // One round with a reply is not enough, because the previous owner may not have been recognized as a node.
+        isDefending |= isInService && isConflictSuspected && kind == NeighborClassifier.HostKind.External;
         if (isDefending)
             return Defend(kind == NeighborClassifier.HostKind.External ? conflictingMac : null, now, out mustDefend);
         var shouldKeepVerdict = kind switch

@@ -14,7 +14,7 @@ namespace Clarion.Neighbors.Conflicts;
 /// <item>If no host replies, the address is free and may be announced.</item>
 /// <item>If an external host replies, that host keeps the address. Probing continues until it stops replying.</item>
 /// <item>If another cluster node replies, it is probably about to stop, so the detector waits up to one second.</item>
-/// <item>If an external host starts to use the address later, this node defends the address.</item>
+/// <item>If an external host uses an address that is already in service, this node defends the address.</item>
 /// </list>
 /// </remarks>
 /// <param name="pace">Sets the probe rate limit of each interface.</param>

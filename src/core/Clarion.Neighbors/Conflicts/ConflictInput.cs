@@ -10,8 +10,8 @@ public abstract record ConflictInput(InterfaceIndex Interface)
     /// <summary>The interface can send frames and should own exactly these addresses.</summary>
     /// <param name="Addresses">The addresses, in probing order.</param>
     /// <param name="RecentlyAnnounced">
-    /// The addresses that a cluster node announced until just now, for example before a restart or failover. They may
-    /// be announced while probing is still in progress.
+    /// The addresses that a cluster node announced until just now, for example before a restart or failover. They are
+    /// in service, so they are announced during probing and are defended if another host replies.
     /// </param>
     public sealed record AddressesDesired(
         InterfaceIndex Interface, ImmutableArray<IpAddress> Addresses, IReadOnlySet<IpAddress> RecentlyAnnounced)

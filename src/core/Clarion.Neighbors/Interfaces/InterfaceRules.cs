@@ -34,6 +34,6 @@ public static class InterfaceRules
 /// <param name="IsRunning">Whether <c>IFF_RUNNING</c> is set, which means that the interface has a carrier.</param>
 /// <param name="IsLoopback">Whether <c>IFF_LOOPBACK</c> is set.</param>
 /// <param name="HasNoArp">Whether <c>IFF_NOARP</c> is set.</param>
-/// <param name="IsEnslaved">Whether the interface is a member of a bridge, bond or VRF.</param>
+/// <param name="IsEnslaved">Whether the interface is a member of a bridge or bond. A VRF does not count.</param>
 public readonly record struct InterfaceProperties(
     string Name, MacAddress? Mac, bool IsUp, bool IsRunning, bool IsLoopback, bool HasNoArp, bool IsEnslaved);

@@ -40,7 +40,7 @@ public static class InterfaceVerdicts
             "The interface does not use ARP or NDP, because it is a tunnel or a point-to-point link.",
             "No action needed. Layer 2 mode requires an Ethernet interface."),
         InterfaceVerdict.Enslaved => (
-            "The interface is a member of a bridge, bond or VRF.",
+            "The interface is a member of a bridge or bond.",
             "No action needed. Clarion uses the bridge or bond itself."),
         InterfaceVerdict.NoMac => (
             "The interface has no MAC address.",

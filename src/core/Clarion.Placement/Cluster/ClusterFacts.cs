@@ -1,3 +1,4 @@
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Pools;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
@@ -106,6 +107,12 @@ public sealed record NodeFacts(NodeName Name)
 
     /// <summary>Whether the node is cordoned. Always false without <c>--drain-on-cordon</c>.</summary>
     public bool IsCordoned { get; init; }
+
+    /// <summary>
+    /// The node's usable interfaces, or null if they are unknown. <see cref="ClusterState"/> takes them from
+    /// <see cref="PlacementInput.InterfacesUpdated"/>, not from the Node.
+    /// </summary>
+    public NodeInterfaces? Interfaces { get; internal init; }
 }
 
 /// <summary>The placement-relevant fields of a speaker Pod.</summary>

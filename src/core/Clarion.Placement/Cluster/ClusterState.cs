@@ -1,3 +1,4 @@
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
@@ -56,6 +57,10 @@ public sealed record ClusterState
     public EffectiveRules<L2Rule> L2Rules { get; internal init; } = EffectiveRules<L2Rule>.None;
 
     public EffectiveRules<BgpRule> BgpRules { get; internal init; } = EffectiveRules<BgpRule>.None;
+
+    /// <summary>The known interfaces of each node, including nodes whose Node object has not arrived yet.</summary>
+    internal ImmutableDictionary<NodeName, NodeInterfaces> Interfaces { get; init; } =
+        ImmutableDictionary<NodeName, NodeInterfaces>.Empty;
 
     /// <summary>The Services that use each address.</summary>
     internal ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>> ServicesByAddress { get; init; } =

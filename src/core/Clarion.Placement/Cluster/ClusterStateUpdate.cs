@@ -1,3 +1,4 @@
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 
@@ -19,12 +20,16 @@ internal sealed class ClusterStateUpdate(ClusterState before)
     private readonly HashSet<IpAddress> vacatedAddresses = [];
     private ImmutableDictionary<IpAddress, NodeName> owners = before.Owners;
     private ImmutableDictionary<IpAddress, NodeName> announcers = before.Announcers;
+    private ImmutableDictionary<NodeName, NodeInterfaces> interfaces = before.Interfaces;
     private Configuration configuration = before.Configuration;
     private bool hasChanged;
 
     /// <summary>The addresses that a Service used before the update and that no Service uses now.</summary>
     public IEnumerable<IpAddress> FreedAddresses =>
         vacatedAddresses.Where(address => !servicesByAddress.ContainsKey(address));
+
+    /// <summary>The nodes whose usable interfaces changed during the update.</summary>
+    public HashSet<NodeName> NodesWithChangedInterfaces { get; } = [];
 
     /// <summary>Applies one input.</summary>
     /// <returns>Whether the input changed the state.</returns>
@@ -41,6 +46,7 @@ internal sealed class ClusterStateUpdate(ClusterState before)
             PlacementInput.ConfigurationUpdated { Configuration: var next } => Set(next),
             PlacementInput.OwnersUpdated { Owners: var next } => Set(next, ref owners),
             PlacementInput.AnnouncersUpdated { Announcers: var next } => Set(next, ref announcers),
+            PlacementInput.InterfacesUpdated { Interfaces: var next } => Set(next),
             _ => false,
         };
         hasChanged |= didChangeState;
@@ -55,6 +61,7 @@ internal sealed class ClusterStateUpdate(ClusterState before)
         Nodes = nodes.ToImmutable(),
         ServicesByAddress = servicesByAddress.ToImmutable(),
         Owners = owners,
+        Interfaces = interfaces,
         Announcers = announcers.RemoveRange(FreedAddresses),
         Configuration = configuration,
         L2Rules = before.L2Rules.Update(configuration.L2Rules, removedServices),
@@ -120,8 +127,25 @@ internal sealed class ClusterStateUpdate(ClusterState before)
         return true;
     }
 
+    private bool Set(ImmutableDictionary<NodeName, NodeInterfaces> next)
+    {
+        if (ReferenceEquals(next, interfaces))
+            return false;
+        interfaces = next;
+        foreach (var node in nodes.Values.ToList())
+        {
+            if (Set(node))
+                NodesWithChangedInterfaces.Add(node.Name);
+        }
+
+        return true;
+    }
+
     private bool Set(NodeFacts node)
     {
+        var nodeInterfaces = interfaces.GetValueOrDefault(node.Name);
+        if (!Equals(nodeInterfaces, node.Interfaces))
+            node = node with { Interfaces = nodeInterfaces };
         if (node.Equals(nodes.GetValueOrDefault(node.Name)))
             return false;
         nodes[node.Name] = node;

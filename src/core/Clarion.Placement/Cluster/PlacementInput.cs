@@ -1,4 +1,5 @@
 using Clarion.Membership;
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 
@@ -58,6 +59,12 @@ public abstract record PlacementInput
         /// </summary>
         public bool AreRestarting { get; init; }
     }
+
+    /// <summary>
+    /// The usable interfaces of the nodes changed. The input carries all known interfaces, not a delta. Speakers get
+    /// them from gossip, and other components get them from the SpeakerReports.
+    /// </summary>
+    public sealed record InterfacesUpdated(ImmutableDictionary<NodeName, NodeInterfaces> Interfaces) : PlacementInput;
 
     /// <summary>This node's local health changed.</summary>
     /// <param name="Interfaces">

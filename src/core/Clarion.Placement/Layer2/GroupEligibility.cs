@@ -29,6 +29,9 @@ internal sealed class GroupEligibility
     /// <summary>The Services that the placement decision applies to.</summary>
     public IReadOnlyList<NodeEligibility<L2Rule>> Included => included;
 
+    /// <summary>The nodes that are eligible for all included Services if their subnets are disregarded.</summary>
+    public ImmutableArray<NodeFacts> CommonNodes { get; private set; } = [];
+
     /// <summary>The excluded Services, each with the reason.</summary>
     public IReadOnlyDictionary<ServiceName, PlacementReason> Excluded => excluded;
 
@@ -64,7 +67,13 @@ internal sealed class GroupEligibility
         foreach (var service in facts)
             commonNodes = result.AddService(cluster, service, nodes, commonNodes);
         if (result.included.Count > 0)
-            result.Group = result.Group with { Eligible = result.ApplyPreferenceWeights(commonNodes) };
+        {
+            result.CommonNodes = commonNodes;
+            var nodesOnSubnet = InterfaceEligibility.KeepNodesOnSubnet(
+                result.included, commonNodes, cluster.Candidates);
+            result.Group = result.Group with { Eligible = result.ApplyPreferenceWeights(nodesOnSubnet) };
+        }
+
         result.Owner = result.FindOwner(cluster);
         result.IsUnclaimed = result.Owner is null && result.included.TrueForAll(
             eligibility => !eligibility.Service.Addresses.Any(cluster.HasHadOwner));
@@ -91,7 +100,7 @@ internal sealed class GroupEligibility
         ClusterState cluster, ServiceFacts service, ImmutableArray<NodeFacts> nodes,
         ImmutableArray<NodeFacts> commonNodes)
     {
-        var eligibility = NodeEligibility<L2Rule>.Compute(cluster, cluster.L2Rules, service, out var reason);
+        var eligibility = InterfaceEligibility.Compute(cluster, service, out var reason);
         if (service.AllowsSharedIp && eligibility?.Rules.Any(rule => !rule.ServiceSelectors.IsEmpty) == true)
         {
             eligibility = null;

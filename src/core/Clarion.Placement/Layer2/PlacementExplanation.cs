@@ -27,7 +27,7 @@ public sealed record PlacementExplanation(
         var service = cluster.Services[name];
         return new PlacementExplanation(
             AdvertisementVerdict.EvaluateAll(cluster, cluster.L2Rules, service),
-            NodeEligibility<L2Rule>.Compute(cluster, cluster.L2Rules, service, out _) is { } eligibility
+            InterfaceEligibility.Compute(cluster, service, out _) is { } eligibility
                 ? ExplainNodes(cluster, eligibility, owner) : []);
     }
 
@@ -47,6 +47,8 @@ public sealed record PlacementExplanation(
         {
             var isEligibleForGroup = isIncluded && group.Group.Eligible.Any(eligible => eligible.Node == node.Name);
             var reason = isEligibleForGroup ? NodeReason.SpeakerNotReady : NodeReason.NotInCommon;
+            if (isIncluded && !isEligibleForGroup && group.CommonNodes.Contains(node))
+                reason = NodeReason.NotOnSubnet;
             if (eligibility.FindIneligibilityReason(node) is { } ineligibilityReason)
                 reason = NodeReasons.FromPlacementReason(ineligibilityReason);
             verdicts.Add(new NodeVerdict(node.Name, reason, 0));

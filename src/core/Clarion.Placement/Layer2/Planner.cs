@@ -110,6 +110,7 @@ public sealed class Planner
         }
 
         ClusterState = update.ToClusterState();
+        dirty.Nodes.UnionWith(update.NodesWithChangedInterfaces);
         var reassignedAddresses = FindChangedClaims(before.Owners, ClusterState.Owners);
         dirty.Mark(reassignedAddresses, ClusterState);
         policy?.OnAddressesFreed(ClusterState, update.FreedAddresses);

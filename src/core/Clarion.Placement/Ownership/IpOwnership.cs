@@ -27,7 +27,8 @@ namespace Clarion.Placement.Ownership;
 /// <item>Every address that is placed on this node is either claimed by it already or claimed in the same update.
 /// </item>
 /// <item>A ready and eligible owner keeps its addresses, so there is no automatic failback. The exceptions are
-/// preferred nodes, rebalancing and transfers by an owner that cannot serve traffic.</item>
+/// preferred nodes, rebalancing and transfers by an owner that cannot serve traffic. An owner outside the
+/// subnet of an address stops being eligible when a node in that subnet is available.</item>
 /// <item>Every wait for another node has a timeout, and <see cref="NextDeadline"/> covers all of them.</item>
 /// <item>This type does no I/O, reads no clock and is not thread-safe.</item>
 /// </list>
@@ -94,6 +95,8 @@ public sealed class IpOwnership
     {
         if (!ReferenceEquals(membership, Membership))
         {
+            if (!ReferenceEquals(membership.Interfaces, Membership.Interfaces))
+                pendingInputs.Add(new PlacementInput.InterfacesUpdated(membership.Interfaces));
             Membership = membership;
             policy.OnMembershipChanged(membership);
             pendingInputs.Add(new PlacementInput.MembersUpdated(membership.Members));

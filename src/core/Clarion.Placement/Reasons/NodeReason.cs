@@ -35,6 +35,12 @@ public enum NodeReason
 
     /// <summary>A BGPAdvertisement selects the node, but no matching BGPPeer does.</summary>
     NoPeer,
+
+    /// <summary>None of the interfaces in the L2Advertisements' <c>spec.interfaces</c> is usable on the node.</summary>
+    NoListedInterface,
+
+    /// <summary>The node has no usable interface in the IP's subnet, and another eligible node has one.</summary>
+    NotOnSubnet,
 }
 
 /// <summary>The messages for <see cref="NodeReason"/>.</summary>
@@ -52,6 +58,7 @@ public static class NodeReasons
         PlacementReason.NodeCordoned => NodeReason.Cordoned,
         PlacementReason.NoLocalEndpoints => NodeReason.NoLocalEndpoint,
         PlacementReason.NoPeer => NodeReason.NoPeer,
+        PlacementReason.NoListedInterface => NodeReason.NoListedInterface,
         _ => NodeReason.NotSelected,
     };
 
@@ -92,6 +99,12 @@ public static class NodeReasons
             "The node has no BGPPeer to advertise the Service to.",
             "Fix the BGPPeer's nodeSelectors or the BGPAdvertisement's peers. If the Service and the router use "
             + "different IP families, set dualStackAddressFamily on the BGPPeer."),
+        NodeReason.NoListedInterface => (
+            "None of the interfaces that the L2Advertisement lists is usable on the node.",
+            "To use this node, bring the interface up or add the node's interface name to spec.interfaces."),
+        NodeReason.NotOnSubnet => (
+            "The node has no usable interface in the IP's subnet, so nodes that have one take precedence.",
+            "To use this node, connect it to that network and give the interface an address in the subnet."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -57,6 +57,9 @@ public enum PlacementReason
     /// <summary>A BGPAdvertisement applies to the Service, but the selected nodes have no matching BGPPeer.</summary>
     NoPeer,
 
+    /// <summary>No selected node can use any of the interfaces in the L2Advertisements.</summary>
+    NoListedInterface,
+
     /// <summary>The Service has externalTrafficPolicy Local, and no selected node has an endpoint.</summary>
     NoLocalEndpoints,
 
@@ -134,6 +137,9 @@ public static class PlacementReasons
         PlacementReason.NodeCordoned => (
             "Every eligible node is cordoned, and the speakers run with --drain-on-cordon.",
             "Uncordon a node: kubectl uncordon NAME."),
+        PlacementReason.NoListedInterface => (
+            "None of the interfaces that the L2Advertisement lists is usable on any eligible node.",
+            "Bring the interface up on a node, or correct spec.interfaces of the L2Advertisement."),
         PlacementReason.NoLocalEndpoints => (
             "externalTrafficPolicy is Local, and no eligible node has a ready endpoint.",
             "Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster."),

@@ -15,6 +15,24 @@ public sealed record Link
     /// <summary>The bridge, bond or VRF that this interface belongs to, or <c>null</c> if there is none.</summary>
     public required InterfaceIndex? Master { get; init; }
 
+    /// <summary>The device type, such as <c>vlan</c> or <c>bond</c>. It is empty for a physical interface.</summary>
+    public string Kind { get; init; } = "";
+
+    /// <summary>
+    /// The interface that carries this interface's frames, such as the parent of a VLAN or macvlan. It is <c>null</c>
+    /// if there is none in this network namespace.
+    /// </summary>
+    public InterfaceIndex? Parent { get; init; }
+
+    /// <summary>
+    /// A number that changes whenever the interface's frames may start to reach the network through another switch
+    /// port: after a bond failover, a loss of carrier, or the migration of a virtual machine.
+    /// </summary>
+    public int PathEpoch { get; init; }
+
+    /// <summary>A hash of the kernel's counters and bond attributes that describe the interface's path.</summary>
+    internal int PathState { get; init; }
+
     /// <summary>
     /// Whether the MTU is at least the IPv6 minimum of 1,280 bytes (RFC 8200, section 5). Below that, the kernel
     /// disables IPv6 on the interface.

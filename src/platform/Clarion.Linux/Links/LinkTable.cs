@@ -14,8 +14,8 @@ internal sealed class LinkTable
     private readonly int firstEpoch;
 
     /// <param name="firstEpoch">
-    /// The initial <see cref="Link.Ipv6Epoch"/> of every link. It must be higher than all earlier epochs, because
-    /// changes made before this socket was opened are unknown.
+    /// The initial <see cref="Link.Ipv6Epoch"/> and <see cref="Link.PathEpoch"/> of every link. It must be higher than
+    /// all earlier epochs, because changes made before this socket was opened are unknown.
     /// </param>
     public LinkTable(int firstEpoch = 0)
     {
@@ -26,7 +26,7 @@ internal sealed class LinkTable
     /// <summary>The error that the kernel returned for the dump, or <c>null</c> if there was none.</summary>
     public Errno? DumpError { get; private set; }
 
-    /// <summary>The highest <see cref="Link.Ipv6Epoch"/> so far.</summary>
+    /// <summary>The highest <see cref="Link.Ipv6Epoch"/> or <see cref="Link.PathEpoch"/> so far.</summary>
     public int LastEpoch { get; private set; }
 
     /// <summary>Whether the initial dump has finished.</summary>
@@ -69,9 +69,23 @@ internal sealed class LinkTable
         if (!isLink || !LinkMessage.TryRead(message.Payload, out var link))
             return;
         if (message.Type == NetlinkMessage.RTM_DELLINK)
+        {
             links.Remove(link!.Index);
-        else
-            links[link!.Index] = link with { Ipv6Epoch = UpdateEpoch(link) };
+            return;
+        }
+
+        links[link!.Index] = link with
+        {
+            Ipv6Epoch = UpdateEpoch(link),
+            PathEpoch = UpdatePathEpoch(link, LinkMessage.IsPathEvent(message.Payload)),
+        };
+    }
+
+    private int UpdatePathEpoch(Link link, bool isPathEvent)
+    {
+        if (!links.TryGetValue(link.Index, out var previous))
+            return firstEpoch;
+        return isPathEvent || link.PathState != previous.PathState ? ++LastEpoch : previous.PathEpoch;
     }
 
     private int UpdateEpoch(Link link)

@@ -16,6 +16,7 @@ public sealed class PacketFilter
     private const int MaxRanges = 32;
 
     private const uint PacketTypeOffset = unchecked((uint)-0x1000) + 4; // SKF_AD_OFF + SKF_AD_PKTTYPE
+    private const uint InterfaceIndexOffset = unchecked((uint)-0x1000) + 8; // SKF_AD_OFF + SKF_AD_IFINDEX
     private const uint ThisHost = 0; // PACKET_HOST
     private const uint OtherHost = 3; // PACKET_OTHERHOST
     private const uint ArpSenderOffset = 28;
@@ -105,6 +106,18 @@ public sealed class PacketFilter
             .. AcceptIfInRanges(ranges),
             DropFrame,
         ]);
+    }
+
+    /// <summary>
+    /// Returns the instructions for a socket on one interface. The kernel also delivers the frames of VLANs and
+    /// macvlans to the sockets of their parent, with the VLAN tag removed. The instructions drop those frames, because
+    /// a reply on the parent would go to the wrong VLAN. Index 0 stands for all interfaces.
+    /// </summary>
+    internal ImmutableArray<BpfInstruction> GetInstructions(InterfaceIndex index)
+    {
+        if (index.Value == 0)
+            return Instructions;
+        return [LoadWordAt(InterfaceIndexOffset), SkipIfEqual((uint)index.Value, 1, 0), DropFrame, .. Instructions];
     }
 
     private static ImmutableArray<(uint First, uint Last)> GetRanges(

@@ -23,9 +23,12 @@ public sealed unsafe class PacketSocket : KernelSocket
     /// <summary>The maximum length of a received frame in bytes. The filters truncate longer frames.</summary>
     public const int MaxFrameLength = 1_514;
 
-    private PacketSocket(SafeFileHandle handle)
+    private readonly InterfaceIndex index;
+
+    private PacketSocket(SafeFileHandle handle, InterfaceIndex index)
         : base(handle)
     {
+        this.index = index;
     }
 
     /// <summary>Opens a socket. The filter is attached before the socket receives any frame.</summary>
@@ -39,12 +42,12 @@ public sealed unsafe class PacketSocket : KernelSocket
         failure = default;
         if (handle.IsInvalid)
             failure = new LinuxFailure(LinuxOperation.OpenPacketSocket, LibC.LastErrno);
-        else if (!TryAttachFilter(handle, filter.Instructions.AsSpan()))
+        else if (!TryAttachFilter(handle, filter.GetInstructions(index).AsSpan()))
             failure = new LinuxFailure(LinuxOperation.AttachFilter, LibC.LastErrno);
         else if (!TryBind(handle, filter.EtherType, index))
             failure = new LinuxFailure(LinuxOperation.BindToInterface, LibC.LastErrno);
         else
-            socket = new PacketSocket(handle);
+            socket = new PacketSocket(handle, index);
         if (socket is null)
             handle.Dispose();
         else
@@ -59,7 +62,7 @@ public sealed unsafe class PacketSocket : KernelSocket
     public void SetFilter(PacketFilter filter)
     {
         var unused = 0;
-        if (!TryAttachFilter(Handle, filter.Instructions.AsSpan()))
+        if (!TryAttachFilter(Handle, filter.GetInstructions(index).AsSpan()))
             _ = LibC.SetSockOpt(Handle, LibC.SOL_SOCKET, LibC.SO_DETACH_FILTER, &unused, sizeof(int));
     }
 

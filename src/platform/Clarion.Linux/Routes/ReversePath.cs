@@ -10,19 +10,28 @@ namespace Clarion.Linux.Routes;
 /// </summary>
 public static class ReversePath
 {
+    private const int Disabled = 0;
     private const int StrictMode = 1;
 
-    /// <summary>A documentation address (RFC 5737) that represents a client behind a router.</summary>
-    private static readonly IpAddress RemoteClientAddress = new(IpFamily.IPv4, 0xc0000201);
+    /// <summary>
+    /// Represents a client behind a router. 192.88.99.1 is deprecated (RFC 7526), so no local network uses it. Test
+    /// networks often use the documentation ranges.
+    /// </summary>
+    private static readonly IpAddress RemoteClientAddress = new(IpFamily.IPv4, 0xc0586301);
 
     /// <summary>
     /// Returns whether the kernel drops packets from remote clients on this interface because replies would leave
-    /// through a different interface.
+    /// through a different interface. On an interface without an IPv4 address, loose mode is as strict as strict mode.
     /// </summary>
     public static bool DropsRemoteClients(string interfaceName)
     {
-        if (InterfaceSetting.GetEffectiveValue(interfaceName, "rp_filter") != StrictMode
-            || InterfaceAddress.Find(interfaceName, IpFamily.IPv4) is not { } localAddress
+        var mode = InterfaceSetting.GetEffectiveValue(interfaceName, "rp_filter");
+        if (mode == Disabled)
+            return false;
+        var ownAddress = InterfaceAddress.Find(interfaceName, IpFamily.IPv4);
+        if (mode != StrictMode && ownAddress is not null)
+            return false;
+        if ((ownAddress ?? FindAnyLocalAddress()) is not { } localAddress
             || InterfaceIndexes.Find(interfaceName) is not { } index
             || !NetlinkClient.TryOpen(out var openedClient, out _))
             return false;
@@ -42,4 +51,8 @@ public static class ReversePath
             return false;
         }
     }
+
+    private static IpAddress? FindAnyLocalAddress() => AddressTable.Read()
+        .Select(entry => (IpAddress?)entry.Address)
+        .FirstOrDefault(address => address is { Family: IpFamily.IPv4, IsLoopback: false });
 }

@@ -104,6 +104,28 @@ public sealed class AddressDefenseTests
         Assert.Empty(link.DefenseTimes);
     }
 
+    [Theory]
+    [InlineData("10.9.0.201")]
+    [InlineData("2001:db8::201")]
+    public void Forged_frames_never_block_an_address_in_service_however_they_are_timed(string text)
+    {
+        var address = TestHosts.ParseIp(text);
+        link.SetDesired(address);
+        link.Advance(60_000);
+
+        // The attacker alternates between silence, which ends a defense, and bursts that also hit the probe rounds.
+        var random = new Random(1);
+        for (var burst = 0; burst < 200; burst++)
+        {
+            link.Owners.Remove(address);
+            link.Advance(random.Next(25_000));
+            link.Owners[address] = ExternalHostMac;
+            link.Reply(address, ExternalHostMac);
+            link.Advance(random.Next(3_000));
+            Assert.True(link.GetVerdict(address).IsAllowed, $"Burst {burst} blocked the address.");
+        }
+    }
+
     /// <summary>Simulates the host configuring the address and announcing it.</summary>
     private void ClaimAddressAsHost()
     {

@@ -142,7 +142,7 @@ public sealed class ConflictDetectorTests
     }
 
     [Fact]
-    public void Previously_announced_address_stays_allowed_while_it_is_probed()
+    public void Previously_announced_address_is_defended_after_a_failover_or_restart()
     {
         var link = new SimulatedLink();
         link.Owners[Address] = ExternalHostMac;
@@ -150,8 +150,13 @@ public sealed class ConflictDetectorTests
 
         link.Advance(1_000);
         Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
-        link.Advance(100);
-        Assert.Equal(new AddressVerdict(false, ExternalHostMac, false), link.GetVerdict(Address));
+        for (var i = 0; i < 600; i++)
+        {
+            link.Advance(100);
+            Assert.Equal(new AddressVerdict(true, ExternalHostMac, false), link.GetVerdict(Address));
+        }
+
+        Assert.NotEmpty(link.DefenseTimes);
     }
 
     [Fact]

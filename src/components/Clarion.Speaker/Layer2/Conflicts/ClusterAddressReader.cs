@@ -1,40 +1,97 @@
+using System.Collections.Concurrent;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
+using Clarion.Api.MetalLb;
+using Clarion.Api.Vocabulary;
+using Clarion.Hosting.Loops;
 using Clarion.Inputs;
-using Clarion.Model.Services;
 using Clarion.Speaker.Observers;
 
 namespace Clarion.Speaker.Layer2.Conflicts;
 
-/// <summary>
-/// Creates a <see cref="ClusterAddresses"/> whose functions read the informer caches each time they are called.
-/// </summary>
-internal static class ClusterAddressReader
+/// <summary>Provides <see cref="ClusterAddresses"/> from the informer caches.</summary>
+internal sealed class ClusterAddressReader(ClusterInformers informers, NodeName self, TimeProvider time)
 {
-    public static ClusterAddresses Create(ClusterInformers informers, NodeName self) => new(
-        () => [.. ParseAddresses(informers.Nodes.Store.Objects.Where(node => node.Metadata.Name != self.Value)
-            .SelectMany(node => node.Status.Addresses ?? [])
-            .Where(address => address.Type == NodeAddress.InternalIP).Select(address => address.Address))],
-        () => GetAnnouncedAddresses(informers, node => node == self.Value),
-        () => GetAnnouncedAddresses(informers, node => node != self.Value));
+    /// <summary>
+    /// How long an address remains in service after its ServiceL2Status was deleted. A node that loses its link deletes
+    /// the object before another node takes over, and so does a node whose Service briefly has no endpoints.
+    /// </summary>
+    private static readonly TimeSpan RetentionTime = TimeSpan.FromMinutes(1);
 
-    private static ImmutableHashSet<IpAddress> GetAnnouncedAddresses(
-        ClusterInformers informers, Func<string, bool> nodeFilter) =>
-        ParseAddresses(
-            informers.Layer2Statuses.Store.Objects.Where(status => status.Status?.Node is { } node && nodeFilter(node))
-            .Select(FactsReader.GetServiceName).OfType<ServiceName>()
-            .SelectMany(service => GetIngressIps(informers, service))).ToImmutableHashSet();
+    /// <summary>The last deleted object of each Service, by the Service's UID. The entries expire.</summary>
+    private readonly ConcurrentDictionary<string, (ServiceL2Status Status, Instant ExpiresAt)> withdrawn = new();
 
-    private static IEnumerable<string?> GetIngressIps(ClusterInformers informers, ServiceName name) =>
-        informers.Services.Store.TryGet(new ObjectKey(name.Namespace, name.Name), out var service)
-            ? (service.Status.LoadBalancer.Ingress ?? []).Select(ingress => ingress.Ip) : [];
-
-    private static IEnumerable<IpAddress> ParseAddresses(IEnumerable<string?> texts)
+    /// <summary>The functions for conflict detection. They read the caches each time they are called.</summary>
+    public ClusterAddresses Addresses => new(
+        GetOtherNodeIps,
+        () => GetAnnouncedAddresses(node => node == self.Value),
+        () => GetAnnouncedAddresses(node => node != self.Value))
     {
-        foreach (var text in texts)
+        GetRecentlyWithdrawn = GetRecentlyWithdrawn,
+    };
+
+    /// <summary>Records deleted ServiceL2Status objects until canceled.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var signal = new LoopSignal(time);
+        using var changes = informers.Layer2Statuses.Subscribe(signal.Set);
+        while (true)
         {
-            if (IpAddress.TryParse(text, out var address))
-                yield return address;
+            var now = Instant.Now(time);
+            while (changes.TryTake(out var change))
+            {
+                if (change is { After: null, Before: { } deleted } && FindService(deleted)?.Metadata.Uid is { } uid)
+                    withdrawn[uid] = (deleted, now + RetentionTime);
+            }
+
+            foreach (var (uid, entry) in withdrawn)
+            {
+                if (entry.ExpiresAt <= now)
+                    withdrawn.TryRemove(uid, out _);
+            }
+
+            await signal.WaitAsync(null, cancellationToken);
         }
+    }
+
+    private ImmutableArray<IpAddress> GetOtherNodeIps() => IpAddress.ParseDistinct(
+        from node in informers.Nodes.Store.Objects
+        where node.Metadata.Name != self.Value
+        from address in node.Status.Addresses ?? []
+        where address.Type == NodeAddress.InternalIP
+        select address.Address);
+
+    private ImmutableHashSet<IpAddress> GetAnnouncedAddresses(Func<string, bool> nodeFilter) =>
+    [
+        .. informers.Layer2Statuses.Store.Objects
+            .Where(status => status.Status?.Node is { } node && nodeFilter(node))
+            .SelectMany(GetIpsInService),
+    ];
+
+    /// <summary>Skips a Service that was deleted and created again, because its IP was free in between.</summary>
+    private ImmutableHashSet<IpAddress> GetRecentlyWithdrawn() =>
+    [
+        .. withdrawn.Where(entry => FindService(entry.Value.Status)?.Metadata.Uid == entry.Key)
+            .SelectMany(entry => GetIpsInService(entry.Value.Status)),
+    ];
+
+    /// <summary>
+    /// Returns the recorded IPs that the Service still has. MetalLB and older speakers record no IPs, so their objects
+    /// stand for all IPs of the Service.
+    /// </summary>
+    private IEnumerable<IpAddress> GetIpsInService(ServiceL2Status status)
+    {
+        var ingress = FindService(status)?.Status.LoadBalancer.Ingress ?? [];
+        var addresses = IpAddress.ParseDistinct(ingress.Select(entry => entry.Ip));
+        if (status.Metadata.Annotations?.GetValueOrDefault(Annotations.IpsInService) is not { } recorded)
+            return addresses;
+        return addresses.Intersect(IpAddress.ParseDistinct(recorded.Split(',')));
+    }
+
+    private Service? FindService(ServiceL2Status status)
+    {
+        if (FactsReader.GetServiceName(status) is not { } name)
+            return null;
+        return informers.Services.Store.TryGet(new ObjectKey(name.Namespace, name.Name), out var found) ? found : null;
     }
 }

@@ -77,7 +77,7 @@ internal sealed class ConflictMonitor(
         // announcing it.
         var recentlyAnnounced = hasPendingAddress
             ? cluster.GetAnnouncedByThisNode().Union(cluster.GetAnnouncedByOtherNodes().Intersect(takenOver))
-                .ToHashSet()
+                .Union(cluster.GetRecentlyWithdrawn()).ToHashSet()
             : [];
         foreach (var plan in desired)
             Handle(new ConflictInput.AddressesDesired(plan.Index, plan.Addresses, recentlyAnnounced), now);
@@ -192,6 +192,9 @@ public sealed record ClusterAddresses(
     Func<IReadOnlySet<IpAddress>> GetAnnouncedByThisNode,
     Func<IReadOnlySet<IpAddress>> GetAnnouncedByOtherNodes)
 {
+    /// <summary>Returns the load balancer IPs that any node announced until a moment ago.</summary>
+    public Func<IReadOnlySet<IpAddress>> GetRecentlyWithdrawn { get; init; } = () => ImmutableHashSet<IpAddress>.Empty;
+
     /// <summary>A single-node cluster in which nothing has been announced yet.</summary>
     public static ClusterAddresses None { get; } = new(
         () => [], () => ImmutableHashSet<IpAddress>.Empty, () => ImmutableHashSet<IpAddress>.Empty);

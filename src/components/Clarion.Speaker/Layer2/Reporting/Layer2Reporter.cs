@@ -95,7 +95,10 @@ internal sealed class Layer2Reporter(
     {
         if (!reports.TryGetValue(service, out var report))
             return DesiredServiceStatus.None;
-        return new DesiredServiceStatus(report?.IsAnnounced, report?.Interfaces ?? []);
+        return new DesiredServiceStatus(report?.IsAnnounced, report?.Interfaces ?? [])
+        {
+            IpsInService = report?.IpsInService,
+        };
     }
 
     private void UpdateReports(

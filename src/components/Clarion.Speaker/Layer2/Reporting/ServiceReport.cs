@@ -25,6 +25,9 @@ internal sealed record ServiceReport(
     ImmutableArray<UnusableInterface> UnusableInterfaces,
     ImmutableArray<(IpAddress Address, AddressConflict Conflict)> Conflicts)
 {
+    /// <summary>The addresses that no external host blocks on any interface, separated by commas.</summary>
+    public string IpsInService { get; private init; } = "";
+
     /// <summary>
     /// Combines a placement with the outcomes of its addresses. Returns <c>null</c> while an outcome is unknown or out
     /// of date.
@@ -42,8 +45,10 @@ internal sealed record ServiceReport(
                 outcome => outcome.Conflicts.Where(conflict => !conflict.IsNode),
                 (outcome, conflict) => (outcome.Address, conflict)),
         ];
+        var blocked = conflicts.Where(entry => !entry.Conflict.IsDefended).Select(entry => entry.Address);
+        var ipsInService = string.Join(',', placement.Addresses.Except(blocked));
         if (placement.Interfaces.IsEmpty)
-            return new ServiceReport(activeInterfaces.Count > 0, [], [], conflicts);
+            return new ServiceReport(activeInterfaces.Count > 0, [], [], conflicts) { IpsInService = ipsInService };
 
         var unusable = serviceOutcomes.SelectMany(outcome => outcome.UnusableInterfaces).DistinctBy(entry => entry.Name)
             .ToDictionary(entry => entry.Name);
@@ -60,11 +65,15 @@ internal sealed record ServiceReport(
                 .Order(StringComparer.Ordinal),
         ];
         var reasons = placement.Interfaces.Where(unusable.ContainsKey).Select(name => unusable[name]);
-        return new ServiceReport(!names.IsEmpty, names, names.IsEmpty ? [.. reasons] : [], conflicts);
+        return new ServiceReport(!names.IsEmpty, names, names.IsEmpty ? [.. reasons] : [], conflicts)
+        {
+            IpsInService = ipsInService,
+        };
     }
 
     public bool Equals(ServiceReport? other) => other is not null
         && IsAnnounced == other.IsAnnounced
+        && IpsInService == other.IpsInService
         && Interfaces.AsSpan().SequenceEqual(other.Interfaces.AsSpan())
         && UnusableInterfaces.AsSpan().SequenceEqual(other.UnusableInterfaces.AsSpan())
         && Conflicts.AsSpan().SequenceEqual(other.Conflicts.AsSpan());

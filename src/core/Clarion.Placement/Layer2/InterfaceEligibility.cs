@@ -1,0 +1,110 @@
+using Clarion.Membership.Interfaces;
+using Clarion.Model.Advertisements;
+using Clarion.Placement.Cluster;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Placement.Layer2;
+
+/// <summary>
+/// Applies the nodes' usable interfaces to layer 2 placement (docs/decisions/1020). A node whose interfaces are
+/// unknown, such as a node with an older speaker, is never excluded and never excludes another node.
+/// </summary>
+internal static class InterfaceEligibility
+{
+    /// <summary>Computes the nodes that are eligible for one Service in layer 2 mode.</summary>
+    public static NodeEligibility<L2Rule>? Compute(
+        ClusterState cluster, ServiceFacts service, out PlacementReason reason) =>
+        NodeEligibility<L2Rule>.Compute(cluster, cluster.L2Rules, service, out reason, CheckListedInterfaces);
+
+    /// <summary>
+    /// Keeps the nodes that are in the subnets of as many of a group's addresses as the best candidate. If no candidate
+    /// is in any of the subnets, all nodes remain: the pool may be routed, or the interface may have no address.
+    /// </summary>
+    /// <param name="services">The Services of the group.</param>
+    /// <param name="nodes">The nodes that are eligible for all of the Services.</param>
+    /// <param name="candidates">The nodes that can be assigned new addresses.</param>
+    public static ImmutableArray<NodeFacts> KeepNodesOnSubnet(
+        List<NodeEligibility<L2Rule>> services, ImmutableArray<NodeFacts> nodes, IReadOnlySet<NodeName> candidates)
+    {
+        var bestCount = 0;
+        var worstCount = int.MaxValue;
+        foreach (var node in nodes)
+        {
+            if (node.Interfaces is null)
+                continue;
+            var count = CountAddressesOnSubnet(services, node);
+            worstCount = Math.Min(worstCount, count);
+            if (count > bestCount && candidates.Contains(node.Name))
+                bestCount = count;
+        }
+
+        if (worstCount >= bestCount)
+            return nodes;
+        return nodes.RemoveAll(
+            node => node.Interfaces is not null && CountAddressesOnSubnet(services, node) < bestCount);
+    }
+
+    /// <summary>Rejects a node that has none of the interfaces in <c>spec.interfaces</c>.</summary>
+    private static PlacementReason? CheckListedInterfaces(ImmutableArray<L2Rule> rules, NodeFacts node)
+    {
+        if (node.Interfaces is null)
+            return null;
+        foreach (var rule in rules)
+        {
+            // Gossip already removes a node that has no usable interface at all.
+            if (rule.Interfaces.IsEmpty && rule.SelectsNode(node.Labels))
+                return null;
+        }
+
+        foreach (var item in node.Interfaces.Items)
+        {
+            if (IsSelected(rules, node, item))
+                return null;
+        }
+
+        return PlacementReason.NoListedInterface;
+    }
+
+    private static int CountAddressesOnSubnet(List<NodeEligibility<L2Rule>> services, NodeFacts node)
+    {
+        var count = 0;
+        foreach (var eligibility in services)
+        {
+            foreach (var address in eligibility.Service.Addresses)
+            {
+                if (IsOnSubnet(eligibility.Rules, node, address))
+                    count++;
+            }
+        }
+
+        return count;
+    }
+
+    /// <summary>
+    /// Returns whether a selected interface is in the subnet of an address. This runs for every node and Service, so it
+    /// must not allocate.
+    /// </summary>
+    private static bool IsOnSubnet(ImmutableArray<L2Rule> rules, NodeFacts node, IpAddress address)
+    {
+        if (node.Interfaces is null)
+            return false;
+        foreach (var item in node.Interfaces.Items)
+        {
+            if (item.IsOnLink(address) && IsSelected(rules, node, item))
+                return true;
+        }
+
+        return false;
+    }
+
+    private static bool IsSelected(ImmutableArray<L2Rule> rules, NodeFacts node, UsableInterface item)
+    {
+        foreach (var rule in rules)
+        {
+            if ((rule.Interfaces.IsEmpty || rule.Interfaces.Contains(item.Name)) && rule.SelectsNode(node.Labels))
+                return true;
+        }
+
+        return false;
+    }
+}
