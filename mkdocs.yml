@@ -75,6 +75,7 @@ nav:
       - Layer 2 and failover: concepts/layer2.md
       - BGP and ECMP: concepts/bgp.md
       - Stable flows: concepts/stable-flows.md
+      - Health: concepts/health.md
       - Gateway API: concepts/gateway.md
       - Comparison: concepts/comparison.md
       - Glossary: concepts/glossary.md

@@ -89,6 +89,27 @@ servicesUnannounced:
   annotations:
     description: "{{ $value }} Services are not announced by any node (reason: {{ $labels.reason }}). Run `clarion warnings` for details."
     runbook_url: RUNBOOK#load-balancer-ip-is-unreachable
+addressDown:
+  alert: ClarionAddressDown
+  expr: max by (ip, service) (clarion_address_health{state="Down", reason!="NoEndpoints"}) == 1
+  for: 1m
+  annotations:
+    description: "Load balancer IP {{ $labels.ip }} is down. Run `clarion explain {{ $labels.service }}` for details."
+    runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
+addressDegraded:
+  alert: ClarionAddressDegraded
+  expr: max by (ip, service) (clarion_address_health{state="Degraded", reason!="NoEndpoints"}) == 1
+  for: 5m
+  annotations:
+    description: "Load balancer IP {{ $labels.ip }} is degraded. Run `clarion explain {{ $labels.service }}` for details."
+    runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
+addressHealthUnknown:
+  alert: ClarionAddressHealthUnknown
+  expr: max by (ip, service) (clarion_address_health{state="Unknown"}) == 1
+  for: 5m
+  annotations:
+    description: "The health of load balancer IP {{ $labels.ip }} is unknown. Run `clarion explain {{ $labels.service }}` for details."
+    runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
 routeFailing:
   alert: ClarionRouteFailing
   expr: sum by (route) (rate(clarion_gateway_requests_total{code="5xx"}[5m])) / sum by (route) (rate(clarion_gateway_requests_total[5m])) > 0.05

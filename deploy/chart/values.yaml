@@ -272,6 +272,12 @@ prometheus:
     servicesWaiting: *warning
     # Alert `ClarionServicesUnannounced`: no node announces a Service, for a reason other than missing endpoints.
     servicesUnannounced: *critical
+    # Alert `ClarionAddressDown`: a load balancer IP is down, for a reason other than missing endpoints.
+    addressDown: *critical
+    # Alert `ClarionAddressDegraded`: some traffic to a load balancer IP may fail, or a protection is not in effect.
+    addressDegraded: *warning
+    # Alert `ClarionAddressHealthUnknown`: the speakers' reports about a load balancer IP are missing or out of date.
+    addressHealthUnknown: *warning
     # Alert `ClarionRouteFailing`: more than 5% of the requests to a Gateway route fail with a 5xx status.
     routeFailing: *warning
     # Additional Prometheus alerting rules to include in the PrometheusRule.

@@ -85,6 +85,7 @@ public sealed class ControllerComponent : IDisposable
         ComponentMetrics.AddTo(Meter, [.. informers.All]);
         ControllerMetrics.RegisterUnannouncedGauge(
             Meter, () => elector.IsLeader ? informers.Services.Store.Objects : []);
+        ControllerMetrics.RegisterHealthGauge(Meter, () => Volatile.Read(ref allocationLoop)?.Health);
         ConfigurationMetrics.AddTo(Meter, () => configurations.Current);
         ControllerMetrics.Register(Meter, leaderClient, () => Volatile.Read(ref allocationLoop)?.Statistics);
     }

@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Core;
 using Clarion.Controller.Allocation;
+using Clarion.Controller.Conditions;
 using Clarion.Controller.StatusUpdates;
+using Clarion.Health;
 using Clarion.Ipam.Outcomes;
 
 namespace Clarion.Controller;
@@ -16,11 +18,16 @@ internal static class ControllerMetrics
     public static void RegisterUnannouncedGauge(Meter meter, Func<IEnumerable<Service>> getServices) =>
         meter.CreateObservableGauge(
             "clarion_services_unannounced",
-            () => getServices().Select(service => DesiredServiceStatus.FindAnnouncedCondition(service)?.Reason)
+            () => getServices().Select(service => HealthConditions.Read(service).Announced?.Reason)
                 .OfType<string>()
                 .CountBy(reason => reason).Select(count => new Measurement<long>(
                     count.Value, new KeyValuePair<string, object?>("reason", count.Key))),
             null, "Services with a load balancer IP that no node has announced for 10s.");
+
+    /// <param name="getHealth">Returns the latest verdict, or null if this controller is not the leader.</param>
+    public static void RegisterHealthGauge(Meter meter, Func<ClusterHealth?> getHealth) => meter.CreateObservableGauge(
+        "clarion_address_health", () => (getHealth()?.Addresses.Values ?? []).Select(MeasureHealth), null,
+        "1 for each load balancer IP, with its state (Healthy, Degraded, Down or Unknown) and the reason.");
 
     /// <param name="getStatistics">
     /// Returns the allocation statistics, or null if this controller is not the leader.
@@ -61,5 +68,16 @@ internal static class ControllerMetrics
         meter.CreateObservableCounter(
             "clarion_status_write_errors_total", () => leaderClient.FailureCount, null,
             "Failed status updates. Failed updates are retried.");
+    }
+
+    private static Measurement<long> MeasureHealth(AddressHealth verdict)
+    {
+        var cause = verdict.State == HealthState.Healthy ? null : verdict.Findings[0];
+        return new Measurement<long>(
+            1,
+            new KeyValuePair<string, object?>("ip", verdict.Address.ToString()),
+            new KeyValuePair<string, object?>("service", (cause?.Service ?? verdict.Services[0]).ToString()),
+            new KeyValuePair<string, object?>("state", verdict.State.ToString()),
+            new KeyValuePair<string, object?>("reason", cause?.Reason.Code ?? ""));
     }
 }

@@ -25,8 +25,8 @@ public sealed record ControllerOptions(string Pod, string Namespace)
     public int? WebhookPort { get; init; }
 
     /// <summary>
-    /// Gets how long a Service must be unannounced before the controller reports it. The delay covers short gaps, such
+    /// Gets how long a Service must be Down before the controller reports it. The delay covers short gaps, such
     /// as while the Service's first pods start or a speaker is rescheduled. There is no command-line option for it.
     /// </summary>
-    public TimeSpan UnannouncedGracePeriod { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan HealthGracePeriod { get; init; } = TimeSpan.FromSeconds(10);
 }

@@ -125,9 +125,12 @@ public sealed class HealthEvaluator
         return findings;
     }
 
-    private static HealthFinding SetNodeSubject(HealthFinding finding) => finding.Subject.Length > 0
-        ? finding
-        : finding with { Subject = finding.Node is { } node ? $"Node/{node}" : "Cluster" };
+    private static HealthFinding SetNodeSubject(HealthFinding finding)
+    {
+        if (finding.Subject.Length > 0)
+            return finding;
+        return finding with { Subject = finding.Node is { } node ? $"Node/{node}" : "Cluster" };
+    }
 
     private static HealthFinding SetSubject(HealthFinding finding, ServiceName service) =>
         finding.Subject.Length > 0 ? finding : finding with { Subject = $"Service/{service}" };

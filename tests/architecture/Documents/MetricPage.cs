@@ -9,6 +9,7 @@ internal static class MetricPage
     /// <summary>The labels of the metrics by name prefix. Instruments do not declare their labels.</summary>
     private static readonly (string Prefix, string[] Labels)[] LabelsByPrefix =
     [
+        ("clarion_address_health", ["ip", "service", "state", "reason"]),
         ("clarion_gateway_connection_errors_total", ["reason"]),
         ("clarion_gateway_requests_total", ["route", "code"]),
         ("clarion_gossip_dropped_datagrams_total", ["reason"]),

@@ -113,7 +113,7 @@ public abstract class UnannouncedTests(ServerFixture api)
         {
             LoadBalancerClass = $"test/{cluster.Namespace}",
             OrphanGrace = TimeSpan.Zero,
-            UnannouncedGracePeriod = gracePeriod,
+            HealthGracePeriod = gracePeriod,
         },
         new TestLogs());
 

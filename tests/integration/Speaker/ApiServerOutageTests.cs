@@ -1,7 +1,14 @@
+using Clarion.Api;
+using Clarion.Api.Meta;
+using Clarion.Controller;
+using Clarion.Controller.Conditions;
+using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Speaker;
 
@@ -44,6 +51,37 @@ public sealed class ApiServerOutageTests : IAsyncLifetime
         await CustomResources.InstallAsync(server, [MissingCrd], Cancellation);
         await speaker.WaitForAnnouncedAsync("10.7.0.1", Cancellation);
         Assert.Equal(1, (await speaker.GetAnnouncerAsync()).AnnounceCallCount);
+    }
+
+    [Fact]
+    public async Task Missing_SpeakerReport_CRD_stops_nothing_and_makes_the_health_unknown()
+    {
+        const string MissingCrd = "speakerreports.clarion-lb.dev";
+        await CustomResources.InstallAsync(server, [.. CustomResources.GetNames().Except([MissingCrd])], Cancellation);
+        await using var cluster = await Cluster.StartAsync(server, Cancellation, "a");
+        await cluster.CreatePoolAsync("first", "10.7.0.0/24");
+        await cluster.CreateL2AdvertisementAsync("all");
+        await cluster.CreateServiceAsync("web", "10.7.0.1");
+        var speaker = cluster.StartSpeaker("a");
+        await using var controller = new RunningController(
+            KubernetesClient.Connect(server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance),
+            new ControllerOptions("controller", cluster.Namespace)
+            {
+                LoadBalancerClass = $"test/{cluster.Namespace}",
+                HealthGracePeriod = TimeSpan.Zero,
+            },
+            new TestLogs());
+
+        await speaker.WaitForAnnouncedAsync("10.7.0.1", Cancellation);
+        var key = new ObjectKey(cluster.Namespace, "web");
+        var conditions = await Eventually.WaitUntilAsync(
+            "the condition names the missing CRD", TimeSpan.FromSeconds(60),
+            async token =>
+                HealthConditions.Read((await cluster.Client.GetAsync(Kinds.Service, key, token)).ValueOrThrow),
+            current => current.Healthy?.Message?.Contains(MissingCrd) == true, Cancellation);
+
+        Assert.Equal(("Unknown", null), (conditions.Healthy!.Status, conditions.Announced));
+        Assert.Null(controller.Component.NotReadyReason);
     }
 
     [Fact]

@@ -147,8 +147,8 @@ internal sealed class TestCluster
     public TestCluster Reply(string node, string address) =>
         Own(node, new Layer2Address { Address = address, Interfaces = ["eth0"] });
 
-    public TestCluster Own(string node, Layer2Address entry) => ChangeReport(
-        node, report => report with { Layer2 = report.Layer2 with { Addresses = [.. report.Layer2.Addresses, entry] } });
+    public TestCluster Own(string node, Layer2Address entry) => ChangeReport(node, report =>
+        report with { Layer2 = report.Layer2 with { Addresses = [.. report.Layer2.Addresses, entry] } });
 
     public TestCluster AddSession(string node, BgpSessionReport session) => ChangeReport(
         node, report => report with { Bgp = report.Bgp with { Sessions = [.. report.Bgp.Sessions, session] } });

@@ -3,6 +3,7 @@ using Clarion.Controller.Conditions;
 using Clarion.Controller.Pools;
 using Clarion.Controller.Reporting;
 using Clarion.Controller.StatusUpdates;
+using Clarion.Health;
 using Clarion.Hosting.Loops;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
@@ -28,7 +29,7 @@ internal sealed class AllocationLoop : IDisposable
     private readonly PoolStatusWriter poolStatusWriter;
     private readonly ConfigurationReporter reporter;
     private readonly Allocator allocator;
-    private readonly UnannouncedServiceTracker unannouncedTracker;
+    private readonly HealthMonitor healthMonitor;
     private readonly FlowConditionReconciler flowConditions;
     private readonly Outbox<AllocationOutcome> outbox = new();
     private Configuration? configuration;
@@ -52,7 +53,7 @@ internal sealed class AllocationLoop : IDisposable
         writer = new ServiceWriter(client, new ServiceReporter(events, logger), time, signal.Set, logger);
         poolStatusWriter = new PoolStatusWriter(informers.Configuration.Pools, () => Statistics, client, time, logger);
         reporter = new ConfigurationReporter(informers.Configuration, events, logger);
-        unannouncedTracker = new UnannouncedServiceTracker(informers, configurations, options, time, signal.Set);
+        healthMonitor = new HealthMonitor(informers, configurations, options, time, signal.Set, logger);
         flowConditions = new FlowConditionReconciler(informers, client, options, time);
         eventSource = new AllocatorEventSource(informers, configurations, options.LoadBalancerClass, signal.Set);
     }
@@ -64,9 +65,12 @@ internal sealed class AllocationLoop : IDisposable
     /// </summary>
     public AllocationStatistics? Statistics => Volatile.Read(ref statistics);
 
+    /// <summary>Gets the latest verdict, or null before the first. It is safe to read from any thread.</summary>
+    public ClusterHealth? Health => healthMonitor.Health;
+
     /// <summary>Runs until it is canceled or one of its tasks fails.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => Supervisor.RunTogetherAsync(
-        cancellationToken, RunLoopAsync, writer.RunAsync, poolStatusWriter.RunAsync, unannouncedTracker.RunAsync,
+        cancellationToken, RunLoopAsync, writer.RunAsync, poolStatusWriter.RunAsync, healthMonitor.RunAsync,
         flowConditions.RunAsync);
 
     public void Dispose()
@@ -102,7 +106,7 @@ internal sealed class AllocationLoop : IDisposable
         outbox.Clear();
         if (isSynced && hasChanges)
             PublishStatistics();
-        writer.SetUnannounced(unannouncedTracker.Current);
+        writer.SetHealth(healthMonitor.Conditions);
         writer.ProcessQueue(now);
     }
 

@@ -2,6 +2,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
+using Clarion.Controller.Conditions;
 using Clarion.Controller.StatusUpdates;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
@@ -33,11 +34,35 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
 
         if (write.Desired.Condition is { Status: "False" } condition && IsNewFailure(write, condition))
             RecordEvent(write.Service, EventSeverity.Warning, GetFailureEventReason(write.Outcome), condition.Message!);
-        var previousAnnouncedCondition = DesiredServiceStatus.FindAnnouncedCondition(write.Service);
-        if (write.Desired.Announced is { } announced && previousAnnouncedCondition?.Message != announced.Message)
-            RecordEvent(write.Service, EventSeverity.Warning, "notAnnounced", announced.Message!);
-        if (!(write.Desired with { Announced = previousAnnouncedCondition }).Matches(write.Service))
+        var previousHealth = HealthConditions.Read(write.Service);
+        if (current.Count > 0 && current.SequenceEqual(previous))
+            RecordHealthChange(write.Service, previousHealth, write.Desired.Health);
+        if (!(write.Desired with { Health = previousHealth }).Matches(write.Service))
             Log.AllocationChanged(logger, write.Outcome.Service, DesiredServiceStatus.Describe(write.Outcome));
+    }
+
+    /// <summary>
+    /// Records a Warning when a Service gets a new problem, and a Normal Event when it recovers. Unknown is no problem
+    /// of the Service, so it has no Event.
+    /// </summary>
+    private void RecordHealthChange(Service service, HealthConditions previous, HealthConditions current)
+    {
+        if (current.Announced is { } announced)
+        {
+            if (previous.Announced?.Reason != announced.Reason)
+                RecordEvent(service, EventSeverity.Warning, "notAnnounced", announced.Message!);
+        }
+        else if (current.Healthy is { Status: "False" } healthy)
+        {
+            if (previous.IsDown && !current.IsDown)
+                RecordEvent(service, EventSeverity.Normal, "recovering", healthy.Message!);
+            else if (previous.Healthy?.Reason != healthy.Reason || previous.IsDown != current.IsDown)
+                RecordEvent(service, EventSeverity.Warning, "unhealthy", healthy.Message!);
+        }
+        else if (current.Healthy is null && previous.Healthy is { Status: "False" })
+        {
+            RecordEvent(service, EventSeverity.Normal, "healthy", "All load balancer IPs of the Service are healthy.");
+        }
     }
 
     /// <summary>

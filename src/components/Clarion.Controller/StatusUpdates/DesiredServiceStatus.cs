@@ -1,9 +1,9 @@
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
+using Clarion.Controller.Conditions;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
-using Clarion.Placement.Reasons;
 
 namespace Clarion.Controller.StatusUpdates;
 
@@ -17,10 +17,8 @@ namespace Clarion.Controller.StatusUpdates;
 /// </param>
 internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>? Ingress, Condition? Condition)
 {
-    /// <summary>
-    /// Gets the Announced condition. It is False while no node announces the Service, and absent otherwise.
-    /// </summary>
-    public Condition? Announced { get; init; }
+    /// <summary>Gets the conditions that show the health of the Service.</summary>
+    public HealthConditions Health { get; init; } = HealthConditions.None;
 
     /// <summary>
     /// Creates the desired status for an outcome. If the Service is not of type LoadBalancer, the annotation and the
@@ -61,33 +59,16 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
         service.Metadata.Annotations?.GetValueOrDefault(Annotations.IpAllocatedFromPool) == Pool
         && (Ingress is null || Ingress.SequenceEqual(GetIngressAddresses(service)))
         && AreEquivalent(FindAllocatedCondition(service), Condition)
-        && AreEquivalent(FindAnnouncedCondition(service), Announced);
-
-    /// <summary>Creates the Announced condition for a Service that no node announces.</summary>
-    public static Condition CreateNotAnnouncedCondition(PlacementReason reason)
-    {
-        var text = PlacementReasons.Catalog[reason];
-        return new Condition()
-        {
-            Type = ConditionTypes.Announced,
-            Status = "False",
-            Reason = text.Code,
-            Message = $"{text.Sentence} {text.Remedy}",
-        };
-    }
+        && HealthConditions.Read(service) == Health;
 
     /// <summary>Returns the Service's AddressAllocated condition, or null.</summary>
     public static Condition? FindAllocatedCondition(Service service) =>
         FindCondition(service, ConditionTypes.AddressAllocated);
 
-    /// <summary>Returns the Service's Announced condition, or null.</summary>
-    public static Condition? FindAnnouncedCondition(Service service) =>
-        FindCondition(service, ConditionTypes.Announced);
-
     public static IEnumerable<string> GetIngressAddresses(Service service) =>
         (service.Status.LoadBalancer.Ingress ?? []).Select(ingress => ingress.Ip ?? ingress.Hostname ?? "");
 
-    private static Condition? FindCondition(Service service, string type) =>
+    public static Condition? FindCondition(Service service, string type) =>
         service.Status.Conditions?.FirstOrDefault(condition => condition.Type == type);
 
     private static bool AreEquivalent(Condition? left, Condition? right) =>

@@ -2,14 +2,13 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Clarion.Api;
 using Clarion.Api.Core;
-using Clarion.Api.Meta;
+using Clarion.Controller.Conditions;
 using Clarion.Controller.Reporting;
 using Clarion.Hosting.Loops;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Services;
-using Clarion.Placement.Reasons;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller.StatusUpdates;
@@ -43,7 +42,7 @@ internal sealed class ServiceWriter(
     private readonly HashSet<ServiceName> servicesWithoutAddress = [];
     private readonly HashSet<ServiceName> inFlight = [];
     private readonly WorkQueue<ServiceName> queue = new(TrackedService.Backoff);
-    private ImmutableDictionary<ServiceName, PlacementReason>? unannounced;
+    private ImmutableDictionary<ServiceName, HealthConditions>? health;
 
     /// <summary>Gets the time at which the next delayed write is due, or null if there is none.</summary>
     public Instant? NextDeadline => queue.NextDeadline;
@@ -74,16 +73,16 @@ internal sealed class ServiceWriter(
     }
 
     /// <summary>
-    /// Sets the Services that no node announces. While the set is null (unknown), existing Announced conditions are
-    /// left unchanged.
+    /// Sets the conditions of the unhealthy Services. While the set is null (unknown), existing conditions are left
+    /// unchanged.
     /// </summary>
-    public void SetUnannounced(ImmutableDictionary<ServiceName, PlacementReason>? current)
+    public void SetHealth(ImmutableDictionary<ServiceName, HealthConditions>? current)
     {
-        if (ReferenceEquals(current, unannounced))
+        if (ReferenceEquals(current, health))
             return;
-        var previous = unannounced;
-        unannounced = current;
-        // Check every Service the first time, because any of them may have a stale Announced condition.
+        var previous = health;
+        health = current;
+        // Check every Service the first time, because any of them may have a stale condition.
         var affected = previous is null
             ? services.Keys
             : current!.Except(previous).Union(previous.Except(current!)).Select(entry => entry.Key);
@@ -135,7 +134,7 @@ internal sealed class ServiceWriter(
             || service.Outcome is not { } outcome)
             return;
         var desired = DesiredServiceStatus.FromOutcome(outcome)
-            with { Announced = GetDesiredAnnouncedCondition(name, service.Latest) };
+            with { Health = GetDesiredHealth(name, service.Latest) };
         if (desired.Matches(service.Latest))
             return;
         if (service.ShouldBackOff(now, out var startedBackoff))
@@ -152,14 +151,8 @@ internal sealed class ServiceWriter(
         Invariant.Check(isQueued, "the channel has capacity for every write in flight");
     }
 
-    private Condition? GetDesiredAnnouncedCondition(ServiceName name, Service service)
-    {
-        if (unannounced is null)
-            return DesiredServiceStatus.FindAnnouncedCondition(service);
-        return unannounced.TryGetValue(name, out var reason)
-            ? DesiredServiceStatus.CreateNotAnnouncedCondition(reason)
-            : null;
-    }
+    private HealthConditions GetDesiredHealth(ServiceName name, Service service) =>
+        health is null ? HealthConditions.Read(service) : health.GetValueOrDefault(name, HealthConditions.None);
 
     private async ValueTask SendAsync(ServiceStatusWrite write, CancellationToken cancellationToken)
     {

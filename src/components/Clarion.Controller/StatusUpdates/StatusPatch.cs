@@ -69,8 +69,10 @@ internal static class StatusPatch
         var result = new JsonArray();
         Add(ConditionTypes.AddressAllocated, DesiredServiceStatus.FindAllocatedCondition(service), desired.Condition,
             hasAddressChanged);
-        Add(ConditionTypes.Announced, DesiredServiceStatus.FindAnnouncedCondition(service), desired.Announced,
-            resetTransitionTime: false);
+        Add(ConditionTypes.Announced, DesiredServiceStatus.FindCondition(service, ConditionTypes.Announced),
+            desired.Health.Announced, resetTransitionTime: false);
+        Add(ConditionTypes.Healthy, DesiredServiceStatus.FindCondition(service, ConditionTypes.Healthy),
+            desired.Health.Healthy, resetTransitionTime: false);
         return result;
 
         void Add(string type, Condition? current, Condition? desiredCondition, bool resetTransitionTime)

@@ -21,6 +21,12 @@ public static class ConditionTypes
     public const string Announced = Annotations.ClarionPrefix + "Announced";
 
     /// <summary>
+    /// The Service condition that the controller sets to False while the Service is Down or Degraded, and to Unknown
+    /// while facts are missing. The condition is absent otherwise.
+    /// </summary>
+    public const string Healthy = Annotations.ClarionPrefix + "Healthy";
+
+    /// <summary>
     /// On a Service that requests stable flows, this condition shows whether the feature is active. On a speaker's
     /// ConfigurationState, it shows whether the node supports the feature.
     /// </summary>

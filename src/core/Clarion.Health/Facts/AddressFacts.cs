@@ -2,7 +2,7 @@ using Clarion.Api.Reports;
 
 namespace Clarion.Health.Facts;
 
-/// <summary>What the current reports contain about one load balancer IP.</summary>
+/// <summary>The facts that the current reports contain about one load balancer IP.</summary>
 /// <param name="Services">The Services that use the IP, sorted by name. There is at least one.</param>
 /// <param name="Owners">The nodes that own the IP on layer 2, whether or not they reply, sorted by name.</param>
 /// <param name="Routes">For each session, the most specific route that covers the IP, sorted by node.</param>

@@ -60,7 +60,8 @@ internal sealed class AnnouncementRules : HealthRules
         from service in address.Services
         let reason = service.Eligibility.FindObstacle()!.Value
         where reason != PlacementReason.NoEndpoints
-        select HealthFinding.Create(Impact.Down, CauseRank.Configuration, PlacementReasons.Catalog[reason], null) with
+        let rank = reason == PlacementReason.NoSpeaker ? CauseRank.Node : CauseRank.Configuration
+        select HealthFinding.Create(Impact.Down, rank, PlacementReasons.Catalog[reason], null) with
         {
             Service = service.Name,
         };

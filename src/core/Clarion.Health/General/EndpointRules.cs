@@ -5,7 +5,7 @@ using Clarion.Placement.Reasons;
 
 namespace Clarion.Health.General;
 
-/// <summary>Checks that the traffic that arrives for an IP can be forwarded to an endpoint of the IP's family.</summary>
+/// <summary>Checks that the traffic for an IP can be forwarded to an endpoint of the IP's family.</summary>
 internal sealed class EndpointRules : HealthRules
 {
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster) =>

@@ -39,8 +39,8 @@ internal sealed class SpeakerRules : HealthRules
         if (node is { State: ReportState.Current or ReportState.SpeakerNotReady, LastReport.Speaker: { } speaker }
             && speaker.Pod == node.Pod?.Metadata.Name && speaker.NotReadyReason is { } reason)
         {
-            var finding = HealthReason.SpeakerWaits.ToFinding(
-                Impact.Degraded, CauseRank.Node, $"The speaker on node {node.Name} cannot announce addresses: {reason}");
+            var finding = HealthReason.SpeakerWaits.ToFinding(Impact.Degraded, CauseRank.Node,
+                $"The speaker on node {node.Name} cannot announce addresses: {reason}");
             yield return finding with { Node = node.Name };
         }
 
@@ -61,7 +61,8 @@ internal sealed class SpeakerRules : HealthRules
             where node.IsUnobserved || node.State == ReportState.SpeakerStopped || HasOmissions(node)
             group node.Name by node.State into nodes
             select CreateNotChecked(
-                $"The announcements of {NameList.FormatNodes([.. nodes])} were not checked: {DescribeState(nodes.Key)}");
+                $"The announcements of {NameList.FormatNodes([.. nodes])} were not checked: "
+                + DescribeState(nodes.Key));
     }
 
     private static bool HasOmissions(ObservedNode node) => node.Report is { } report

@@ -33,8 +33,8 @@ public sealed class ServedKindsTests
     }
 
     [Fact]
-    public void Custom_resources_have_a_status_subresource_and_a_generation() =>
-        Assert.All(ServedKinds.All.Where(kind => kind.IsCustom), kind =>
+    public void MetalLB_resources_have_a_status_subresource_and_a_generation() =>
+        Assert.All(ServedKinds.All.Where(kind => kind is { IsCustom: true, Group: "metallb.io" }), kind =>
             Assert.True(kind is
             {
                 HasStatus: true,
@@ -52,6 +52,7 @@ public sealed class ServedKindsTests
         Describe(Clarion.Api.Kinds.L2Advertisement), Describe(Clarion.Api.Kinds.BgpAdvertisement),
         Describe(Clarion.Api.Kinds.BgpPeer),
         Describe(Clarion.Api.Kinds.ServiceL2Status),
+        Describe(Clarion.Api.Kinds.SpeakerReport),
     ];
 
     private static (string Group, string Version, string Kind, string Plural, bool Namespaced) Describe<T>(

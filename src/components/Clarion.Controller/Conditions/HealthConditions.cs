@@ -1,0 +1,45 @@
+using Clarion.Api.Core;
+using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
+using Clarion.Health;
+
+namespace Clarion.Controller.Conditions;
+
+/// <summary>
+/// The conditions that show the verdict of a Service, without timestamps. Both are absent while the Service is healthy,
+/// so that a healthy Service costs no additional write.
+/// </summary>
+/// <param name="Healthy">The Healthy condition. Its message starts with the state.</param>
+/// <param name="Announced">The Announced condition, which is present if the Service is Down and not announced.</param>
+internal sealed record HealthConditions(Condition? Healthy, Condition? Announced)
+{
+    public static HealthConditions None { get; } = new(null, null);
+
+    public bool IsDown => Announced is not null
+        || Healthy?.Message?.StartsWith($"{HealthState.Down}:", StringComparison.Ordinal) == true;
+
+    /// <summary>Returns the conditions that a Service currently has.</summary>
+    public static HealthConditions Read(Service service) =>
+        new(Find(service, ConditionTypes.Healthy), Find(service, ConditionTypes.Announced));
+
+    /// <summary>Creates the conditions for a verdict other than Healthy.</summary>
+    public static HealthConditions Create(ServiceHealth verdict)
+    {
+        var cause = verdict.Findings[0];
+        var healthy = new Condition
+        {
+            Type = ConditionTypes.Healthy,
+            Status = verdict.State == HealthState.Unknown ? "Unknown" : "False",
+            Reason = cause.Reason.Code,
+            Message = $"{verdict.State}: {cause.Text}",
+        };
+        var isUnannounced = verdict.State == HealthState.Down && !verdict.Addresses.Any(address => address.IsAnnounced);
+        return new HealthConditions(
+            healthy, isUnannounced ? healthy with { Type = ConditionTypes.Announced, Message = cause.Text } : null);
+    }
+
+    private static Condition? Find(Service service, string type) =>
+        service.Status.Conditions?.FirstOrDefault(condition => condition.Type == type) is { } found
+            ? found with { LastTransitionTime = null, ObservedGeneration = null }
+            : null;
+}

@@ -1,0 +1,75 @@
+using Clarion.Health;
+using Clarion.Model.Services;
+
+namespace Clarion.Controller.Conditions;
+
+/// <summary>
+/// Decides when a verdict becomes a condition. A new Service, a failover and a rolling restart all pass through
+/// unhealthy verdicts, so a problem must have the same cause for a grace period. A recovery is published at once.
+/// </summary>
+/// <param name="gracePeriod">The grace period for Down. The other states wait for a multiple of it.</param>
+internal sealed class HealthDebouncer(TimeSpan gracePeriod)
+{
+    /// <summary>The multiple for Degraded, which covers the reconnection of a restarted speaker (30s).</summary>
+    private const int DegradedFactor = 3;
+
+    /// <summary>
+    /// The multiple for Unknown and for transient problems (60s). Kubernetes needs up to 50s to remove the endpoints of
+    /// a dead node.
+    /// </summary>
+    private const int TransientFactor = 6;
+
+    private Dictionary<ServiceName, Candidate> candidates = [];
+
+    /// <summary>The time at which the next grace period ends, or null if none is running.</summary>
+    public Instant? NextDeadline { get; private set; }
+
+    /// <summary>Returns the conditions to publish. Services without conditions are left out.</summary>
+    /// <param name="published">The previous result or, for a new leader, the conditions of the Services.</param>
+    public ImmutableDictionary<ServiceName, HealthConditions> Update(
+        ClusterHealth health, ImmutableDictionary<ServiceName, HealthConditions> published, Instant now)
+    {
+        var previousCandidates = candidates;
+        candidates = [];
+        NextDeadline = null;
+        var result = ImmutableDictionary.CreateBuilder<ServiceName, HealthConditions>();
+
+        // The AddressAllocated condition covers the Services without an IP.
+        var unhealthy = health.Services.Values.Where(
+            verdict => verdict.State != HealthState.Healthy && !verdict.Addresses.IsEmpty);
+        foreach (var verdict in unhealthy)
+        {
+            var cause = new Cause(verdict.State, verdict.Findings[0].Reason.Code, verdict.Findings[0].Node);
+            var previous = previousCandidates.GetValueOrDefault(verdict.Name);
+            var candidate = previous?.Cause == cause ? previous : new Candidate(cause, now);
+            candidates[verdict.Name] = candidate;
+
+            var current = published.GetValueOrDefault(verdict.Name);
+            var isRecovering = current is { IsDown: true } && verdict.State != HealthState.Down;
+            var dueAt = candidate.Since + GetGracePeriod(verdict);
+            if (isRecovering || dueAt <= now)
+            {
+                result[verdict.Name] = HealthConditions.Create(verdict);
+                continue;
+            }
+
+            NextDeadline = Instant.Earliest(NextDeadline, dueAt);
+            if (current is not null)
+                result[verdict.Name] = current;
+        }
+
+        return result.ToImmutable();
+    }
+
+    private TimeSpan GetGracePeriod(ServiceHealth verdict)
+    {
+        if (verdict.State == HealthState.Down)
+            return gracePeriod;
+        var isTransient = verdict.Findings.All(finding => finding.Impact < Impact.Degraded || finding.IsTransient);
+        return gracePeriod * (isTransient ? TransientFactor : DegradedFactor);
+    }
+
+    private sealed record Cause(HealthState State, string Reason, NodeName? Node);
+
+    private sealed record Candidate(Cause Cause, Instant Since);
+}

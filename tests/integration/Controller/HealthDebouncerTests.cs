@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using Clarion.Controller.Conditions;
+using Clarion.Health;
+using Clarion.Health.Facts;
+using Clarion.Model.Services;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Integration.Controller;
+
+public sealed class HealthDebouncerTests
+{
+    private static readonly ServiceName Name = new("default", "web");
+
+    private readonly HealthDebouncer debouncer = new(TimeSpan.FromSeconds(10));
+    private ImmutableDictionary<ServiceName, HealthConditions> published = [];
+
+    [Theory]
+    [InlineData(HealthState.Down, false, 10)]
+    [InlineData(HealthState.Degraded, false, 30)]
+    [InlineData(HealthState.Degraded, true, 60)]
+    [InlineData(HealthState.Unknown, false, 60)]
+    public void Problem_is_published_after_its_grace_period(HealthState state, bool isTransient, int seconds)
+    {
+        Assert.Null(Update(0, state, "Cause", isTransient: isTransient));
+        Assert.Equal(Instant.Zero + TimeSpan.FromSeconds(seconds), debouncer.NextDeadline);
+        Assert.Null(Update(seconds - 1, state, "Cause", isTransient: isTransient));
+        Assert.Equal($"{state}: Cause", Update(seconds, state, "Cause", isTransient: isTransient));
+        Assert.Null(Update(seconds + 1, HealthState.Healthy, ""));
+    }
+
+    [Fact]
+    public void Steps_of_a_new_Service_do_not_add_up_to_a_grace_period()
+    {
+        Assert.Null(Update(0, HealthState.Down, "NoEndpoints"));
+        Assert.Null(Update(9, HealthState.Down, "AnnouncementMissing"));
+        Assert.Null(Update(11, HealthState.Down, "AnnouncementMissing"));
+    }
+
+    [Fact]
+    public void Rolling_restart_does_not_add_up_to_a_grace_period()
+    {
+        for (var second = 0; second < 100; second++)
+            Assert.Null(Update(second, HealthState.Degraded, "SessionDown", node: $"node-{second / 10}"));
+    }
+
+    [Fact]
+    public void Published_problem_stays_during_a_brief_change_and_improves_at_once()
+    {
+        Update(0, HealthState.Down, "NoEndpoints");
+        Update(10, HealthState.Down, "NoEndpoints");
+
+        Assert.Equal("Down: NoEndpoints", Update(20, HealthState.Down, "AnnouncementMissing"));
+        Assert.Equal("Degraded: SessionDown", Update(21, HealthState.Degraded, "SessionDown"));
+        Assert.Equal("Degraded: SessionDown", Update(22, HealthState.Unknown, "FactsMissing"));
+    }
+
+    /// <summary>Applies a verdict and returns the message of the Healthy condition.</summary>
+    private string? Update(int second, HealthState state, string reason, string node = "a", bool isTransient = false)
+    {
+        var impact = state == HealthState.Healthy ? Impact.Notice : Enum.Parse<Impact>($"{state}");
+        var finding = new HealthFinding(impact, CauseRank.Node, new ReasonText(reason, "", "", ""), reason)
+        {
+            Node = new NodeName(node),
+            IsTransient = isTransient,
+        };
+        var address = new AddressHealth(IpAddress.ParseOrThrow("192.0.2.1"), state, [finding], [Name], [], []);
+        var health = new ClusterHealth(
+            new Dictionary<IpAddress, AddressHealth> { [address.Address] = address },
+            new Dictionary<ServiceName, ServiceHealth> { [Name] = new(Name, state, [finding], [address]) },
+            new Dictionary<NodeName, ObservedNode>(), [], []);
+        published = debouncer.Update(health, published, Instant.Zero + TimeSpan.FromSeconds(second));
+        return published.GetValueOrDefault(Name)?.Healthy?.Message;
+    }
+}

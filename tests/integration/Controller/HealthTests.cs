@@ -1,0 +1,155 @@
+using System.Diagnostics.Metrics;
+using Clarion.Api;
+using Clarion.Api.Core;
+using Clarion.Api.Meta;
+using Clarion.Api.Reports;
+using Clarion.Controller;
+using Clarion.Controller.Conditions;
+using Clarion.Kubernetes.Client;
+using Clarion.Primitives;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Kubernetes;
+using Clarion.Tests.Integration.Speaker;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Controller;
+
+/// <summary>Tests the path from a speaker's report to the conditions, Events and metrics of the controller.</summary>
+public abstract class HealthTests(ServerFixture api)
+{
+    public sealed class OnEmbeddedApiServer(EmbeddedApiServerFixture api) : HealthTests(api);
+
+    [NeedsApiServer]
+    public sealed class OnApiServer(ApiServerFixture api) : HealthTests(api);
+
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Condition_Events_and_metric_follow_what_the_speaker_observes()
+    {
+        await using var cluster = await StartClusterAsync();
+        await using var controller = await StartControllerAsync(cluster);
+        var unknown = await WaitForConditionAsync(cluster, "FactsMissing");
+        Assert.Equal(("Unknown", null), (unknown.Healthy!.Status, unknown.Announced));
+
+        var speaker = cluster.StartSpeaker("a");
+        await WaitForConditionAsync(cluster, null);
+        Assert.Equal($"10.7.0.1 {cluster.Namespace}/web Healthy ", ReadHealthMetric(controller));
+
+        var announcer = await speaker.GetAnnouncerAsync();
+        announcer.SetConflictingHost(new MacAddress(0x020000000099));
+        var down = await WaitForConditionAsync(cluster, "AddressInUse");
+        Assert.StartsWith("Down: A host outside the cluster (02:00:00:00:00:99", down.Healthy!.Message,
+            StringComparison.Ordinal);
+        Assert.Equal($"10.7.0.1 {cluster.Namespace}/web Down AddressInUse", ReadHealthMetric(controller));
+
+        announcer.SetConflictingHost(null);
+        await WaitForConditionAsync(cluster, null);
+        await Eventually.WaitUntilAsync(
+            "the problem and the recovery are recorded", WaitTimeout, token => ListEventsAsync(cluster, token),
+            events => events.Any(item => item is { Type: "Normal", Reason: "healthy" })
+                && events.Any(item => item.Type == "Warning" && item.Message == down.Announced!.Message),
+            Cancellation);
+    }
+
+    [Fact]
+    public async Task IP_is_down_when_no_BGP_session_can_be_established()
+    {
+        await using var cluster = await StartClusterAsync(isLayer2: false);
+        var path = $"/namespaces/{cluster.Namespace}";
+        await cluster.SendAsync(HttpMethod.Post, $"/apis/metallb.io/v1beta1{path}/bgpadvertisements", """
+            {"apiVersion":"metallb.io/v1beta1","kind":"BGPAdvertisement","metadata":{"name":"all"}}
+            """);
+        await cluster.SendAsync(HttpMethod.Post, $"/apis/metallb.io/v1beta2{path}/bgppeers", """
+            {"apiVersion":"metallb.io/v1beta2","kind":"BGPPeer","metadata":{"name":"router"},
+             "spec":{"myASN":64512,"peerASN":64500,"peerAddress":"127.0.0.1","peerPort":1,"routerID":"10.0.0.1"}}
+            """);
+        cluster.StartSpeaker("a");
+        await using var controller = await StartControllerAsync(cluster);
+
+        var conditions = await WaitForConditionAsync(cluster, "SessionDown");
+
+        Assert.Equal(("False", "False"), (conditions.Healthy!.Status, conditions.Announced!.Status));
+    }
+
+    [Fact]
+    public async Task Speaker_writes_its_report_only_when_it_changes_or_is_deleted()
+    {
+        await using var cluster = await StartClusterAsync();
+        cluster.StartSpeaker("a");
+        var report = await WaitForReportAsync(cluster, IsSettled);
+        Assert.Equal("speaker-a", report.Speaker.Pod);
+        Assert.Equal(report.Speaker.PodUid, Assert.Single(report.Metadata.OwnerReferences!).Uid);
+
+        await cluster.Client.DeleteAsync(Kinds.SpeakerReport, report.Metadata.Key, null, Cancellation);
+        var restored = await WaitForReportAsync(cluster, current => current.Metadata.Uid != report.Metadata.Uid);
+        await Task.Delay(TimeSpan.FromSeconds(2.5), TimeProvider.System, Cancellation);
+        await cluster.DeleteServiceAsync("web");
+        var changed = await WaitForReportAsync(cluster, current => current.Layer2.Addresses.Count == 0);
+
+        Assert.Equal(restored.Metadata.Generation + 1, changed.Metadata.Generation);
+    }
+
+    private static bool IsSettled(SpeakerReport report) =>
+        report is { Speaker.NotReadyReason: null, Layer2.Addresses: [{ Address: "10.7.0.1", Interfaces: ["eth0"] }] };
+
+    private async Task<Cluster> StartClusterAsync(bool isLayer2 = true)
+    {
+        var cluster = await Cluster.StartAsync(await api.GetServerAsync(), Cancellation, "a");
+        await cluster.CreatePoolAsync("first", "10.7.0.0/24");
+        if (isLayer2)
+            await cluster.CreateL2AdvertisementAsync("all");
+        await cluster.CreateServiceAsync("web", "10.7.0.1");
+        return cluster;
+    }
+
+    private async Task<RunningController> StartControllerAsync(Cluster cluster) => new(
+        KubernetesClient.Connect(
+            (await api.GetServerAsync()).CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance),
+        new ControllerOptions("controller", cluster.Namespace)
+        {
+            LoadBalancerClass = $"test/{cluster.Namespace}",
+            HealthGracePeriod = TimeSpan.Zero,
+        },
+        new TestLogs());
+
+    private static string ReadHealthMetric(RunningController controller)
+    {
+        var series = new List<string>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == controller.Component.Meter && instrument.Name == "clarion_address_health")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, _, tags, _) => series.Add(string.Join(' ', tags.ToArray().Select(tag => tag.Value))));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return Assert.Single(series);
+    }
+
+    /// <summary>Waits until the Healthy condition has this reason or, for <c>null</c>, is absent.</summary>
+    private static Task<HealthConditions> WaitForConditionAsync(Cluster cluster, string? reason) =>
+        Eventually.WaitUntilAsync(
+            $"the reason is '{reason}'", WaitTimeout,
+            async token => HealthConditions.Read(
+                (await cluster.Client.GetAsync(Kinds.Service, new ObjectKey(cluster.Namespace, "web"), token))
+                .ValueOrThrow),
+            conditions => conditions.Healthy?.Reason == reason, Cancellation);
+
+    private static async Task<SpeakerReport> WaitForReportAsync(Cluster cluster, Func<SpeakerReport, bool> isExpected)
+    {
+        var query = new ListQuery(cluster.Namespace);
+        var reports = await Eventually.WaitUntilAsync(
+            "the report has the expected content", WaitTimeout,
+            async token => (await cluster.Client.ListAsync(Kinds.SpeakerReport, query, token)).ValueOrThrow.Items,
+            items => items is [var report] && isExpected(report), Cancellation);
+        return reports[0];
+    }
+
+    private static async Task<IReadOnlyList<Event>> ListEventsAsync(Cluster cluster, CancellationToken token) =>
+        (await cluster.Client.ListAsync(Kinds.Event, new ListQuery(cluster.Namespace), token)).ValueOrThrow.Items;
+}

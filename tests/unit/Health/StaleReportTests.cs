@@ -1,0 +1,154 @@
+using Clarion.Api.Core;
+using Clarion.Api.Reports;
+using Clarion.Health;
+using Clarion.Health.Facts;
+using Clarion.Primitives;
+using static Clarion.Tests.Unit.Health.FindingAssert;
+
+namespace Clarion.Tests.Unit.Health;
+
+/// <summary>Tests that only current reports count, and that missing facts give Unknown.</summary>
+public sealed class StaleReportTests
+{
+    private const string Ip = "192.0.2.100";
+
+    private readonly TestCluster cluster =
+        new TestCluster("a", "b", "c").AddL2Advertisement().AddService("web", Ip, "c").Reply("a", Ip);
+
+    [Theory]
+    [InlineData("no report")]
+    [InlineData("earlier pod")]
+    [InlineData("earlier pod with the same name")]
+    [InlineData("pod not ready")]
+    [InlineData("node not ready")]
+    [InlineData("size limit")]
+    public void IP_is_unknown_without_a_current_report_of_its_owner(string fault)
+    {
+        Inject(fault, "a");
+
+        var cause = HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "FactsMissing");
+        Assert.Contains("on node a ", cause.Message, StringComparison.Ordinal);
+        Assert.Contains(cluster.Evaluate().Unchecked, item => item.Contains("of node a ", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Missing_report_of_another_node_is_listed_but_leaves_the_IP_healthy()
+    {
+        Inject("no report", "b");
+
+        IsHealthy(cluster.Evaluate(Ip));
+        Assert.Contains(cluster.Evaluate().Unchecked, item => item.Contains("of node b ", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Unreadable_reports_or_objects_give_unknown_and_are_listed()
+    {
+        var input = cluster.CreateInput();
+        HealthInput[] inputs =
+        [
+            input with { Reports = [], ReportsError = "forbidden" },
+            input with { Nodes = [], ObjectsError = "forbidden" },
+        ];
+
+        Assert.All(inputs.Select(HealthEvaluator.Evaluate), health =>
+        {
+            HasCause(Assert.Single(health.Addresses.Values), HealthState.Unknown, "FactsMissing");
+            Assert.Contains(health.Unchecked, item => item.Contains("forbidden", StringComparison.Ordinal));
+        });
+    }
+
+    [Fact]
+    public void Last_report_of_a_dead_owner_does_not_count_as_a_reply()
+    {
+        Vote("b", "a", "Gone");
+        Vote("c", "a", "Gone");
+        HasCause(cluster.Evaluate(Ip), HealthState.Down, "AnnouncementMissing");
+
+        cluster.Reply("b", Ip);
+        IsHealthy(cluster.Evaluate(Ip));
+        Assert.Equal("b", cluster.Evaluate(Ip).Layer2Nodes.Join());
+    }
+
+    [Fact]
+    public void Nodes_that_die_together_do_not_refute_the_survivor()
+    {
+        Vote("a", "b", "Present");
+        Vote("b", "a", "Present");
+        Vote("c", "a", "Gone");
+        Vote("c", "b", "Gone");
+
+        Assert.Equal([ReportState.NodeDead, ReportState.NodeDead, ReportState.Current], GetStates("a", "b", "c"));
+    }
+
+    [Fact]
+    public void Node_is_not_dead_if_as_many_peers_reach_it()
+    {
+        Vote("b", "a", "Gone");
+        Vote("c", "a", "Present");
+
+        Assert.Equal([ReportState.Current], GetStates("a"));
+    }
+
+    [Fact]
+    public void Nodes_that_report_each_other_as_dead_are_a_split_brain()
+    {
+        Vote("a", "b", "Gone");
+        Vote("b", "a", "Gone");
+        cluster.Reply("b", Ip);
+
+        Assert.Equal(HealthState.Degraded, cluster.Evaluate(Ip).State);
+        Assert.Contains("SeveralNodesReply", cluster.Summarize(Ip), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void IP_is_down_when_every_speaker_is_crashing()
+    {
+        var crashing = new ContainerStatus(3, new ContainerState(new ContainerWaiting("CrashLoopBackOff")));
+        foreach (var (node, pod) in cluster.Pods.ToList())
+            cluster.Pods[node] = pod with { Status = new PodStatus("Running", ContainerStatuses: [crashing]) };
+
+        HasCause(cluster.Evaluate(Ip), HealthState.Down, "NoSpeaker");
+    }
+
+    [Fact]
+    public void Unhealthy_kube_proxy_degrades_only_the_IPs_of_its_node()
+    {
+        cluster.AddService("other", "192.0.2.101", "c").Reply("b", "192.0.2.101")
+            .ChangeReport("a", report => report with { Speaker = report.Speaker with { IsKubeProxyUnhealthy = true } });
+
+        HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "KubeProxyUnhealthy");
+        IsHealthy(cluster.Evaluate("192.0.2.101"));
+    }
+
+    private IEnumerable<ReportState> GetStates(params string[] nodes) =>
+        nodes.Select(node => cluster.Evaluate().Nodes[new NodeName(node)].State);
+
+    private void Vote(string voter, string target, string status) => cluster.ReportPeer(
+        voter, new MembershipPeer { Node = target, Status = status, IsKernelDead = status == "Gone" });
+
+    private void Inject(string fault, string node)
+    {
+        var pod = cluster.Pods[node];
+        switch (fault)
+        {
+            case "no report":
+                cluster.Reports.Remove(node);
+                break;
+            case "earlier pod":
+                cluster.Pods[node] = pod with { Metadata = pod.Metadata with { Name = "new", Uid = "new" } };
+                break;
+            case "earlier pod with the same name":
+                cluster.Pods[node] = pod with { Metadata = pod.Metadata with { Uid = "new" } };
+                break;
+            case "pod not ready":
+                cluster.Pods[node] = pod with { Status = new PodStatus("Running") };
+                break;
+            case "node not ready":
+                cluster.Nodes[node] = cluster.Nodes[node] with { Status = new NodeStatus() };
+                break;
+            default:
+                cluster.ChangeReport(node, report => report with { Layer2 = new() { OmittedAddresses = 1 } });
+                break;
+        }
+    }
+}
