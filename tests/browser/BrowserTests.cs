@@ -82,11 +82,11 @@ public sealed class BrowserTests(LabFixture lab) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Service_without_pods_does_not_make_the_load_balancer_unhealthy()
+    public async Task Service_without_pods_is_reported_as_a_problem_of_the_application()
     {
         await CreateService("empty", "lab", application: "missing");
 
-        await WaitForText("#verdict", @"The load balancer is healthy\s+No pod is ready for 1 Service");
+        await WaitForText("#verdict", @"Some Services have no endpoints\s+No pod is ready for 1 Service");
     }
 
     [Fact]

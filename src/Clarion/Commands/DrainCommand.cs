@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Vocabulary;
-using Clarion.Commands.Bgp;
+using Clarion.Commands.Plan;
+using Clarion.Health;
+using Clarion.Health.Facts;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Commands;
@@ -18,30 +20,39 @@ internal static class DrainCommand
     /// </summary>
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    public static Command Create(Invocation invocation) => Create(
-        invocation,
-        ("drain", "Move all load balancer IPs off a node and wait for the handover.",
-            ["clarion drain n1", "clarion plan drain n1"]),
-        async (session, node, cancellationToken) => await SetExcludeLabelAsync(session, node, "", cancellationToken)
-            ?? await Inspector.InspectAsync(
-                session, dryRun => WaitForHandoverAsync(session, dryRun, node, cancellationToken), cancellationToken));
+    public static Command Create(Invocation invocation)
+    {
+        var force = new Setting<bool>(
+            "--force", null, "Drain the node even if no other node can serve one of its IPs.", false,
+            OptionParsers.ParseFlag);
+        var command = Create(
+            invocation,
+            ("drain", "Move all load balancer IPs off a node and wait for the handover.",
+                ["clarion drain n1", "clarion plan drain n1"]),
+            (session, node, parsed, cancellationToken) => Inspector.InspectAsync(
+                session, dryRun => DrainAsync(session, dryRun, node, parsed.GetValue(force), cancellationToken),
+                cancellationToken));
+        command.Options.Insert(0, force);
+        return command;
+    }
 
     public static Command CreateUndrain(Invocation invocation) => Create(
         invocation,
         ("undrain", "Allow a drained node to announce load balancer IPs again.", ["clarion undrain n1"]),
-        async (session, node, cancellationToken) => await SetExcludeLabelAsync(session, node, null, cancellationToken)
+        async (session, node, _, cancellationToken) =>
+            await SetExcludeLabelAsync(session, node, null, cancellationToken)
             ?? CreateOutcome($"Node {node} can announce load balancer IPs again.", isSuccess: true));
 
     private static QueryCommand Create(
         Invocation invocation,
         (string Name, string Summary, string[] Examples) help,
-        Func<ClusterSession, string, CancellationToken, Task<CommandOutcome>> run)
+        Func<ClusterSession, string, ParseResult, CancellationToken, Task<CommandOutcome>> run)
     {
         var node = new Argument<string>("node") { HelpName = "NODE", Description = "Name of the node." };
         var command = new QueryCommand(invocation, help, (session, parsed, cancellationToken) =>
-            run(session, parsed.GetRequiredValue(node), cancellationToken))
+            run(session, parsed.GetRequiredValue(node), parsed, cancellationToken))
         {
             Details =
             [
@@ -72,45 +83,81 @@ internal static class DrainCommand
             : CommandOutcome.Failed(error);
     }
 
-    /// <summary>
-    /// Polls the node's speaker until it has no layer 2 announcements and no BGP routes, or until the timeout.
-    /// </summary>
-    private static async Task<CommandOutcome> WaitForHandoverAsync(
-        ClusterSession session, DryRun dryRun, string node, CancellationToken cancellationToken)
+    private static async Task<CommandOutcome> DrainAsync(
+        ClusterSession session, DryRun dryRun, string node, bool isForced, CancellationToken cancellationToken)
     {
-        if (dryRun.FindSpeaker(node) is not { } speaker)
+        var name = new NodeName(node);
+        var plan = new DrainPlan(dryRun, name);
+        var isCheckIncomplete = !dryRun.Snapshot.CanComputePlacement;
+        if (!isForced && (plan.StrandedAddresses.Count > 0 || isCheckIncomplete))
+        {
+            var cause = isCheckIncomplete
+                ? "it is unknown whether other nodes can serve its IPs"
+                : $"no other node can serve {Cell.FormatCount(plan.StrandedAddresses.Count, "IP")}";
+            return CreateOutcome(
+                $"Node {node} was not drained, because {cause}. Fix the cause, or use --force to accept an outage.",
+                isSuccess: false, plan.CreateStrandedTable(), dryRun.CreateNotCheckedSection());
+        }
+
+        if (await SetExcludeLabelAsync(session, node, "", cancellationToken) is { } failure)
+            return failure;
+        if (dryRun.Snapshot.ClarionPods.IsLoaded && dryRun.FindSpeaker(node) is null)
             return CreateOutcome($"Node {node} has no speaker, so it announces nothing.", isSuccess: true);
+        var movingAddresses = GetAnnounced(dryRun.Health, name).Union(plan.Moves.SelectMany(group => group.Addresses))
+            .Except(plan.StrandedAddresses.Select(entry => entry.Address)).ToList();
+        if (await WaitForHandoverAsync(session, name, movingAddresses, cancellationToken) is { } obstacle)
+            return CreateOutcome($"Cannot confirm that node {node} is drained: {obstacle}", isSuccess: false);
+        return CreateOutcome(
+            $"Node {node} is drained. After maintenance, run \"clarion undrain {node}\".", isSuccess: true,
+            plan.CreateStrandedTable());
+    }
+
+    /// <summary>Polls the speakers' reports until the handover is complete.</summary>
+    /// <returns>Null on success. After the timeout, a message that explains what is missing.</returns>
+    private static async Task<string?> WaitForHandoverAsync(
+        ClusterSession session, NodeName node, List<IpAddress> movingAddresses, CancellationToken cancellationToken)
+    {
         var deadline = Instant.Now(session.Time) + HandoverTimeout;
         while (true)
         {
-            var layer2 = await Layer2QueryResult.QueryAsync(session, [speaker], cancellationToken);
-            var (bgpViews, bgpErrors) = await BgpCommand.Query.QueryAsync(session, [speaker], cancellationToken);
-            var hasResponded = layer2.Responses.Count > 0 && bgpViews.Count > 0;
-            var remainingAddresses = layer2.Responses.Sum(view => view.Addresses.Count)
-                + bgpViews.SelectMany(view => view.Sessions).Sum(peer => peer.RoutesSent);
-            if (hasResponded && remainingAddresses == 0)
-            {
-                return CreateOutcome(
-                    $"Node {node} is drained. After maintenance, run \"clarion undrain {node}\".", isSuccess: true);
-            }
-
-            if (Instant.Now(session.Time) >= deadline)
-            {
-                var queryError = layer2.Errors.Concat(bgpErrors).FirstOrDefault();
-                return CreateOutcome(
-                    hasResponded
-                        ? $"Node {node} still announces {remainingAddresses} addresses. Check that its speaker does "
-                            + "not run with --ignore-exclude-lb."
-                        : $"Cannot confirm that node {node} is drained: {queryError}",
-                    isSuccess: false);
-            }
-
-            session.Progress.Report($"waiting for other nodes to take over {remainingAddresses} addresses");
+            var result = await new ClusterSnapshotReader(session).ReadAsync(cancellationToken);
+            var obstacle = result.TryGet(out var snapshot, out var error)
+                ? FindHandoverObstacle(new DryRun(snapshot).Health, node, movingAddresses)
+                : error.Message;
+            if (obstacle is null || Instant.Now(session.Time) >= deadline)
+                return obstacle;
+            session.Progress.Report($"waiting for other nodes to take over from {node}");
             await Task.Delay(PollInterval, session.Time, cancellationToken);
         }
     }
 
-    private static CommandOutcome CreateOutcome(string message, bool isSuccess) => CommandOutcome.FromDocument(
-        new Document(new TextSection("message", [((Cell)message).WithTone(isSuccess ? Tone.Good : Tone.Warning)])),
-        hasProblem: !isSuccess);
+    private static string? FindHandoverObstacle(ClusterHealth health, NodeName node, List<IpAddress> movingAddresses)
+    {
+        // A speaker on a node that is not Ready cannot confirm anything. There, only the takeover counts.
+        var observed = health.Nodes.GetValueOrDefault(node);
+        if (observed is null || (observed.IsUnobserved && observed.State != ReportState.NodeNotReady))
+            return health.Unchecked.FirstOrDefault() ?? "the node no longer exists.";
+        if (GetAnnounced(health, node).Count() is > 0 and var remaining)
+        {
+            return $"it still announces {Cell.FormatCount(remaining, "IP")}. Check that its speaker does not run with "
+                + "--ignore-exclude-lb.";
+        }
+
+        var unannounced = movingAddresses.Select(health.Addresses.GetValueOrDefault)
+            .FirstOrDefault(verdict => verdict is { IsAnnounced: false });
+        return unannounced is null
+            ? null
+            : $"no other node announces {unannounced.Address}. Run \"clarion undrain {node}\" to restore it.";
+    }
+
+    private static IEnumerable<IpAddress> GetAnnounced(ClusterHealth health, NodeName node) =>
+        from verdict in health.Addresses.Values
+        where verdict.Layer2Nodes.Contains(node) || verdict.BgpNodes.Contains(node)
+        select verdict.Address;
+
+    private static CommandOutcome CreateOutcome(string message, bool isSuccess, params Section[] details)
+    {
+        var text = new TextSection("message", [((Cell)message).WithTone(isSuccess ? Tone.Good : Tone.Warning)]);
+        return CommandOutcome.FromDocument(new Document([text, .. details]), hasProblem: !isSuccess);
+    }
 }

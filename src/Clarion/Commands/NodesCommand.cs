@@ -1,12 +1,14 @@
-using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
+using Clarion.Health;
+using Clarion.Health.Facts;
+using Clarion.Inspection.Findings;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Commands;
 
 /// <summary>
 /// Implements <c>clarion nodes</c>, which shows the nodes that can announce load balancer IPs and what they announce. A
-/// user without permission to list nodes still sees the nodes that run a speaker or announce a Service.
+/// user without permission to list nodes still sees the nodes that run a speaker.
 /// </summary>
 internal static class NodesCommand
 {
@@ -29,25 +31,23 @@ internal static class NodesCommand
             async dryRun => Report(dryRun, await Layer2QueryResult.QueryAllAsync(session, dryRun, cancellationToken)),
             cancellationToken));
 
-    public static TableSection CreateTable(DryRun dryRun, Layer2QueryResult speakers)
+    public static TableSection CreateTable(DryRun dryRun)
     {
         var serviceCounts = dryRun.Services.SelectMany(service => service.Announcers).CountBy(node => node)
             .ToDictionary();
         var nodesByName = dryRun.Nodes.ToDictionary(node => node.Name.Value);
-        var views = speakers.Responses.ToDictionary(view => view.Node);
         var names = nodesByName.Keys
             .Concat(dryRun.Pods.Where(pod => pod.IsSpeaker).Select(pod => pod.Node).OfType<string>())
-            .Concat(serviceCounts.Keys).Distinct().Order(StringComparer.Ordinal);
+            .Distinct().Order(StringComparer.Ordinal);
         return new TableSection("nodes", Columns,
         [
             .. names.Select(name => CreateRow(
-                dryRun, name, nodesByName.GetValueOrDefault(name), views.GetValueOrDefault(name),
-                serviceCounts.GetValueOrDefault(name))),
+                dryRun, name, nodesByName.GetValueOrDefault(name), serviceCounts.GetValueOrDefault(name))),
         ])
         {
             EmptyText = dryRun.Snapshot.Nodes.IsLoaded
                 ? "There are no nodes."
-                : "Cannot determine the nodes: Nodes, speaker pods and ServiceL2Statuses could not be read.",
+                : "Cannot determine the nodes: Nodes and speaker pods could not be read.",
         };
     }
 
@@ -56,18 +56,22 @@ internal static class NodesCommand
         var hasProblem = dryRun.Nodes.Any(node => !node.IsReady)
             || dryRun.Pods.Any(pod => pod is { IsSpeaker: true, Node: { } node }
                 && dryRun.FindSpeaker(node) is not { IsReady: true });
+        var findings = dryRun.Health.ClusterFindings.Where(finding => finding.Node is not null)
+            .Select(finding => Finding.FromHealth(finding).WithNamespace(dryRun.Snapshot)).ToList();
         return CommandOutcome.FromDocument(
             new Document(
-                CreateTable(dryRun, speakers), SpeakerTable.CreateAnnouncementsTable(speakers),
+                CreateTable(dryRun), SpeakerTable.CreateAnnouncementsTable(speakers),
                 PingTable.Create(speakers),
-                dryRun.CreateNotCheckedSection(speakers.Errors)),
-            hasProblem);
+                WarningsCommand.CreateTable(findings) with { Title = "Warnings" },
+                dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. speakers.Errors])),
+            hasProblem || findings.Exists(finding => finding.Level == FindingLevel.Problem));
     }
 
-    private static Cell[] CreateRow(DryRun dryRun, string name, NodeFacts? node, Layer2View? view, int serviceCount)
+    private static Cell[] CreateRow(DryRun dryRun, string name, NodeFacts? node, int serviceCount)
     {
         var speaker = dryRun.FindSpeaker(name);
         var snapshot = dryRun.Snapshot;
+        var interfaces = dryRun.Health.Nodes.GetValueOrDefault(new NodeName(name))?.Report?.Host.Interfaces ?? [];
         return
         [
             name,
@@ -79,8 +83,8 @@ internal static class NodesCommand
                 _ => ((Cell)"Ready").WithTone(Tone.Good),
             },
             speaker?.Version,
-            snapshot.Layer2Statuses.IsLoaded ? serviceCount : Cell.None,
-            view is null ? Cell.None : Cell.FromList(view.Interfaces),
+            snapshot is { Reports.IsLoaded: true, CanComputePlacement: true } ? serviceCount : Cell.None,
+            Cell.FromList(interfaces.Where(link => link.UnusableReason is null).Select(link => link.Name)),
             CreateStateCell(dryRun, node, speaker),
         ];
     }
@@ -104,16 +108,23 @@ internal static class NodesCommand
         {
             null => ("node deleted: other nodes take over its addresses", Tone.Bad),
             { IsReady: false } => ("node not Ready: other nodes take over its addresses", Tone.Bad),
+            _ when dryRun.Health.Nodes[node.Name].State == ReportState.NodeDead =>
+                ("dead according to the other speakers", Tone.Bad),
             _ when speaker is null => ("no speaker: announces nothing", Tone.Faint),
             _ when !IsSpeakerReady(dryRun, node, speaker) => ("speaker not Ready: announces nothing new", Tone.Bad),
             { IsNetworkUnavailable: true } => ("condition NetworkUnavailable: announces nothing", Tone.Bad),
             { IsExcluded: true } => ($"label {Labels.ExcludeFromLoadBalancers}: announces nothing", Tone.Warning),
             { IsOutOfService: true } => ("taint out-of-service: announces nothing", Tone.Warning),
             { IsCordoned: true } => ("cordoned: announces nothing", Tone.Warning),
+            _ when FindProblem(dryRun, node.Name) is { } problem => ($"degraded: {problem.Reason.Code}", Tone.Bad),
             _ => ("available", Tone.Good),
         };
         return ((Cell)text).WithTone(tone);
     }
+
+    private static HealthFinding? FindProblem(DryRun dryRun, NodeName node) =>
+        dryRun.Health.ClusterFindings.FirstOrDefault(
+            finding => finding.Node == node && finding.Impact >= Impact.Degraded);
 
     private static bool IsSpeakerReady(DryRun dryRun, NodeFacts node, ComponentPod speaker) =>
         dryRun.Snapshot.CanComputePlacement

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Health;
 using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands;
@@ -14,7 +15,7 @@ internal static class ServicesCommand
         new Column("NAMESPACE", "namespace"), new Column("NAME", "name"), new Column("ADDRESS", "addresses"),
         new Column("POOL", "pool"),
         new Column("ANNOUNCED BY", "announcedBy"), new Column("ENDPOINTS", "endpoints"), new Column("SINCE", "since"),
-        new Column("STATE", "state"),
+        new Column("HEALTH", "health"), new Column("STATE", "state"),
     ];
 
     public static Command Create(Invocation invocation)
@@ -88,7 +89,7 @@ internal static class ServicesCommand
                         $"Service {service.Metadata.Key} is ignored because its loadBalancerClass is "
                         + $"\"{service.Spec.LoadBalancerClass}\".")),
                 ]),
-                dryRun.CreateNotCheckedSection()),
+                dryRun.CreateNotCheckedSection(dryRun.GetUncheckedHealth())),
             problems.Exists(problem => problem is not null));
     }
 
@@ -107,17 +108,18 @@ internal static class ServicesCommand
             }
             : Cell.None,
         Cell.FromAge(service.AllocatedSince, dryRun.Snapshot.Timestamp),
-        CreateStateCell(dryRun, service, problem),
+        HealthCells.Create(service.Health.State),
+        CreateStateCell(service, problem),
     ];
 
     /// <summary>
     /// Creates the state cell. JSON and YAML output has a one-word code, and table output describes the first problem.
     /// </summary>
-    private static Cell CreateStateCell(DryRun dryRun, ServiceView service, Finding? problem)
+    private static Cell CreateStateCell(ServiceView service, Finding? problem)
     {
         if (problem is { Reason: var reason })
             return new Cell($"{reason.Code}: {reason.Sentence}", reason.Code) { Tone = Tone.Bad };
-        if (dryRun.Snapshot.CanComputePlacement)
+        if (service.Health.State == HealthState.Healthy)
             return new Cell("ok", "Announced") { Tone = Tone.Good };
         return service.HasAddress ? new Cell("has an address", "Allocated") : Cell.None;
     }

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using Clarion.Api.Views;
-using Clarion.Commands.Bgp;
+using Clarion.Health;
 using Clarion.Inspection.Findings;
 using Clarion.Model.Validation;
 
@@ -20,13 +19,7 @@ internal static class StatusCommand
             ["clarion status", "clarion status -w", "clarion status -o json"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(
             session,
-            async dryRun =>
-            {
-                var gatewaysTask = new GatewayReader(session, cancellationToken).ReadIfAnyAsync();
-                var (sessions, bgpErrors) = await BgpCommand.QueryAllSpeakersAsync(session, dryRun, cancellationToken);
-                var view = await gatewaysTask;
-                return Report(dryRun, sessions, view, [.. bgpErrors.Union(view.ReadErrors)]);
-            },
+            async dryRun => Report(dryRun, await new GatewayReader(session, cancellationToken).ReadIfAnyAsync()),
             cancellationToken));
 
     /// <summary>Returns the summary lines for the components, Services, Gateways and configuration.</summary>
@@ -39,6 +32,8 @@ internal static class StatusCommand
             new Fact("Speakers", "speakers", SummarizePods(dryRun, speakers, minReady: Math.Max(1, speakers.Count))),
             new Fact("Services", "services", SummarizeServices(dryRun)),
         ];
+        if (dryRun.Health.Addresses.Count > 0)
+            facts.Add(new Fact("IP health", "health", HealthCells.Summarize(dryRun.Health.Addresses.Values)));
         if (gateways.Gateways.Count > 0)
             facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(gateways)));
         if (gateways.MissingKinds.Count > 0)
@@ -47,12 +42,12 @@ internal static class StatusCommand
         return [.. facts];
     }
 
-    private static CommandOutcome Report(
-        DryRun dryRun, IReadOnlyList<BgpView> sessions, GatewayView gateways, IReadOnlyList<string> readErrors)
+    private static CommandOutcome Report(DryRun dryRun, GatewayView gateways)
     {
-        var findings = Finding.FindAll(dryRun, new Layer2QueryResult([]), sessions, gateways);
+        var findings = Finding.FindAll(dryRun, new Layer2QueryResult([]), gateways);
+        var notChecked = dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors]);
         var problems = findings.Count(finding => finding.Level == FindingLevel.Problem);
-        var isComplete = dryRun.Snapshot.ReadErrors.Count + readErrors.Count == 0;
+        var isComplete = notChecked.IsEmpty;
         var summary = new FactsSection("summary",
         [
             .. GetSummaryFacts(dryRun, gateways),
@@ -62,9 +57,9 @@ internal static class StatusCommand
             new Document(
                 summary,
                 PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },
-                LimitRows(NodesCommand.CreateTable(dryRun, new Layer2QueryResult([])), "Nodes", "clarion nodes"),
+                LimitRows(NodesCommand.CreateTable(dryRun), "Nodes", "clarion nodes"),
                 LimitRows(WarningsCommand.CreateTable(findings), "Warnings", "clarion warnings"),
-                dryRun.CreateNotCheckedSection(readErrors)),
+                notChecked),
             problems > 0);
     }
 
@@ -115,7 +110,8 @@ internal static class StatusCommand
         var services = dryRun.Services;
         var pending = services.Count(service => service.IsPending && !service.HasAddress);
         var allocated = services.Count(service => service.HasAddress);
-        var unannounced = services.Count(service => service.Placement is { IsAnnounced: false });
+        var unannounced = services.Count(service => service is
+            { HasAddress: true, Health.State: HealthState.Down, Announcers.Count: 0 });
         var text = $"{services.Count} total, {allocated} with an address"
             + (pending > 0 ? $", {pending} pending" : "")
             + (unannounced > 0 ? $", {unannounced} not announced" : "");

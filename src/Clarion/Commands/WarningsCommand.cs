@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Clarion.Api.Views;
 using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands;
@@ -21,28 +20,27 @@ internal static class WarningsCommand
             async dryRun =>
             {
                 var gatewayTask = new GatewayReader(session, cancellationToken).ReadIfAnyAsync();
-                var (layer2, sessions,
-                    queryErrors) = await SpeakerStates.QueryAsync(session, dryRun, cancellationToken);
-                var view = await gatewayTask;
-                return CreateReport(
-                    dryRun, layer2 with { Errors = [.. queryErrors.Union(view.ReadErrors)] }, sessions, view);
+                var speakers = await Layer2QueryResult.QueryAllAsync(session, dryRun, cancellationToken);
+                return CreateReport(dryRun, speakers, await gatewayTask);
             },
             cancellationToken));
 
     public static TableSection CreateTable(IEnumerable<Finding> findings) =>
         new TableSection("warnings", Columns, [.. findings.Select(CreateRow)]) { IdentityColumnCount = 3 };
 
-    private static CommandOutcome CreateReport(
-        DryRun dryRun, Layer2QueryResult speakers, IReadOnlyList<BgpView> sessions, GatewayView gateways)
+    private static CommandOutcome CreateReport(DryRun dryRun, Layer2QueryResult speakers, GatewayView gateways)
     {
-        var findings = Finding.FindAll(dryRun, speakers, sessions, gateways);
+        var findings = Finding.FindAll(dryRun, speakers, gateways);
+        var notChecked = dryRun.CreateNotCheckedSection(
+            [.. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors)]);
         var table = CreateTable(findings) with
         {
-            EmptyText = dryRun.Snapshot.ReadErrors.Count + speakers.Errors.Count == 0 ? "No problems found."
+            EmptyText = notChecked.IsEmpty
+                ? "No problems found."
                 : "No problems found, but some checks could not be run.",
         };
         return CommandOutcome.FromDocument(
-            new Document(table, dryRun.CreateNotCheckedSection(speakers.Errors)),
+            new Document(table, notChecked),
             findings.Exists(finding => finding.Level == FindingLevel.Problem));
     }
 

@@ -18,7 +18,8 @@ namespace Clarion.Inspection;
 
 /// <summary>
 /// Computes the decisions that the controller and speakers would make for a snapshot. It runs the same model, allocator
-/// and planner as a newly started component without any previous state.
+/// and planner as a newly started component without any previous state. These predictions explain and plan. What is
+/// actually announced, and whether it works, comes only from <see cref="Health"/>.
 /// </summary>
 internal sealed class DryRun
 {
@@ -27,6 +28,7 @@ internal sealed class DryRun
     /// </summary>
     private static readonly TimeSpan NoGracePeriod = TimeSpan.Zero;
 
+    private readonly Dictionary<ServiceName, ServiceView> servicesByName;
     private PlacementInput[] placementInputs = [];
 
     public DryRun(ClusterSnapshot snapshot)
@@ -57,15 +59,16 @@ internal sealed class DryRun
                let request = service.Request
                where request.IsLoadBalancer
                orderby request.Name
-               select new ServiceView(service.Object, request)
+               select new ServiceView(service.Object, request, Health.Services[request.Name])
                {
                    Outcome = outcomes.GetValueOrDefault(request.Name),
                    Placement = Planner.Placements.GetValueOrDefault(request.Name),
                    Statuses = [.. statuses[request.Name]],
-                   BgpNodes = GetAdvertisingNodes(request.Name),
+                   PlannedBgpNodes = GetAdvertisingNodes(request.Name),
                    Slices = snapshot.EndpointSlices.IsLoaded ? slices[request.Name] : null,
                },
         ];
+        servicesByName = Services.ToDictionary(service => service.Name);
     }
 
     public ClusterSnapshot Snapshot { get; }
@@ -104,6 +107,9 @@ internal sealed class DryRun
     /// The nodes as the planner sees them, sorted by name. The list is empty if nodes could not be read.
     /// </summary>
     public IReadOnlyList<NodeFacts> Nodes { get; }
+
+    /// <summary>Returns one of <see cref="Services"/> by its name.</summary>
+    public ServiceView GetService(ServiceName name) => servicesByName[name];
 
     /// <summary>Returns the address counts of an active pool, or null if they cannot be computed.</summary>
     public PoolUsage? FindPoolUsage(string pool) =>
@@ -168,6 +174,16 @@ internal sealed class DryRun
     {
         Title = "Not checked",
     };
+
+    /// <summary>Returns one sentence for each health check that could not be made.</summary>
+    public IReadOnlyList<string> GetUncheckedHealth()
+    {
+        var unknown = Health.Addresses.Values.Where(verdict => verdict.State == HealthState.Unknown).ToList();
+        if (!Health.Unchecked.IsEmpty || unknown.Count == 0)
+            return Health.Unchecked;
+        var example = unknown.MinBy(verdict => verdict.Address)!.Findings[0].Message;
+        return [$"The health of {Cell.FormatCount(unknown.Count, "IP")} is unknown. {example}"];
+    }
 
     private string[] GetAdvertisingNodes(ServiceName name)
     {
@@ -243,8 +259,19 @@ internal sealed class DryRun
             .. Snapshot.EndpointSlices.Items.SelectMany(slice => PlacementInputs.FromChange(ToAddedChange(slice))),
             .. services.Select(service => inputFactory.FromService(service.Object, service.Request)),
         ];
-        placementInputs = [.. inputs, FactsReader.ReadAnnouncers(inputs, Snapshot.Layer2Statuses.Items)];
+        placementInputs = [.. inputs, ReadAnnouncers(inputs)];
         Planner.Handle(placementInputs, Instant.Zero, new Outbox<ServicePlacement>());
+    }
+
+    /// <summary>Returns the current layer 2 owners. ServiceL2Statuses cover the speakers that do not report.</summary>
+    private PlacementInput.AnnouncersUpdated ReadAnnouncers(PlacementInput[] inputs)
+    {
+        var reported =
+            from verdict in Health.Addresses.Values
+            where verdict.Layer2Nodes.Length == 1
+            select KeyValuePair.Create(verdict.Address, verdict.Layer2Nodes[0]);
+        var recorded = FactsReader.ReadAnnouncers(inputs, Snapshot.Layer2Statuses.Items);
+        return new PlacementInput.AnnouncersUpdated(recorded.Announcers.SetItems(reported));
     }
 
     private static ObjectChange<T> ToAddedChange<T>(T item)

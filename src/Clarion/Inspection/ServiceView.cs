@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
+using Clarion.Health;
 using Clarion.Inputs;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
@@ -11,7 +12,8 @@ using Clarion.Placement.Layer2;
 namespace Clarion.Inspection;
 
 /// <summary>A Service that Clarion manages, with its request, its current status and the computed decisions.</summary>
-internal sealed record ServiceView(Service Object, ServiceRequest Request)
+/// <param name="Health">The verdict, which is derived from the speakers' reports.</param>
+internal sealed record ServiceView(Service Object, ServiceRequest Request, ServiceHealth Health)
 {
     public ServiceName Name => Request.Name;
 
@@ -36,18 +38,16 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request)
     public bool HasAddress => !Request.AssignedAddresses.IsEmpty;
 
     /// <summary>The nodes that should advertise the Service over BGP, sorted.</summary>
-    public IReadOnlyList<string> BgpNodes { get; init; } = [];
+    public IReadOnlyList<string> PlannedBgpNodes { get; init; } = [];
 
-    /// <summary>The nodes that announce the Service over layer 2 or should advertise it over BGP, sorted.</summary>
-    public IReadOnlyList<string> Announcers => BgpNodes.Count == 0 ? Layer2Owners
-        : [.. Layer2Owners.Union(BgpNodes).Order(StringComparer.Ordinal)];
+    /// <summary>The nodes that report having sent a BGP route for one of the Service's IPs, sorted.</summary>
+    public IReadOnlyList<string> BgpNodes => GetNodeNames(address => address.BgpNodes);
 
-    /// <summary>
-    /// The nodes that report announcing the Service over layer 2, sorted. The usual case of exactly one node skips the
-    /// sort.
-    /// </summary>
-    public IReadOnlyList<string> Layer2Owners => Statuses is [{ Status.Node: { } node }] ? [node] :
-        [.. Statuses.Select(status => status.Status?.Node).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
+    /// <summary>The nodes that report replying to ARP or NDP requests for one of the Service's IPs, sorted.</summary>
+    public IReadOnlyList<string> Layer2Owners => GetNodeNames(address => address.Layer2Nodes);
+
+    /// <summary>The nodes that report announcing the Service with either protocol, sorted.</summary>
+    public IReadOnlyList<string> Announcers => GetNodeNames(address => address.Layer2Nodes.Concat(address.BgpNodes));
 
     /// <summary>The time at which the AddressAllocated condition became true, or null if it is not true.</summary>
     public DateTimeOffset? AllocatedSince => Object.Status.Conditions?.FirstOrDefault(
@@ -65,6 +65,9 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request)
 
     /// <summary>Whether the Service's request cannot be satisfied.</summary>
     public bool IsPending => Outcome is { } outcome && outcome.Reason != AllocationReason.Allocated;
+
+    private string[] GetNodeNames(Func<AddressHealth, IEnumerable<NodeName>> select) =>
+        [.. Health.Addresses.SelectMany(select).Distinct().Order().Select(node => node.Value)];
 }
 
 /// <summary>The endpoint counts of a Service.</summary>

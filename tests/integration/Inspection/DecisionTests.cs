@@ -89,7 +89,7 @@ public sealed class DecisionTests
                 node => node, node => new RoutePlanner(node, TimeSpan.Zero, TimeSpan.Zero).PlanRoutes(state, now));
             Assert.Equal(
                 from service in expected.Services
-                from node in service.BgpNodes
+                from node in service.PlannedBgpNodes
                 select (service.Name, node),
                 from speaker in actual
                 from service in speaker.Value.Services.Keys

@@ -1,19 +1,18 @@
 using Clarion.Commands.Explain;
-using Clarion.Model.Services;
-using Clarion.Placement.Bgp;
+using Clarion.Health;
 
 namespace Clarion.Commands.Bgp;
 
 /// <summary>
-/// Implements <c>clarion bgp routes</c>, which shows the routes that the speakers advertise, or explains why a Service
-/// has none.
+/// Implements <c>clarion bgp routes</c>, which shows the routes that the speakers report having sent, or explains why
+/// a Service has none.
 /// </summary>
 internal static class BgpRoutesCommand
 {
     private static readonly Column[] Columns =
     [
         new Column("PREFIX", "prefix"), new Column("SERVICES", "services"), new Column("NODES", "nodes"),
-        new Column("PEERS", "peers"),
+        new Column("PEERS", "peers"), new Column("NEXT HOPS", "nextHops"),
         new Column("COMMUNITIES", "communities"), new Column("LOCAL PREF", "localPref") { IsNumber = true },
         new Column("PREPENDED", "asPathPrepend") { IsNumber = true }, new Column("MED", "med") { IsNumber = true },
         new Column("WEIGHT", "weight") { IsNumber = true },
@@ -43,31 +42,19 @@ internal static class BgpRoutesCommand
     }
 
     /// <summary>
-    /// Creates the table of advertised routes, with one row for each combination of prefix and route policy.
+    /// Creates the table of sent routes, with one row for each combination of prefix and path attributes.
     /// </summary>
     /// <param name="filters">Includes only routes that overlap one of these prefixes. Null includes all routes.</param>
     public static TableSection CreateTable(DryRun dryRun, IReadOnlyList<Prefix>? filters)
     {
-        var cluster = dryRun.Planner.ClusterState;
-        var rows = new SortedDictionary<(IpAddress Network, int Length, string Policy), AdvertisedRoute>();
-        foreach (var node in cluster.ReadyNodes)
-        {
-            foreach (var (peer, prefix, policy) in NodeRoutes.Compute(cluster, node).All)
-            {
-                if (filters?.Any(filter => filter.Contains(prefix.Network) || prefix.Contains(filter.Network)) == false)
-                    continue;
-                var key = (prefix.Network, prefix.Length, policy.ToString());
-                if (!rows.TryGetValue(key, out var row))
-                    rows[key] = row = new AdvertisedRoute(prefix, policy);
-                row.Nodes.Add(node.Value);
-                row.Peers.Add(peer);
-            }
-        }
-
-        var services = dryRun.Services.Where(service => service.BgpNodes.Count > 0)
-            .SelectMany(service => service.Request.AssignedAddresses, (service, address) => (address, service.Name))
-            .ToList();
-        return new TableSection("routes", Columns, [.. rows.Values.Select(row => CreateRow(row, services))]);
+        var routes = SentRoute.ReadAll(dryRun.Health.Nodes.Values).Where(route => filters?.Any(
+            filter => filter.Contains(route.Prefix.Network) || route.Prefix.Contains(filter.Network)) != false);
+        var rows =
+            from route in routes
+            group route by (route.Prefix, route.Attributes) into sameRoutes
+            orderby sameRoutes.Key.Prefix.Network, sameRoutes.Key.Prefix.Length, sameRoutes.Key.Attributes.ToString()
+            select CreateRow(sameRoutes.Key.Prefix, sameRoutes.Key.Attributes, [.. sameRoutes], dryRun.Health);
+        return new TableSection("routes", Columns, [.. rows]);
     }
 
     private static CommandOutcome Report(DryRun dryRun, Prefix? filter)
@@ -86,13 +73,13 @@ internal static class BgpRoutesCommand
                 BgpSections.CreateAdvertisementsTable(dryRun, unadvertisedService)];
         return CommandOutcome.FromDocument(
             new Document([table, .. explanation.Select(section => section with { IsHumanReadableOnly = true }),
-                dryRun.CreateNotCheckedSection()]),
+                dryRun.CreateNotCheckedSection(dryRun.Health.Unchecked)]),
             hasProblem: false);
     }
 
     private static string? ExplainNoRoutes(DryRun dryRun, Prefix? filter, ServiceView? unadvertisedService)
     {
-        if (!dryRun.Snapshot.CanComputePlacement)
+        if (!dryRun.Snapshot.CanComputePlacement || !dryRun.Snapshot.Reports.IsLoaded)
             return null;
         if (filter is not null && unadvertisedService is null)
             return $"No Service has an address in {filter}.";
@@ -115,21 +102,26 @@ internal static class BgpRoutesCommand
         return Prefix.TryParse(text, out var prefix) ? prefix : null;
     }
 
-    private static Cell[] CreateRow(AdvertisedRoute row, List<(IpAddress Address, ServiceName Name)> services) =>
-    [
-        row.Prefix.ToString(),
-        Cell.FromList(services.Where(service => row.Prefix.Contains(service.Address))
-            .Select(service => service.Name.ToString()).Distinct().Order(StringComparer.Ordinal)),
-        Cell.FromList(row.Nodes), Cell.FromList(row.Peers), row.Policy.Communities.ToString(), row.Policy.LocalPref,
-        row.Policy.AsPathPrepend, row.Policy.Med is { } med ? (Cell)med : Cell.None,
-        row.Policy.Weight is { } weight ? (Cell)weight : Cell.None,
-    ];
-
-    /// <summary>A route, with the nodes that advertise it and the peers that receive it.</summary>
-    private sealed record AdvertisedRoute(Prefix Prefix, RoutePolicy Policy)
+    private static Cell[] CreateRow(
+        Prefix prefix, SentAttributes attributes, List<SentRoute> routes, ClusterHealth health)
     {
-        public SortedSet<string> Nodes { get; } = new(StringComparer.Ordinal);
-
-        public SortedSet<string> Peers { get; } = new(StringComparer.Ordinal);
+        var addresses = health.Addresses.Values.Where(verdict => prefix.Contains(verdict.Address));
+        if (prefix.Length == prefix.Network.BitCount)
+            addresses = health.Addresses.TryGetValue(prefix.Network, out var only) ? [only] : [];
+        return
+        [
+            prefix.ToString(),
+            ListDistinct(addresses.SelectMany(verdict => verdict.Services).Select(service => service.ToString())),
+            ListDistinct(routes.Select(route => route.Node.Value)),
+            ListDistinct(routes.Select(route => route.Peer)),
+            ListDistinct(routes.Select(route => route.NextHop)),
+            attributes.Communities, ToCell(attributes.LocalPref), attributes.PrependCount, ToCell(attributes.Med),
+            ToCell(attributes.Weight),
+        ];
     }
+
+    private static Cell ListDistinct(IEnumerable<string> values) =>
+        Cell.FromList(values.Distinct().Order(StringComparer.Ordinal));
+
+    private static Cell ToCell(long? number) => number is { } value ? value : Cell.None;
 }

@@ -3,6 +3,7 @@ using Clarion.Commands.Bgp;
 using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
 using Clarion.Commands.Layer2;
+using Clarion.Health.General;
 using Clarion.Inspection.Findings;
 using Clarion.Placement.Reasons;
 
@@ -19,15 +20,16 @@ internal static class Overview
     public static PageContent Create(
         DryRun dryRun, SpeakerStates speakers, GatewayView gateways, ListResult<Event> events)
     {
-        var findings = Finding.FindAll(dryRun, speakers.Layer2, speakers.Bgp, gateways);
-        var notChecked = dryRun.CreateNotCheckedSection(speakers.Errors.Union(gateways.ReadErrors));
+        var findings = Finding.FindAll(dryRun, speakers.Layer2, gateways);
+        var notChecked = dryRun.CreateNotCheckedSection(
+            [.. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors)]);
         var sessions = GetTable(BgpCommand.ReportSessions(dryRun, speakers.Bgp, speakers.Errors));
         var document = new Document(
             new FactsSection("summary", StatusCommand.GetSummaryFacts(dryRun, gateways)),
             WarningsCommand.CreateTable(findings) with { Title = "Findings" },
             notChecked,
             PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },
-            NodesCommand.CreateTable(dryRun, speakers.Layer2) with { Title = "Nodes" },
+            NodesCommand.CreateTable(dryRun) with { Title = "Nodes" },
             GetTable(ServicesCommand.Report(dryRun)) with { Title = "Services" },
             CreateOwnersTable(dryRun, speakers.Layer2),
             sessions with { Title = "BGP sessions", EmptyText = null },
@@ -47,7 +49,7 @@ internal static class Overview
         var problems = findings.FindAll(finding => finding.Level == FindingLevel.Problem);
         // A missing announcement is usually caused by another problem, so prefer that problem for the summary.
         var mainProblem = problems.Where(problem => problem.Reason.Code != nameof(PlacementReason.NoEndpoints))
-            .MinBy(problem => problem.Reason.Code == nameof(FindingReason.AnnouncementMissing));
+            .MinBy(problem => problem.Reason.Code == nameof(HealthReason.AnnouncementMissing));
         if (mainProblem is not null)
             return (Tone.Bad, Cell.FormatCount(problems.Count, "problem"),
                 $"{mainProblem.Subject}: {mainProblem.Message}");
@@ -59,11 +61,12 @@ internal static class Overview
 
         if (problems.Count > 0)
         {
-            return (Tone.Warning, "The load balancer is healthy",
-                $"No pod is ready for {Cell.FormatCount(problems.Count, "Service")}.");
+            var serviceCount = problems.DistinctBy(problem => problem.Subject).Count();
+            return (Tone.Warning, "Some Services have no endpoints",
+                $"No pod is ready for {Cell.FormatCount(serviceCount, "Service")}.");
         }
 
-        return (Tone.Good, "No problems found", "Every Service has an address, and every address is announced.");
+        return (Tone.Good, "No problems found", "Every Service has an address, and every address is Healthy.");
     }
 
     private static TableSection GetTable(CommandOutcome result) =>

@@ -37,6 +37,7 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
         new BundleResource(MetalLbGroup, "v1beta1", "servicel2statuses"),
         new BundleResource(MetalLbGroup, "v1beta1", "servicebgpstatuses"),
         new BundleResource(MetalLbGroup, "v1beta1", "configurationstates"),
+        new BundleResource("clarion-lb.dev", "v1alpha1", "speakerreports"),
         new BundleResource("", "v1", "services") { IncludesAllNamespaces = true },
         new BundleResource("discovery.k8s.io", "v1", "endpointslices") { IncludesAllNamespaces = true },
         new BundleResource("", "v1", "nodes") { IncludesAllNamespaces = true },

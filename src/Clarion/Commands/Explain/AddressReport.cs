@@ -12,7 +12,8 @@ internal static class AddressReport
     public static CommandOutcome Create(DryRun dryRun, IpAddress address)
     {
         var holders = dryRun.Services.Where(service => service.Request.AssignedAddresses.Contains(address)).ToList();
-        var findings = holders.SelectMany(service => ServiceFindings.Find(dryRun, service)).ToList();
+        var findings = holders.SelectMany(service => ServiceFindings.Find(dryRun, service)).Distinct()
+            .Select(finding => finding.WithNamespace(dryRun.Snapshot)).ToList();
         var requesters = dryRun.Services
             .Where(service => !holders.Contains(service) && service.Request.RequestedAddresses.Contains(address))
             .Select(service => service.Name.ToString());
@@ -29,9 +30,14 @@ internal static class AddressReport
             new Fact("Used by", "services", Cell.FromList(holderNames)),
             new Fact("Requested by", "askedForBy", Cell.FromList(requesters)),
             new Fact("In pool", "pool", CreatePoolCell(dryRun, address, pool, frozenPool)),
-            new Fact("Announced by", "announcedBy",
-                Cell.FromList(holders.SelectMany(service => service.Announcers).Distinct())),
         };
+        if (dryRun.Health.Addresses.TryGetValue(address, out var verdict))
+        {
+            var nodes = verdict.Layer2Nodes.Union(verdict.BgpNodes).Order().Select(node => node.Value);
+            facts.Add(new Fact("Announced by", "announcedBy", Cell.FromList(nodes)));
+            facts.Add(new Fact("Health", "health", HealthCells.Create(verdict.State)));
+        }
+
         if (dryRun.Configuration.FindHost(address) is { } host)
             facts.Add(new Fact("Belongs to", "belongsTo", new Cell(host.Host, host.Host) { Tone = Tone.Bad }));
         if (unmanagedServiceNames.Count > 0)
@@ -46,7 +52,7 @@ internal static class AddressReport
             new Document(
                 new FactsSection("address", facts) { Title = $"Address {address}" },
                 new TextSection("whatToDo", advice) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection()),
+                dryRun.CreateNotCheckedSection(holders.Count > 0 ? dryRun.Health.Unchecked : [])),
             findings.Exists(finding => finding.Level == FindingLevel.Problem));
     }
 

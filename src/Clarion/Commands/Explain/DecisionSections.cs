@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Health;
 using Clarion.Ipam.Reasons;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Reasons;
@@ -36,19 +37,20 @@ internal static class DecisionSections
         var facts = new List<Fact>();
         if (service.HasAddress)
         {
+            var isUnknown = service is { Announcers.Count: 0, Health.State: HealthState.Unknown };
             facts.Add(new Fact("Announced by", "announcedBy",
-                dryRun.Snapshot.Layer2Statuses.IsLoaded
-                    ? Cell.FromList(service.Announcers)
-                    : new Cell("unknown", null)));
+                isUnknown ? new Cell("unknown", null) : Cell.FromList(service.Announcers)));
         }
 
         if (service.Placement is { } placement)
         {
-            var text = PlacementReasons.Catalog[placement.Reason];
+            // The predicted reason must not claim an announcement that no speaker reports.
+            var isMissing = placement.IsAnnounced && service.Announcers.Count == 0 && !service.Health.Findings.IsEmpty;
+            var text = isMissing ? service.Health.Findings[0].Reason : PlacementReasons.Catalog[placement.Reason];
+            var tone = placement.IsAnnounced && !isMissing ? Tone.Good : Tone.Bad;
             if (placement.Owner is not null || !placement.IsAnnounced)
                 facts.Add(new Fact("Expected node", "owner", placement.Owner?.Value));
-            facts.Add(new Fact("Reason", "reason",
-                new Cell(text.Sentence, text.Code) { Tone = placement.IsAnnounced ? Tone.Good : Tone.Bad }));
+            facts.Add(new Fact("Reason", "reason", new Cell(text.Sentence, text.Code) { Tone = tone }));
             if (placement.Owner is not null)
             {
                 facts.Add(new Fact("Interfaces", "interfaces", placement.Interfaces.IsEmpty

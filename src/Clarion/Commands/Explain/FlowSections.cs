@@ -1,7 +1,6 @@
 using Clarion.Api;
 using Clarion.Flows.Planning;
 using Clarion.Inputs.Flows;
-using Clarion.Inspection.Findings;
 using Clarion.Placement.Layer2;
 
 namespace Clarion.Commands.Explain;
@@ -34,11 +33,6 @@ internal static class FlowSections
         return (flowService is null ? null : FlowPlan.Create(flowService, nodes.GetRunningNodes(snapshot.Nodes.Items)),
             null);
     }
-
-    public static IEnumerable<Finding> GetFindings(ServiceView service, FlowPlan? plan) =>
-        (plan?.Problems ?? []).GroupBy(problem => problem.Reason).Select(group => Finding.Create(
-            FindingLevel.Problem, $"Service/{service.Name}", FlowReasons.Catalog[group.Key],
-            (plan! with { Problems = [.. group] }).Detail));
 
     public static IEnumerable<Section> Create(DryRun dryRun, ServiceView service, FlowPlan? plan)
     {

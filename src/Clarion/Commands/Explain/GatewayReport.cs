@@ -38,7 +38,7 @@ internal static class GatewayReport
                 GatewayCommand.CreateTable(view, [gateway]) with { Title = "Listeners" },
                 CreateRoutesTable(view, gateway),
                 new TextSection("whatToDo", [.. ServiceReport.GetAdvice(dryRun, findings)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection(view.ReadErrors)),
+                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors])),
             findings.Any(finding => finding.Level == FindingLevel.Problem));
     }
 
@@ -49,6 +49,7 @@ internal static class GatewayReport
             (gateway.Status.Addresses ?? []).Select(entry => entry.Value).OfType<string>())),
         new Fact("State", "state", GatewayCommand.SummarizeConditions(gateway.Status.Conditions, "programmed")),
         new Fact("Service", "service", service?.Name.ToString()),
+        new Fact("Health", "health", service is null ? Cell.None : HealthCells.Create(service.Health.State)),
         new Fact("Proxies", "proxies", service is null ? Cell.None : TrafficSections.CreateEndpointsCell(service)),
         new Fact("Created", "created", Cell.FromAge(gateway.Metadata.CreationTimestamp, dryRun.Snapshot.Timestamp)),
     ])

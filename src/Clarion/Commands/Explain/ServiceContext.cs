@@ -35,7 +35,8 @@ internal sealed record ServiceContext(
             cancellationToken);
         var kubeProxyTask = KubeProxyStatus.ReadAsync(session, cancellationToken);
         var layer2Task = Layer2QueryResult.QueryAsync(session, GetLayer2Speakers(dryRun, service), cancellationToken);
-        var bgpSpeakers = service.BgpNodes.Select(dryRun.FindSpeaker).OfType<ComponentPod>().ToList();
+        var bgpSpeakers = service.BgpNodes.Union(service.PlannedBgpNodes)
+            .Select(dryRun.FindSpeaker).OfType<ComponentPod>().ToList();
         var bgpTask = BgpCommand.Query.QueryAsync(session, bgpSpeakers, cancellationToken);
         var eventsResult = await eventsTask;
         var kubeProxy = await kubeProxyTask;

@@ -21,14 +21,12 @@ internal static class ServiceReport
             .. InstallationFindings.Find(dryRun).Where(finding => IsRelevant(service, finding)),
             .. ServiceFindings.Find(dryRun, service),
             .. GetConfigurationFindings(dryRun, service),
-            .. SpeakerFindings.FindLayer2Problems(speakers),
-            .. SpeakerFindings.FindBgpProblems(sessions, dryRun.Snapshot.Timestamp),
-            .. TrafficSections.GetFindings(service, context.KubeProxy),
-            .. FlowSections.GetFindings(service, context.Flows),
+            .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
         return CommandOutcome.FromDocument(
             new Document([
                 CreateSummary(dryRun, service),
+                HealthCells.CreateTable(service.Health.Addresses),
                 DecisionSections.CreatePoolsTable(dryRun, service),
                 DecisionSections.CreateAnnouncementSection(dryRun, service),
                 DecisionSections.CreateNodesTable(dryRun, service),
@@ -44,7 +42,7 @@ internal static class ServiceReport
                 .. FlowSections.Create(dryRun, service, context.Flows),
                 TrafficSections.CreateEventsTable(dryRun, context),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, findings)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection(context.ReadErrors)]),
+                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. context.ReadErrors])]),
             findings.Any(finding => finding.Level == FindingLevel.Problem));
     }
 
@@ -57,7 +55,7 @@ internal static class ServiceReport
                 .WithTone(finding.Level == FindingLevel.Problem ? Tone.Bad : Tone.Warning));
         }
 
-        return dryRun.Snapshot.CanComputePlacement
+        return dryRun.Health.Unchecked.IsEmpty
             ? [((Cell)"No action needed: Clarion found no problems.").WithTone(Tone.Good)]
             : ["No problems found, but some checks could not be run."];
     }
@@ -90,7 +88,7 @@ internal static class ServiceReport
     /// Service is not announced.
     /// </summary>
     private static bool IsRelevant(ServiceView service, Finding finding) => finding.Level == FindingLevel.Problem
-        && (service.Placement is { IsAnnounced: false }
+        && (service.Announcers.Count == 0
             || finding.Reason != FindingReasons.Catalog[FindingReason.SpeakerDown]);
 
     private static FactsSection CreateSummary(DryRun dryRun, ServiceView service)

@@ -19,13 +19,18 @@ internal static class TrafficSections
         Title = "Traffic",
     };
 
-    public static IEnumerable<Finding> GetFindings(ServiceView service, KubeProxyStatus proxy)
+    /// <summary>
+    /// Returns hints from kube-proxy's pods and ConfigMap. They are notices, because only the health verdict decides
+    /// whether a Service has a problem.
+    /// </summary>
+    public static IEnumerable<Finding> GetNotices(ServiceView service, KubeProxyStatus proxy)
     {
-        if (proxy.HasStrictArp == false)
-            yield return Finding.Create(
-                FindingLevel.Problem, "ConfigMap/kube-proxy", HostProblems.Catalog[HostProblem.StrictArpOff], null);
-        if (service.Placement?.Owner is { } owner && proxy.ReadyNodes?.Contains(owner.Value) == false)
-            yield return Finding.Create(FindingLevel.Problem, FindingReason.KubeProxyDown, $"Node/{owner}", null);
+        var strictArpOff = HostProblems.Catalog[HostProblem.StrictArpOff];
+        var isReported = service.Health.Findings.Any(finding => finding.Reason.Code == strictArpOff.Code);
+        if (proxy.HasStrictArp == false && !isReported)
+            yield return Finding.Create(FindingLevel.Notice, "ConfigMap/kube-proxy", strictArpOff, null);
+        foreach (var node in service.Announcers.Where(node => proxy.ReadyNodes?.Contains(node) == false))
+            yield return Finding.Create(FindingLevel.Notice, FindingReason.KubeProxyDown, $"Node/{node}", null);
     }
 
     public static TableSection CreateEventsTable(DryRun dryRun, ServiceContext context) => new(

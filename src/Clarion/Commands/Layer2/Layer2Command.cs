@@ -1,3 +1,4 @@
+using Clarion.Health;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 
@@ -13,7 +14,7 @@ internal static class Layer2Command
     [
         .. GroupCells.IdentityColumns,
         new Column("OWNER", "owner"), new Column("SINCE", "since"), new Column("REASON", "reason"),
-        new Column("NEXT", "next"),
+        new Column("NEXT", "next"), new Column("HEALTH", "health"),
     ];
 
     public static Command Create(Invocation invocation) => new DocumentedCommand(
@@ -32,37 +33,53 @@ internal static class Layer2Command
 
     public static CommandOutcome Report(DryRun dryRun, Layer2QueryResult speakers)
     {
-        var services = dryRun.Services.ToDictionary(service => service.Name);
         var reasons = GetPlacementReasons(speakers);
         var groups = dryRun.Groups;
-        var table = new TableSection("owners", Columns,
-        [
-            .. groups.Select(group => (Cell[])
-            [
-                .. GroupCells.CreateIdentityCells(group),
-                GroupCells.CreateOwnerCell(group),
-                Cell.FromAge(
-                    GetAnnouncedSince(group, services.GetValueOrDefault(group.Services[0])), dryRun.Snapshot.Timestamp),
-                reasons.TryGetValue($"{group.Services[0]} {group.Owner}", out var reason)
-                    ? reason : GroupCells.CreateReasonCell(group),
-                group.Successor?.Value,
-            ]),
-        ])
+        var rows = groups.Select(group => CreateRow(dryRun, group, reasons));
+        var table = new TableSection("owners", Columns, [.. rows])
         {
             IdentityColumnCount = 2,
             EmptyText = dryRun.Snapshot.CanComputePlacement ? "No Service has a load balancer IP." : null,
         };
         return CommandOutcome.FromDocument(
-            new Document(table, dryRun.CreateNotCheckedSection(speakers.Errors)),
-            hasProblem: groups.Any(group => group.Owner is null));
+            new Document(table, dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. speakers.Errors])),
+            hasProblem: dryRun.Health.Addresses.Values.Any(verdict => verdict.State >= HealthState.Degraded));
+    }
+
+    private static Cell[] CreateRow(DryRun dryRun, PlacedGroup group, Dictionary<string, string> reasons)
+    {
+        var verdicts = group.Addresses.Select(address => dryRun.Health.Addresses[address]).ToList();
+        var worst = verdicts.MaxBy(verdict => verdict.State)!;
+        var owners = verdicts.SelectMany(verdict => verdict.Layer2Nodes).Distinct().Order().ToList();
+        var reason = GroupCells.CreateReasonCell(group);
+        if (owners.Count == 0 && worst.State != HealthState.Healthy)
+        {
+            var cause = worst.Findings[0].Reason;
+            reason = new Cell(cause.Sentence, cause.Code) { Tone = Tone.Bad };
+        }
+        else if (reasons.TryGetValue($"{group.Services[0]} {group.Owner}", out var reportedReason))
+        {
+            reason = reportedReason;
+        }
+
+        return
+        [
+            .. GroupCells.CreateIdentityCells(group),
+            owners.Count == 0 ? new Cell("none", null) : string.Join(", ", owners),
+            Cell.FromAge(GetAnnouncedSince(owners, dryRun.GetService(group.Services[0])), dryRun.Snapshot.Timestamp),
+            reason,
+            group.Successor?.Value,
+            HealthCells.Create(worst.State),
+        ];
     }
 
     /// <summary>
     /// Returns the time when the current owner started to announce the group. This is the creation time of the owner's
     /// ServiceL2Status, which exists only while the speaker announces the Service.
     /// </summary>
-    private static DateTimeOffset? GetAnnouncedSince(PlacedGroup group, ServiceView? service) => service?.Statuses
-        .FirstOrDefault(status => status.Status?.Node == group.Owner?.Value)?.Metadata.CreationTimestamp;
+    private static DateTimeOffset? GetAnnouncedSince(List<NodeName> owners, ServiceView service) => service.Statuses
+        .FirstOrDefault(status => owners.Exists(owner => owner.Value == status.Status?.Node))
+        ?.Metadata.CreationTimestamp;
 
     /// <summary>
     /// Returns why each node was chosen, keyed by "SERVICE NODE". Only the speakers know the original reason. A dry run

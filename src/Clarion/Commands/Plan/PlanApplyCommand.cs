@@ -1,23 +1,15 @@
 using Clarion.Commands.Validate;
+using Clarion.Health;
 using Clarion.Inspection.Findings;
 using Clarion.Model.Peers;
 using Clarion.Placement.Bgp;
+using Clarion.Placement.Reasons;
 
 namespace Clarion.Commands.Plan;
 
 /// <summary>Implements <c>clarion plan apply</c>, which shows what applying manifests would change.</summary>
 internal static class PlanApplyCommand
 {
-    /// <summary>
-    /// The codes of findings that depend on what the speakers currently announce. These findings do not apply to a
-    /// planned state.
-    /// </summary>
-    private static readonly string[] LiveStateFindingCodes =
-    [
-        FindingReasons.Catalog[FindingReason.AnnouncementMissing].Code,
-        FindingReasons.Catalog[FindingReason.AnnouncedElsewhere].Code,
-    ];
-
     public static Command Create(Invocation invocation)
     {
         var files = new Argument<string[]>("file")
@@ -118,9 +110,24 @@ internal static class PlanApplyCommand
                 || sessions.Any(session => session[^1].Tone == Tone.Bad));
     }
 
-    private static IEnumerable<Inspection.Findings.Finding> GetFindings(DryRun dryRun) =>
-        Inspection.Findings.Finding.FindAll(dryRun).Where(
-            finding => !LiveStateFindingCodes.Contains(finding.Reason.Code));
+    /// <summary>
+    /// Predicts the findings of a state. The speakers' reports describe the current announcements, so only the
+    /// verdict's notices about the configuration apply to a planned state.
+    /// </summary>
+    private static IEnumerable<Finding> GetFindings(DryRun dryRun)
+    {
+        var unannounced =
+            from service in dryRun.Services
+            where service.Placement is { IsAnnounced: false }
+            select Finding.Create(FindingLevel.Problem, $"Service/{service.Name}",
+                PlacementReasons.Catalog[service.Placement!.Reason], null);
+        var notices = dryRun.Health.GetAllFindings()
+            .Where(finding => finding is { Impact: Impact.Notice, Rank: <= CauseRank.Configuration })
+            .Select(Finding.FromHealth);
+        return Finding.FindInObjects(dryRun).Concat(unannounced).Concat(notices)
+            .Select(finding => finding.WithNamespace(dryRun.Snapshot))
+            .OrderBy(finding => finding.Level);
+    }
 
     /// <summary>
     /// Creates the row for a Service, or returns null if its IPs and announcing nodes would not change.
@@ -130,7 +137,7 @@ internal static class PlanApplyCommand
         string[] GetAddresses(ServiceView service) => [.. service.Request.AssignedAddresses.Select(ip => $"{ip}")];
         string[] GetNodes(ServiceView service) =>
         [
-            .. service.BgpNodes.Union(service.Placement?.Owner is { } owner ? [owner.Value] : [])
+            .. service.PlannedBgpNodes.Union(service.Placement?.Owner is { } owner ? [owner.Value] : [])
                 .Order(StringComparer.Ordinal),
         ];
         var currentAddresses = GetAddresses(current);

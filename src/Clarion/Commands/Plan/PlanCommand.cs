@@ -50,11 +50,12 @@ internal static class PlanCommand
                 $"Node \"{name}\" not found. Run \"clarion nodes\" to list the nodes.", ExitCode.ProblemFound);
         }
         var node = new NodeName(name);
-        var drainedPlan = dryRun.PlanWithout(node);
-        var movedServices = dryRun.Groups.Where(group => group.Owner == node).SelectMany(group => group.Services)
-            .ToHashSet();
-        var groups = PlacedGroup.GetAll(drainedPlan.ClusterState, drainedPlan.Placements)
-            .RemoveAll(group => !group.Services.Any(movedServices.Contains));
+        var plan = new DrainPlan(dryRun, node);
+        var drainedPlan = plan.Planner;
+        var hasRoutes = dryRun.Services.Any(service => service.BgpNodes.Contains(name));
+        var emptyText = hasRoutes
+            ? $"Node {name} has no layer 2 IPs. Its BGP routes would be withdrawn."
+            : $"Node {name} announces nothing.";
         var loads = drainedPlan.ClusterState.Candidates.Add(node)
             .Select(candidate => (candidate.Value, dryRun.Planner.GetLoad(candidate), drainedPlan.GetLoad(candidate)));
         return CommandOutcome.FromDocument(
@@ -63,7 +64,7 @@ internal static class PlanCommand
                     "moves",
                     [.. GroupCells.IdentityColumns, new Column("TO", "to"), new Column("REASON", "reason")],
                     [
-                        .. groups.Select(group => (Cell[])
+                        .. plan.Moves.Select(group => (Cell[])
                         [
                             .. GroupCells.CreateIdentityCells(group), GroupCells.CreateOwnerCell(group),
                             group.Owner is null ? GroupCells.CreateReasonCell(group) : Cell.None,
@@ -71,11 +72,12 @@ internal static class PlanCommand
                     ])
                 {
                     IdentityColumnCount = 2,
-                    EmptyText = dryRun.Snapshot.CanComputePlacement ? $"Node {name} announces nothing." : null,
+                    EmptyText = dryRun.Snapshot.CanComputePlacement ? emptyText : null,
                 },
+                plan.CreateStrandedTable(),
                 GroupCells.CreateLoadTable(dryRun.Snapshot.CanComputePlacement ? loads : []),
-                dryRun.CreateNotCheckedSection()),
-            hasProblem: groups.Any(group => group.Owner is null));
+                dryRun.CreateNotCheckedSection(dryRun.Health.Unchecked)),
+            hasProblem: plan.StrandedAddresses.Count > 0);
     }
 
     private static CommandOutcome ReportRebalance(DryRun dryRun)

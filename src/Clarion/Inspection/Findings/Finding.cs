@@ -1,4 +1,5 @@
-using Clarion.Api.Views;
+using Clarion.Health;
+using Clarion.Model.Services;
 
 namespace Clarion.Inspection.Findings;
 
@@ -25,31 +26,50 @@ internal sealed record Finding(FindingLevel Level, string Subject, ReasonText Re
     public static Finding Create(FindingLevel level, FindingReason reason, string subject, string? detail) =>
         Create(level, subject, FindingReasons.Catalog[reason], detail);
 
-    /// <summary>Returns all findings that can be derived from the snapshot alone, problems first.</summary>
-    public static IReadOnlyList<Finding> FindAll(DryRun dryRun) =>
-    [
-        .. InstallationFindings.Find(dryRun)
-            .Concat(ConfigurationFindings.Find(dryRun))
-            .Concat(dryRun.Services.SelectMany(service => ServiceFindings.Find(dryRun, service)))
-            .Concat(dryRun.Services.Select(ServiceFindings.CheckStableFlows).OfType<Finding>())
-            .Select(finding => finding.WithNamespace(dryRun.Snapshot))
-            .OrderBy(finding => finding.Level),
-    ];
+    /// <summary>Converts a finding of the health verdict. It is a problem if it makes an IP Degraded or Down.</summary>
+    public static Finding FromHealth(HealthFinding finding)
+    {
+        var level = finding.Impact >= Impact.Degraded ? FindingLevel.Problem : FindingLevel.Notice;
+        var hasFix = finding.Fix.Length > 0;
+        var reason = hasFix ? finding.Reason with { Remedy = finding.Fix } : finding.Reason;
+        return new Finding(level, finding.Subject, reason, finding.Message) { MessageIncludesRemedy = !hasFix };
+    }
 
     /// <summary>
-    /// Returns all findings, including those from the speakers' responses and the Gateways, problems first.
+    /// Returns the findings about the installation, the configuration and the allocation of IPs. They precede the
+    /// health findings, which they often cause.
     /// </summary>
-    public static List<Finding> FindAll(
-        DryRun dryRun, Layer2QueryResult speakers, IEnumerable<BgpView> sessions, GatewayView gateways) =>
-    [
-        .. FindAll(dryRun).Concat(SpeakerFindings.FindLayer2Problems(speakers))
-            .Concat(SpeakerFindings.FindBgpProblems(sessions, dryRun.Snapshot.Timestamp))
-            .Concat(GatewayFindings.Find(gateways).Select(finding => finding.WithNamespace(dryRun.Snapshot)))
-            .OrderBy(finding => finding.Level),
-    ];
+    public static IEnumerable<Finding> FindInObjects(DryRun dryRun) => InstallationFindings.Find(dryRun)
+        .Concat(ConfigurationFindings.Find(dryRun))
+        .Concat(dryRun.Services.Select(service => ServiceFindings.CheckAllocation(dryRun, service)).OfType<Finding>());
+
+    /// <summary>Returns all findings, problems first.</summary>
+    public static List<Finding> FindAll(DryRun dryRun, Layer2QueryResult speakers, GatewayView gateways)
+    {
+        var explained = dryRun.Services.Where(ServiceFindings.ExplainsMissingAddress)
+            .Select(service => (ServiceName?)service.Name).ToHashSet();
+        // An Unknown verdict is listed among the checks that could not be made.
+        var health = dryRun.Health.GetAllFindings().Where(finding => finding.Impact != Impact.Unknown
+            && !(ServiceFindings.IsMissingAddress(finding) && explained.Contains(finding.Service)));
+        return
+        [
+            .. FindInObjects(dryRun).Concat(health.Select(FromHealth))
+                .Concat(FindDroppedRequests(speakers))
+                .Concat(GatewayFindings.Find(gateways))
+                .Select(finding => finding.WithNamespace(dryRun.Snapshot))
+                .OrderBy(finding => finding.Level),
+        ];
+    }
 
     /// <summary>Returns a copy whose suggested commands use Clarion's actual namespace.</summary>
     public Finding WithNamespace(ClusterSnapshot snapshot) => this with { Reason = snapshot.WithNamespace(Reason) };
+
+    /// <summary>Reports dropped requests. Counters change constantly, so they are not in the SpeakerReports.</summary>
+    private static IEnumerable<Finding> FindDroppedRequests(Layer2QueryResult speakers) =>
+        from view in speakers.Responses
+        where view.DroppedFrames > 0
+        select Create(FindingLevel.Notice, FindingReason.QuestionsDropped, $"Node/{view.Node}",
+            $"The speaker has dropped {view.DroppedFrames} ARP or NDP requests since it started");
 }
 
 /// <summary>The severity of a finding.</summary>

@@ -12,20 +12,10 @@ internal enum FindingReason
     VersionsDiffer,
     StatusOutdated,
     AddressHeldTwice,
-    FamilyMissing,
-    AnnouncementMissing,
-    AnnouncedElsewhere,
     PoolUsedUp,
     AdvertisementWithoutNode,
-    InterfaceUnusable,
-    AddressInUse,
-    AddressContested,
-    AddressAnsweredTwice,
-    SpeakerWaits,
     QuestionsDropped,
     KubeProxyDown,
-    SessionDown,
-    SessionImpaired,
     GatewayPodsDown,
     GatewayOutdated,
     ParentNotFound,
@@ -67,15 +57,6 @@ internal static class FindingReasons
         FindingReason.AddressHeldTwice => (
             "Two Services have the same address but are not allowed to share it.",
             "Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation."),
-        FindingReason.FamilyMissing => (
-            "The Service prefers dual stack (PreferDualStack) but has an address of only one family.",
-            "Add addresses of the other family to the pool. The Service then gets one and keeps its current address."),
-        FindingReason.AnnouncementMissing => (
-            "The node that should announce the Service does not report announcing it.",
-            "Check the log and the /readyz endpoint of the speaker on that node."),
-        FindingReason.AnnouncedElsewhere => (
-            "The Service is announced from a node other than the expected one.",
-            "Wait a few seconds. If this persists, check the speakers on both nodes."),
         FindingReason.PoolUsedUp => (
             "All addresses in the pool are in use, so the next Service that needs one will stay pending.",
             "Add addresses to the pool."),
@@ -87,23 +68,6 @@ internal static class FindingReasons
         FindingReason.AdvertisementWithoutNode => (
             "The advertisement's nodeSelectors match no node, so it has no effect.",
             "Correct spec.nodeSelectors or the node labels (kubectl get nodes --show-labels)."),
-        FindingReason.InterfaceUnusable => (
-            "An L2Advertisement lists an interface that the announcing node cannot use.",
-            "Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."),
-        FindingReason.AddressInUse => (
-            "A host outside the cluster is using a Service's address, so the address is not announced.",
-            "Change that host's address, or remove the address from its pool. Clarion checks again every minute."),
-        FindingReason.AddressContested => (
-            "A host outside the cluster has started using a Service's address, so traffic may reach either the host or "
-                + "the Service.",
-            "Change that host's address, or remove the address from its pool. Clarion continues to announce it."),
-        FindingReason.AddressAnsweredTwice => (
-            "Another node in the cluster replies to ARP or NDP requests for an address that it should not announce.",
-            "On that node, look for a running MetalLB speaker, the address configured on an interface, or kube-proxy "
-                + "without strictARP."),
-        FindingReason.SpeakerWaits => (
-            "A speaker is not ready to announce addresses.",
-            "Check the node's network interfaces and the speaker log."),
         FindingReason.QuestionsDropped => (
             "ARP or NDP requests arrived faster than the speaker could process them, and some were dropped.",
             "A few drops are harmless because clients retry. If the count grows, look for a loop or a flood on that "
@@ -111,12 +75,6 @@ internal static class FindingReasons
         FindingReason.KubeProxyDown => (
             "kube-proxy is not Ready on the announcing node, so traffic that arrives there may be dropped.",
             "Run kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide."),
-        FindingReason.SessionDown => (
-            "A BGP session is down, so the router receives no routes from the node.",
-            "Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md."),
-        FindingReason.SessionImpaired => (
-            "A BGP session is established, but client traffic may fail.",
-            "Apply the change that the session's warning describes, and see docs/guides/bgp-troubleshooting.md."),
         _ => GetGatewayText(reason),
     };
 

@@ -1,54 +1,39 @@
-using Clarion.Api.Vocabulary;
-using Clarion.Flows.Planning;
-using Clarion.Inputs.Flows;
+using Clarion.Health;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
-using Clarion.Model.Validation;
 using Clarion.Placement.Reasons;
 
 namespace Clarion.Inspection.Findings;
 
-/// <summary>Finds problems with the allocation, placement and annotations of Services.</summary>
+/// <summary>Combines a Service's health verdict with the explanation of its allocation.</summary>
 internal static class ServiceFindings
 {
+    /// <summary>Returns the findings about a Service, root cause first.</summary>
     public static IEnumerable<Finding> Find(DryRun dryRun, ServiceView service)
     {
-        var subject = $"Service/{service.Name}";
-        if (CheckAllocation(dryRun, service, subject) is { } allocationFinding)
+        if (CheckAllocation(dryRun, service) is { } allocationFinding)
             yield return allocationFinding;
-        if (CheckPlacement(dryRun, service, subject) is { } placementFinding)
-            yield return placementFinding;
-        if (CheckMissingFamily(dryRun, service, subject) is { } familyFinding)
-            yield return familyFinding;
-        if (CheckRequestWarning(service, subject) is { } requestFinding)
-            yield return requestFinding;
-        foreach (var name in Annotations.GetUnknownServiceAnnotations(service.Object.Metadata))
+        foreach (var finding in service.Health.Findings)
         {
-            yield return Finding.Create(
-                FindingLevel.Notice, subject, ValidationReasons.Catalog[ValidationReason.UnknownAnnotation],
-                $"Unknown annotation \"{name}\" has no effect");
+            if (!IsMissingAddress(finding) || !ExplainsMissingAddress(service))
+                yield return Finding.FromHealth(finding);
         }
     }
 
-    /// <summary>
-    /// Returns the stable flows problem that the Service's condition reports, or null. <c>clarion explain</c> does not
-    /// use the condition: it computes the state for each node.
-    /// </summary>
-    public static Finding? CheckStableFlows(ServiceView service)
-    {
-        if (FlowNodes.FindCondition(service.Object.Status.Conditions) is not { Message: { } message } condition)
-            return null;
-        var isKnown = Enum.TryParse<FlowReason>(condition.Reason, out var reason) && Enum.IsDefined(reason);
-        if (!isKnown || reason == FlowReason.Stable)
-            return null;
-        return new Finding(FindingLevel.Problem, $"Service/{service.Name}", FlowReasons.Catalog[reason], message)
-        {
-            MessageIncludesRemedy = true,
-        };
-    }
+    /// <summary>Returns whether a health finding reports only that a Service has no IP.</summary>
+    public static bool IsMissingAddress(HealthFinding finding) =>
+        finding.Reason.Code == nameof(PlacementReason.NoAddress);
 
-    private static Finding? CheckAllocation(DryRun dryRun, ServiceView service, string subject)
+    /// <summary>
+    /// Returns whether <see cref="CheckAllocation"/> explains why a Service has no IP. Unlike the verdict, it can do so
+    /// while the controller is not running.
+    /// </summary>
+    public static bool ExplainsMissingAddress(ServiceView service) => service.IsPending || !service.IsStatusCurrent;
+
+    /// <summary>Returns the problem with a Service's allocation, or null if its status has the expected IPs.</summary>
+    public static Finding? CheckAllocation(DryRun dryRun, ServiceView service)
     {
+        var subject = $"Service/{service.Name}";
         if (service.Outcome is not { } outcome)
             return null;
         if (FindAddressConflict(dryRun, service, outcome) is { } conflict)
@@ -69,28 +54,6 @@ internal static class ServiceFindings
     }
 
     /// <summary>
-    /// Reports a PreferDualStack Service that has only one address. Its second address must come from the same pool.
-    /// </summary>
-    private static Finding? CheckMissingFamily(DryRun dryRun, ServiceView service, string subject)
-    {
-        if (service.Outcome is not { Reason: AllocationReason.Allocated, Addresses.Count: 1 } outcome
-            || service.Request.Families.Length < 2)
-            return null;
-        var missingFamily = service.Request.Families.First(family => family != outcome.Addresses[0].Family);
-        var pool = dryRun.Configuration.Pools.FirstOrDefault(pool => pool.Name == outcome.Pool);
-        var quantifier = pool?.Ranges.Any(range => range.Family == missingFamily) == true ? "no free" : "no";
-        return Finding.Create(FindingLevel.Notice, FindingReason.FamilyMissing, subject,
-            $"The Service has no {missingFamily} address because pool \"{outcome.Pool}\" has {quantifier} "
-                + $"{missingFamily} addresses");
-    }
-
-    private static Finding? CheckRequestWarning(ServiceView service, string subject) =>
-        service.Request.Warning is { } warning
-        ? Finding.Create(FindingLevel.Notice, subject, ValidationReasons.Catalog[warning.Reason],
-            $"{warning.Field}: {warning.Detail}") with { MessageIncludesRemedy = warning.HasSpecificFix }
-        : null;
-
-    /// <summary>
     /// Describes an address that is in the Service's status but allocated to another Service, or returns null if there
     /// is none.
     /// </summary>
@@ -106,25 +69,5 @@ internal static class ServiceFindings
             where other.Name != service.Name && other.Request.AssignedAddresses.Contains(address)
                 && other.Outcome?.Addresses.Contains(address) == true
             select $"{address} is already allocated to the older Service {other.Name}").FirstOrDefault();
-    }
-
-    private static Finding? CheckPlacement(DryRun dryRun, ServiceView service, string subject)
-    {
-        if (service.Placement is not { } placement)
-            return null;
-        if (!placement.IsAnnounced)
-            return Finding.Create(FindingLevel.Problem, subject, PlacementReasons.Catalog[placement.Reason], null);
-        if (placement.Owner is not { } owner)
-            return null;
-        if (!dryRun.Snapshot.Layer2Statuses.IsLoaded || service.Layer2Owners.Contains(owner.Value))
-            return null;
-        if (service.Layer2Owners.Count == 0)
-        {
-            return Finding.Create(FindingLevel.Problem, FindingReason.AnnouncementMissing, subject,
-                $"Node {owner} should announce the Service, but does not report announcing it");
-        }
-
-        return Finding.Create(FindingLevel.Problem, FindingReason.AnnouncedElsewhere, subject,
-            $"The Service is announced from {string.Join(" and ", service.Layer2Owners)} instead of {owner}");
     }
 }

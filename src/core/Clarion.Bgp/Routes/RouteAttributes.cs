@@ -40,6 +40,13 @@ public sealed record RouteAttributes(IpAddress NextHop)
         return (0x4004ul << 48) | ((ulong)asn.TwoOctetValue << 32) | BitConverter.SingleToUInt32Bits(bytesPerSecond);
     }
 
+    /// <summary>
+    /// Returns the gigabits per second in a link bandwidth community, or null for another extended community.
+    /// </summary>
+    public static long? ReadLinkBandwidth(ulong community) => community >> 48 == 0x4004
+        ? (long)Math.Round(BitConverter.UInt32BitsToSingle((uint)community) / 125e6)
+        : null;
+
     public bool Equals(RouteAttributes? other) => other is not null
         && NextHop == other.NextHop && Med == other.Med && LocalPref == other.LocalPref
         && AsPath.AsSpan().SequenceEqual(other.AsPath.AsSpan())

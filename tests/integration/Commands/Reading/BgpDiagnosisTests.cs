@@ -12,16 +12,14 @@ public sealed class BgpDiagnosisTests
         """;
 
     [Theory]
-    [InlineData("state: Idle, lastError: the peer is in unexpected AS 64999", "SessionDown BGPPeer/tor")]
-    [InlineData("state: Active, since: '2025-12-31T23:59:30Z'", "SessionDown BGPPeer/tor")]
-    [InlineData("state: OpenSent, since: '2025-12-31T23:59:55Z'")]
-    [InlineData("state: Established, lastError: the peer was restarted")]
-    [InlineData("state: Established, warning: the peer does not accept IPv6 routes", "SessionImpaired BGPPeer/tor")]
-    public async Task Warnings_and_status_commands_report_sessions_that_are_down_or_impaired(
+    [InlineData("state: Down, error: the peer is in unexpected AS 64999", "SessionDown BGPPeer/tor")]
+    [InlineData("state: Connecting")]
+    [InlineData("state: Established")]
+    public async Task Warnings_and_status_commands_report_sessions_that_are_down(
         string session, params string[] expectedWarnings)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Add(Peer).Add($"{{kind: BgpView, node: n1, sessions: [{{peer: tor, {session}}}]}}");
+        api.Add(Peer).SetReport("n1", "bgp", $"{{sessions: [{{peer: tor, {session}}}]}}");
         foreach (var command in new[] { "warnings", "status" })
         {
             var run = await RecordedCli.RunAsync(api, $"{command} -o json");
@@ -31,19 +29,25 @@ public sealed class BgpDiagnosisTests
     }
 
     [Fact]
-    public async Task Status_command_queries_the_speakers_when_BGPPeers_exist()
+    public async Task Service_without_an_established_session_is_Down_and_not_announced()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Add(Peer);
-        await RecordedCli.RunAsync(api, "status");
-        Assert.Equal(18, api.Requests.Count);
+        api.Remove("L2Advertisement").Add(Peer)
+            .Add("{kind: BGPAdvertisement, metadata: {name: fabric, namespace: metallb-system}, spec: {}}")
+            .SetReport("n1", "layer2", "{}")
+            .SetReport("n1", "bgp", "{sessions: [{peer: tor, state: Down, error: the peer is in AS 64999}]}");
+        var run = await RecordedCli.RunAsync(api, "services -o json");
+        var service = JsonNode.Parse(run.Output)!["services"]![0]!;
+        Assert.Equal(("Down", "SessionDown"), ((string?)service["health"], (string?)service["state"]));
+        Assert.Empty(service["announcedBy"]!.AsArray());
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
     }
 
     [Fact]
     public async Task Warnings_command_reports_incomplete_checks_when_a_speaker_does_not_respond()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Add(Peer);
+        api.Remove("Layer2View");
         var run = await RecordedCli.RunAsync(api, "warnings");
         Assert.StartsWith("No problems found, but some checks could not be run.", run.Output, StringComparison.Ordinal);
         Assert.Equal(1, run.Output.Split("The speaker on n1 was not queried").Length - 1);
@@ -65,8 +69,8 @@ public sealed class BgpDiagnosisTests
     }
 
     [Theory]
-    [InlineData("192.0.2.10", "192.0.2.10/32   shop/web")]
-    [InlineData("192.0.2.0/24", "192.0.2.10/32   shop/web")]
+    [InlineData("192.0.2.10", "192.0.2.10/32   shop/twin, shop/web")]
+    [InlineData("192.0.2.0/24", "192.0.2.10/32   shop/twin, shop/web")]
     [InlineData("192.0.2.11", "Service shop/local is not advertised over BGP.")]
     [InlineData("198.51.100.0/24", "No Service has an address in 198.51.100.0/24.")]
     public async Task Bgp_routes_command_lists_the_routes_in_a_prefix_or_explains_why_there_are_none(

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
+using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Clarion.Tests.Integration.Speaker;
 
@@ -88,6 +89,10 @@ public abstract class ClusterTests(ServerFixture api)
         cluster.StartSpeaker("a");
         cluster.StartSpeaker("b");
         await cluster.WaitForStatusAsync("web");
+        await Eventually.WaitUntilAsync(
+            "the speakers' reports make the Service Healthy", TimeSpan.FromMinutes(1),
+            async _ => (await RunAsync(cluster, $"services {cluster.Namespace}/web")).Output,
+            output => output.Contains("Healthy", StringComparison.Ordinal), Cancellation);
         return cluster;
     }
 

@@ -28,7 +28,7 @@ public sealed class DiagnosisTests
     public async Task L2Advertisement_in_the_wrong_namespace_is_reported_when_the_Clarion_namespace_has_none()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Remove("L2Advertisement")
+        api.Remove("L2Advertisement").SetReport("n1", "layer2", "{}")
             .Add("{kind: L2Advertisement, metadata: {name: lost, namespace: default}, spec: {}}");
         Assert.Equal(
             [
@@ -45,7 +45,7 @@ public sealed class DiagnosisTests
     public async Task Pool_without_an_advertisement_is_reported_as_unannounced()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Remove("L2Advertisement");
+        api.Remove("L2Advertisement").SetReport("n1", "layer2", "{}");
         Assert.Equal(
             ["NoMatchingAdvertisement Service/shop/web", "UnannouncedPool IPAddressPool/first"],
             await GetWarningsAsync(api));
@@ -76,6 +76,7 @@ public sealed class DiagnosisTests
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Modify("L2Advertisement", "all", rule => rule["spec"] = JsonNode.Parse(
             """{"nodeSelectors": [{"matchLabels": {"zone": "nowhere"}}]}"""));
+        api.SetReport("n1", "layer2", "{}");
         Assert.Equal(
             ["NoMatchingAdvertisement Service/shop/web", "AdvertisementWithoutNode L2Advertisement/all"],
             await GetWarningsAsync(api));
@@ -119,11 +120,18 @@ public sealed class DiagnosisTests
                 {kind: BGPAdvertisement, spec: {},
                  metadata: {name: fabric, namespace: metallb-system, annotations: {clarion-lb.dev/med: "77"}}}
                 """);
+        api.SetReport("n1", "layer2", "{}");
         Assert.Equal(["NoPeer Service/shop/web"], await GetWarningsAsync(api));
 
         api.Add("""
             {kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},
              spec: {myASN: 64500, peerASN: 64501, peerAddress: 10.0.0.1}}
+            """);
+        Assert.Equal(["RouteNotSent Service/shop/web"], await GetWarningsAsync(api));
+
+        api.SetReport("n1", "bgp", """
+            {sessions: [{peer: tor, state: Established, families: [IPv4],
+                         routes: [{prefixes: [192.0.2.1/32], nextHop: 10.0.0.11, asPath: [64500], med: 77}]}]}
             """);
         Assert.Empty(await GetWarningsAsync(api));
         var result = await RecordedCli.RunAsync(api, "explain shop/web");
@@ -262,6 +270,7 @@ public sealed class DiagnosisTests
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Modify("Node", "n1", node => node["status"]!["addresses"] = JsonNode.Parse(
             """[{"type": "InternalIP", "address": "192.0.2.1"}]"""));
+        api.SetReport("n1", "layer2", "{}");
         const string OwnerMessage = "192.0.2.1 belongs to node \"n1\"";
         foreach (var command in (string[])["pools", "warnings"])
             Assert.Contains(OwnerMessage, (await RecordedCli.RunAsync(api, command)).Output, StringComparison.Ordinal);
@@ -310,39 +319,42 @@ public sealed class DiagnosisTests
     public async Task Speaker_state_is_attributed_to_the_node_of_its_pod()
     {
         await using var api = await RecordedApiServer.StartAsync("unhealthy");
-        api.Add("{kind: Layer2View, saidBy: n2, node: n1, interfaces: [eth7]}");
-        var nodes = JsonNode.Parse((await RecordedCli.RunAsync(api, "nodes -o json")).Output)!["nodes"]!.AsArray();
+        api.Add("{kind: Layer2View, saidBy: n2, node: n1, addresses: [{address: 10.7.0.1}]}");
+        var rows = JsonNode.Parse((await RecordedCli.RunAsync(api, "nodes -o json")).Output)!["announced"]!.AsArray();
         Assert.Equal(
-            ["n1 eth0", "n2 eth7"],
-            nodes.Where(node => node!["interfaces"] is not null)
-                .Select(node => $"{(string?)node!["name"]} {(string?)node["interfaces"]![0]}"));
+            ["n1 192.0.2.10", "n2 10.7.0.1"], rows.Select(row => $"{(string?)row!["node"]} {(string?)row["address"]}"));
     }
 
     [Fact]
-    public async Task Warnings_command_reports_an_IP_that_another_host_uses()
+    public async Task Every_command_shows_the_verdict_for_an_IP_that_another_host_uses()
     {
-        await using var api = await RecordedApiServer.StartAsync("unhealthy");
-        api.Add("""
-            {kind: Layer2View, saidBy: n2, node: n2, addresses: [{address: 10.7.0.1, services: [shop/web],
-              conflicts: [{interface: eth0, mac: "02:00:00:00:00:77"}]}]}
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.SetReport("n1", "layer2", """
+            {addresses: [{address: 192.0.2.1, conflicts: [{interface: eth0, mac: "02:00:00:00:00:77"}]}]}
             """);
-        Assert.Contains("AddressInUse Node/n2", await GetWarningsAsync(api));
-        Assert.Contains("(02:00:00:00:00:77 on eth0) is using 10.7.0.1 of Service shop/web",
-            (await RecordedCli.RunAsync(api, "warnings")).Output, StringComparison.Ordinal);
+        Assert.Equal(["AddressInUse Service/shop/web"], await GetWarningsAsync(api));
+        foreach (var command in (string[])["status", "services", "l2 owners", "explain web", "explain 192.0.2.1"])
+        {
+            var run = await RecordedCli.RunAsync(api, command);
+            Assert.Equal((command, ExitCode.ProblemFound), (command, run.ExitCode));
+            Assert.Contains("Down", run.Output, StringComparison.Ordinal);
+            Assert.Contains("A host outside the cluster", run.Output, StringComparison.Ordinal);
+        }
     }
 
-    [Fact]
-    public async Task Warnings_command_reports_a_contested_IP_and_strict_reverse_path_filtering()
+    [Theory]
+    [InlineData("status")]
+    [InlineData("services")]
+    [InlineData("l2 owners")]
+    [InlineData("explain web")]
+    public async Task Command_reports_Unknown_and_what_it_could_not_check_without_reports(string command)
     {
-        await using var api = await RecordedApiServer.StartAsync("unhealthy");
-        api.Add("""
-            {kind: Layer2View, saidBy: n2, node: n2, addresses: [{address: 10.7.0.1, services: [shop/web],
-              conflicts: [{interface: eth0, mac: "02:00:00:00:00:77", isDefended: true}]}],
-              hostProblems: [{problem: ReversePathStrict, detail: rp_filter=1 on eth1}, {problem: FromTheFuture}]}
-            """);
-        var warnings = await GetWarningsAsync(api);
-        Assert.Contains("AddressContested Node/n2", warnings);
-        Assert.Contains("ReversePathStrict Node/n2", warnings);
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Remove("SpeakerReport");
+        var output = (await RecordedCli.RunAsync(api, command)).Output;
+        Assert.Contains("Unknown", output, StringComparison.Ordinal);
+        Assert.Contains("has not written a SpeakerReport", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Healthy", output, StringComparison.Ordinal);
     }
 
     [Theory]

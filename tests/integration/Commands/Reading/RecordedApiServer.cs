@@ -84,6 +84,13 @@ internal sealed class RecordedApiServer : IAsyncDisposable
         return this;
     }
 
+    /// <summary>Replaces one section of a node's SpeakerReport with a YAML document.</summary>
+    public RecordedApiServer SetReport(string node, string section, string yaml)
+    {
+        Assert.True(YamlText.TryParse(yaml, out var value, out var error), $"{error}");
+        return Modify("SpeakerReport", node, report => report[section] = value);
+    }
+
     /// <summary>Moves all objects from one namespace to another.</summary>
     public RecordedApiServer MoveNamespace(string oldNamespace, string newNamespace)
     {

@@ -32,7 +32,7 @@ public sealed class SpeakerQueryTests(EmbeddedApiServerFixture api)
         var nodes = await RunNodesCommandAsync(server, ns);
         Assert.Equal("10.7.0.1", (string?)nodes["announced"]![0]!["address"]);
         Assert.Equal(42, (long)nodes["announced"]![0]!["requestsReceived"]!);
-        Assert.Empty(nodes["notChecked"]!.AsArray());
+        Assert.DoesNotContain("not queried", nodes["notChecked"]!.ToJsonString(), StringComparison.Ordinal);
 
         Assert.Equal(HttpStatusCode.Unauthorized, await SendRequestAsync(Layer2View.Path, null));
         Assert.Equal(HttpStatusCode.Unauthorized, await SendRequestAsync(Layer2View.Path, server.Token));

@@ -8,6 +8,15 @@ service:
   - ports 80/TCP 443/TCP
   created: "2025-12-10T00:00:00Z"
   allocation: Allocated
+health:
+- address: 192.0.2.10
+  health: Degraded
+  layer2Nodes:
+  - n1
+  bgpNodes:
+  - n1
+  - n2
+  cause: NoEndpoints
 pools:
 - pool: bank
   reason: KeptForNamespaces
@@ -122,14 +131,18 @@ bgpNodes:
 routes:
 - prefix: 192.0.2.10/32
   services:
+  - shop/twin
   - shop/web
   nodes:
   - n1
   - n2
   peers:
   - router
+  nextHops:
+  - 10.0.0.11
+  - 10.0.0.12
   communities: ""
-  localPref: 100
+  localPref: null
   asPathPrepend: 0
   med: null
   weight: null
@@ -172,10 +185,11 @@ events:
   reason: nodeAssigned
   message: announcing from node "n1" with protocol "layer2"
 whatToDo:
-- "Node/n1: 192.0.2.10 of Service shop/web is not announced on eth9 (Missing). Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."
-- "BGPPeer/spare: The BGP session on n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
+- "Service/shop/twin: Node n1 cannot announce 192.0.2.10 on eth9 (Missing). Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."
 - "ConfigMap/kube-proxy: kube-proxy runs in IPVS mode without strictARP, so every node replies to ARP requests for every load balancer IP. Set ipvs.strictARP to true in ConfigMap kube-system/kube-proxy and restart kube-proxy."
 - "Node/n1: kube-proxy is not Ready on the announcing node, so traffic that arrives there may be dropped. Run kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide."
+- "Node/n2: kube-proxy is not Ready on the announcing node, so traffic that arrives there may be dropped. Run kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide."
 notChecked:
+- "The announcements of node n3 were not checked: the Node is not Ready."
 - "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
-exit 1
+exit 0

@@ -2,6 +2,7 @@ gateway:
   addresses: []
   state: "AddressNotAssigned: Gateway shop/back has no address yet. Run 'clarion explain gateway/back -n shop' to see why."
   service: shop/back
+  health: Down
   proxies:
     usable: 0
     total: 0

@@ -8,6 +8,13 @@ service:
   - ports 80/TCP
   created: "2025-12-10T00:00:00Z"
   allocation: Allocated
+health:
+- address: 192.0.2.1
+  health: Healthy
+  layer2Nodes:
+  - n1
+  bgpNodes: []
+  cause: null
 pools:
 - pool: first
   reason: Serves

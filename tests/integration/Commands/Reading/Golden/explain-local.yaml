@@ -8,6 +8,12 @@ service:
   - ports 53/UDP
   created: "2025-12-11T00:00:00Z"
   allocation: Allocated
+health:
+- address: 192.0.2.11
+  health: Down
+  layer2Nodes: []
+  bgpNodes: []
+  cause: NoLocalEndpoints
 pools:
 - pool: bank
   reason: KeptForNamespaces
@@ -138,5 +144,6 @@ whatToDo:
 - "Pod/speaker-3: The speaker on node n3 is not Ready (CrashLoopBackOff). Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint."
 - "Service/shop/local: externalTrafficPolicy is Local, and no eligible node has a ready endpoint. Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster."
 - "ConfigMap/kube-proxy: kube-proxy runs in IPVS mode without strictARP, so every node replies to ARP requests for every load balancer IP. Set ipvs.strictARP to true in ConfigMap kube-system/kube-proxy and restart kube-proxy."
-notChecked: []
+notChecked:
+- "The announcements of node n3 were not checked: the Node is not Ready."
 exit 1

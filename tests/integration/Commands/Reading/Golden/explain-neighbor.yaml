@@ -2,7 +2,6 @@ address:
   services: []
   askedForBy: []
   pool: null
-  announcedBy: []
 whatToDo:
 - Clarion does not manage this address. To assign it to Services, add it to an IPAddressPool.
 notChecked: []

@@ -7,6 +7,7 @@ service:
   - ports 80/TCP
   created: "2025-12-31T23:50:00Z"
   allocation: NoFreeAddress
+health: []
 pools:
 - pool: bank
   reason: KeptForNamespaces
@@ -52,7 +53,9 @@ traffic:
     readyNodes: 0
 events: []
 whatToDo:
+- "Pod/speaker-3: The speaker on node n3 is not Ready (CrashLoopBackOff). Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint."
 - "Service/shop/waiting: Pool \"first\" is full; pool \"bank\" is reserved for other Services; pool \"manual\" assigns addresses only on request (autoAssign: false); pool \"broken\" is invalid. Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free."
 - "ConfigMap/kube-proxy: kube-proxy runs in IPVS mode without strictARP, so every node replies to ARP requests for every load balancer IP. Set ipvs.strictARP to true in ConfigMap kube-system/kube-proxy and restart kube-proxy."
-notChecked: []
+notChecked:
+- "The announcements of node n3 were not checked: the Node is not Ready."
 exit 1

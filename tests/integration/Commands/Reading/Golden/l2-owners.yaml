@@ -7,6 +7,7 @@ owners:
   since: "2025-12-28T00:00:00Z"
   reason: Claimed
   next: n2
+  health: Healthy
 - addresses:
   - 192.0.2.2
   services:
@@ -16,6 +17,7 @@ owners:
   since: "2025-12-30T00:00:00Z"
   reason: Claimed
   next: n2
+  health: Healthy
 - addresses:
   - 192.0.2.3
   services:
@@ -24,6 +26,7 @@ owners:
   since: "2025-12-31T00:00:00Z"
   reason: Ranked
   next: null
+  health: Healthy
 - addresses:
   - 192.0.2.4
   services:
@@ -32,6 +35,7 @@ owners:
   since: "2025-12-31T12:00:00Z"
   reason: LeastLoaded
   next: n3
+  health: Healthy
 - addresses:
   - 192.0.2.5
   services:
@@ -40,6 +44,7 @@ owners:
   since: "2025-12-31T23:00:00Z"
   reason: Claimed
   next: n1
+  health: Healthy
 - addresses:
   - 192.0.2.6
   services:
@@ -48,6 +53,7 @@ owners:
   since: "2025-12-31T23:30:00Z"
   reason: Claimed
   next: n3
+  health: Healthy
 - addresses:
   - 192.0.2.7
   services:
@@ -56,6 +62,7 @@ owners:
   since: null
   reason: NoEndpoints
   next: null
+  health: Down
 notChecked:
 - "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
 - "The speaker on n3 was not queried: cannot get pods/proxy metallb-system/speaker-3: error trying to reach service: connection refused"

@@ -3,30 +3,32 @@ nodes:
   ready: true
   speaker: Ready
   version: "0.1.0"
-  services: 1
+  services: 2
   interfaces:
   - eth0
-  state: available
+  state: "degraded: SessionDown"
 - name: n2
   ready: true
   speaker: Ready
   version: "0.0.9"
-  services: 1
-  interfaces: null
+  services: 2
+  interfaces:
+  - eth0
   state: available
 - name: n3
   ready: false
   speaker: CrashLoopBackOff
   version: "0.1.0"
   services: 0
-  interfaces: null
+  interfaces: []
   state: "node not Ready: other nodes take over its addresses"
 - name: n4
   ready: true
   speaker: Ready
   version: "0.1.0"
   services: 0
-  interfaces: null
+  interfaces:
+  - eth0
   state: "label node.kubernetes.io/exclude-from-external-load-balancers: announces nothing"
 announced:
 - node: n1
@@ -52,7 +54,16 @@ pings:
   pingsSent: 61000
   latencyMillis: 48.9
   latenessMillis: null
+warnings:
+- level: problem
+  about: BGPPeer/spare
+  finding:
+    code: SessionDown
+    message: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
+    remedy: Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md.
+    docs: reference/reasons.md#sessiondown
 notChecked:
+- "The announcements of node n3 were not checked: the Node is not Ready."
 - "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
 - "The speaker on n3 was not queried: cannot get pods/proxy metallb-system/speaker-3: error trying to reach service: connection refused"
 - "The speaker on n4 was not queried: cannot get pods/proxy metallb-system/speaker-4: error trying to reach service: connection refused"

@@ -24,6 +24,11 @@ moves:
   - shop/mail
   to: n3
   reason: null
+stranded:
+- address: 192.0.2.3
+  services:
+  - shop/dns
+  cause: "Without node n1: externalTrafficPolicy is Local, and no eligible node has a ready endpoint."
 nodes:
 - node: n1
   load: 4

@@ -9,6 +9,7 @@ services:
     usable: 0
     total: 0
   since: null
+  health: Down
   state: NoEndpoints
 - namespace: shop
   name: local
@@ -20,17 +21,21 @@ services:
     usable: 1
     total: 1
   since: null
+  health: Down
   state: NoLocalEndpoints
 - namespace: shop
   name: twin
   addresses:
   - 192.0.2.10
   pool: first
-  announcedBy: []
+  announcedBy:
+  - n1
+  - n2
   endpoints:
     usable: 0
     total: 0
   since: null
+  health: Down
   state: AddressHeldTwice
 - namespace: shop
   name: waiting
@@ -41,6 +46,7 @@ services:
     usable: 0
     total: 0
   since: null
+  health: Down
   state: NoFreeAddress
 - namespace: shop
   name: web
@@ -54,8 +60,10 @@ services:
     usable: 2
     total: 3
   since: "2025-12-28T00:00:00Z"
+  health: Healthy
   state: Announced
 others:
 - Service shop/other is ignored because its loadBalancerClass is "example.com/cloud".
-notChecked: []
+notChecked:
+- "The announcements of node n3 were not checked: the Node is not Ready."
 exit 1

@@ -15,6 +15,11 @@ summary:
     withAddress: 1
     waiting: 0
     notAnnounced: 0
+  health:
+    healthy: 1
+    unknown: 0
+    degraded: 0
+    down: 0
   configuration:
     isLegacy: false
     pools: 1
@@ -41,7 +46,8 @@ nodes:
   speaker: Ready
   version: "0.1.0"
   services: 1
-  interfaces: null
+  interfaces:
+  - eth0
   state: available
 warnings: []
 notChecked: []

@@ -15,7 +15,12 @@ summary:
     total: 5
     withAddress: 4
     waiting: 1
-    notAnnounced: 3
+    notAnnounced: 2
+  health:
+    healthy: 0
+    unknown: 0
+    degraded: 1
+    down: 2
   configuration:
     isLegacy: false
     pools: 3
@@ -24,7 +29,7 @@ summary:
     bgpPeers: 1
   warnings:
     problems: 8
-    notices: 2
+    notices: 3
 pools:
 - name: bank
   autoAssign: true
@@ -71,29 +76,32 @@ nodes:
   ready: true
   speaker: Ready
   version: "0.1.0"
-  services: 1
-  interfaces: null
-  state: available
+  services: 2
+  interfaces:
+  - eth0
+  state: "degraded: SessionDown"
 - name: n2
   ready: true
   speaker: Ready
   version: "0.0.9"
-  services: 1
-  interfaces: null
+  services: 2
+  interfaces:
+  - eth0
   state: available
 - name: n3
   ready: false
   speaker: CrashLoopBackOff
   version: "0.1.0"
   services: 0
-  interfaces: null
+  interfaces: []
   state: "node not Ready: other nodes take over its addresses"
 - name: n4
   ready: true
   speaker: Ready
   version: "0.1.0"
   services: 0
-  interfaces: null
+  interfaces:
+  - eth0
   state: "label node.kubernetes.io/exclude-from-external-load-balancers: announces nothing"
 warnings:
 - level: problem
@@ -111,33 +119,12 @@ warnings:
     remedy: Swap the two addresses.
     docs: reference/reasons.md#reversedrange
 - level: problem
-  about: Service/shop/empty
-  finding:
-    code: NoEndpoints
-    message: The Service has no ready endpoints on any node.
-    remedy: "Check that the Service's selector matches ready pods: kubectl get endpointslices."
-    docs: reference/reasons.md#noendpoints
-- level: problem
-  about: Service/shop/local
-  finding:
-    code: NoLocalEndpoints
-    message: externalTrafficPolicy is Local, and no eligible node has a ready endpoint.
-    remedy: Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoints
-- level: problem
   about: Service/shop/twin
   finding:
     code: AddressHeldTwice
     message: "192.0.2.10 is already allocated to the older Service shop/web."
     remedy: Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation.
     docs: reference/reasons.md#addressheldtwice
-- level: problem
-  about: Service/shop/twin
-  finding:
-    code: NoEndpoints
-    message: The Service has no ready endpoints on any node.
-    remedy: "Check that the Service's selector matches ready pods: kubectl get endpointslices."
-    docs: reference/reasons.md#noendpoints
 - level: problem
   about: Service/shop/waiting
   finding:
@@ -146,10 +133,31 @@ warnings:
     remedy: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
     docs: reference/reasons.md#nofreeaddress
 - level: problem
+  about: Service/shop/local
+  finding:
+    code: NoLocalEndpoints
+    message: externalTrafficPolicy is Local, and no eligible node has a ready endpoint.
+    remedy: Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster.
+    docs: reference/reasons.md#nolocalendpoints
+- level: problem
+  about: Service/shop/empty
+  finding:
+    code: NoEndpoints
+    message: Service shop/empty has no ready IPv4 endpoints.
+    remedy: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=empty.
+    docs: reference/reasons.md#noendpoints
+- level: problem
+  about: Service/shop/twin
+  finding:
+    code: NoEndpoints
+    message: Service shop/twin has no ready IPv4 endpoints.
+    remedy: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=twin.
+    docs: reference/reasons.md#noendpoints
+- level: problem
   about: BGPPeer/spare
   finding:
     code: SessionDown
-    message: "The BGP session on n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
+    message: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
     remedy: Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md.
     docs: reference/reasons.md#sessiondown
 - level: notice
@@ -166,8 +174,13 @@ warnings:
     message: "data.config: ConfigMap \"config\" is ignored because IPAddressPool \"bank\" exists; delete one or the other."
     remedy: Delete the ConfigMap, or delete the custom resources to use the ConfigMap again.
     docs: reference/reasons.md#legacyignored
+- level: notice
+  about: Service/shop/twin
+  finding:
+    code: InterfaceUnusable
+    message: Node n1 cannot announce 192.0.2.10 on eth9 (Missing).
+    remedy: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node.
+    docs: reference/reasons.md#interfaceunusable
 notChecked:
-- "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
-- "The speaker on n3 was not queried: cannot get pods/proxy metallb-system/speaker-3: error trying to reach service: connection refused"
-- "The speaker on n4 was not queried: cannot get pods/proxy metallb-system/speaker-4: error trying to reach service: connection refused"
+- "The announcements of node n3 were not checked: the Node is not Ready."
 exit 1

@@ -14,33 +14,12 @@ warnings:
     remedy: Swap the two addresses.
     docs: reference/reasons.md#reversedrange
 - level: problem
-  about: Service/shop/empty
-  finding:
-    code: NoEndpoints
-    message: The Service has no ready endpoints on any node.
-    remedy: "Check that the Service's selector matches ready pods: kubectl get endpointslices."
-    docs: reference/reasons.md#noendpoints
-- level: problem
-  about: Service/shop/local
-  finding:
-    code: NoLocalEndpoints
-    message: externalTrafficPolicy is Local, and no eligible node has a ready endpoint.
-    remedy: Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoints
-- level: problem
   about: Service/shop/twin
   finding:
     code: AddressHeldTwice
     message: "192.0.2.10 is already allocated to the older Service shop/web."
     remedy: Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation.
     docs: reference/reasons.md#addressheldtwice
-- level: problem
-  about: Service/shop/twin
-  finding:
-    code: NoEndpoints
-    message: The Service has no ready endpoints on any node.
-    remedy: "Check that the Service's selector matches ready pods: kubectl get endpointslices."
-    docs: reference/reasons.md#noendpoints
 - level: problem
   about: Service/shop/waiting
   finding:
@@ -49,10 +28,31 @@ warnings:
     remedy: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
     docs: reference/reasons.md#nofreeaddress
 - level: problem
+  about: Service/shop/local
+  finding:
+    code: NoLocalEndpoints
+    message: externalTrafficPolicy is Local, and no eligible node has a ready endpoint.
+    remedy: Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster.
+    docs: reference/reasons.md#nolocalendpoints
+- level: problem
+  about: Service/shop/empty
+  finding:
+    code: NoEndpoints
+    message: Service shop/empty has no ready IPv4 endpoints.
+    remedy: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=empty.
+    docs: reference/reasons.md#noendpoints
+- level: problem
+  about: Service/shop/twin
+  finding:
+    code: NoEndpoints
+    message: Service shop/twin has no ready IPv4 endpoints.
+    remedy: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=twin.
+    docs: reference/reasons.md#noendpoints
+- level: problem
   about: BGPPeer/spare
   finding:
     code: SessionDown
-    message: "The BGP session on n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
+    message: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
     remedy: Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md.
     docs: reference/reasons.md#sessiondown
 - level: notice
@@ -70,13 +70,14 @@ warnings:
     remedy: Delete the ConfigMap, or delete the custom resources to use the ConfigMap again.
     docs: reference/reasons.md#legacyignored
 - level: notice
-  about: Node/n1
+  about: Service/shop/twin
   finding:
     code: InterfaceUnusable
-    message: "192.0.2.10 of Service shop/web is not announced on eth9 (Missing)."
+    message: Node n1 cannot announce 192.0.2.10 on eth9 (Missing).
     remedy: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node.
     docs: reference/reasons.md#interfaceunusable
 notChecked:
+- "The announcements of node n3 were not checked: the Node is not Ready."
 - "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
 - "The speaker on n3 was not queried: cannot get pods/proxy metallb-system/speaker-3: error trying to reach service: connection refused"
 - "The speaker on n4 was not queried: cannot get pods/proxy metallb-system/speaker-4: error trying to reach service: connection refused"

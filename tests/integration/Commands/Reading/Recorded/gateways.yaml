@@ -131,3 +131,10 @@ items:
   endpoints:
   - {nodeName: n1, addresses: [10.1.0.1], conditions: {ready: true}}
   - {nodeName: n1, addresses: [10.1.0.2], conditions: {ready: true}}
+- kind: SpeakerReport
+  metadata: {name: n1, namespace: metallb-system}
+  speaker: {pod: speaker-1, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.101/24]}]}
+  layer2:
+    addresses:
+    - {address: 192.0.2.1, interfaces: [eth0]}

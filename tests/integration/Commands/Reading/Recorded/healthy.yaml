@@ -60,3 +60,10 @@ items:
     requestsReceived: 7
     responsesSent: 7
     gratuitousSent: 6
+- kind: SpeakerReport
+  metadata: {name: n1, namespace: metallb-system}
+  speaker: {pod: speaker-1, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.101/24]}]}
+  layer2:
+    addresses:
+    - {address: 192.0.2.1, interfaces: [eth0]}

@@ -130,3 +130,25 @@ items:
   decisions:
   - {time: "2025-12-31T12:00:00Z", service: shop/mail, owner: n1, reason: LeastLoaded}
   - {time: "2025-12-31T00:00:00Z", service: shop/dns, owner: n1, reason: Ranked}
+- kind: SpeakerReport
+  metadata: {name: n1, namespace: metallb-system}
+  speaker: {pod: speaker-1, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.101/24]}]}
+  layer2:
+    addresses:
+    - {address: 192.0.2.1, interfaces: [eth0]}
+    - {address: 192.0.2.2, interfaces: [eth0]}
+    - {address: 192.0.2.3, interfaces: [eth0]}
+    - {address: 192.0.2.4, interfaces: [eth0]}
+- kind: SpeakerReport
+  metadata: {name: n2, namespace: metallb-system}
+  speaker: {pod: speaker-2, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.102/24]}]}
+  layer2:
+    addresses:
+    - {address: 192.0.2.5, interfaces: [eth0]}
+    - {address: 192.0.2.6, interfaces: [eth0]}
+- kind: SpeakerReport
+  metadata: {name: n3, namespace: metallb-system}
+  speaker: {pod: speaker-3, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.103/24]}]}

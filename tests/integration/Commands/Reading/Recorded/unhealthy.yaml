@@ -198,3 +198,36 @@ items:
     messagesSent: {open: 0, update: 0, notification: 0, keepalive: 0, routeRefresh: 0}
     messagesReceived: {open: 0, update: 0, notification: 0, keepalive: 0, routeRefresh: 0}
     lastError: "the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor"
+- kind: SpeakerReport
+  metadata: {name: n1, namespace: metallb-system}
+  speaker: {pod: speaker-1, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.101/24]}]}
+  layer2:
+    addresses:
+    - {address: 192.0.2.10, interfaces: [eth0], unusableInterfaces: [{name: eth9, reason: Missing}]}
+  bgp:
+    sessions:
+    - peer: router
+      address: 10.0.0.1:179
+      state: Established
+      families: [IPv4]
+      routes: [{prefixes: [192.0.2.10/32], nextHop: 10.0.0.11, asPath: [64500]}]
+    - peer: spare
+      address: 10.0.0.2:179
+      state: Down
+      error: "the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor"
+- kind: SpeakerReport
+  metadata: {name: n2, namespace: metallb-system}
+  speaker: {pod: speaker-2, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.102/24]}]}
+  bgp:
+    sessions:
+    - peer: router
+      address: 10.0.0.1:179
+      state: Established
+      families: [IPv4]
+      routes: [{prefixes: [192.0.2.10/32], nextHop: 10.0.0.12, asPath: [64500]}]
+- kind: SpeakerReport
+  metadata: {name: n4, namespace: metallb-system}
+  speaker: {pod: speaker-4, version: 0.1.0}
+  host: {interfaces: [{name: eth0, hasCarrier: true, addresses: [192.0.2.104/24]}]}

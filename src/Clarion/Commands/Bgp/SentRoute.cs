@@ -1,0 +1,55 @@
+using System.Globalization;
+using Clarion.Api.Reports;
+using Clarion.Bgp.Routes;
+using Clarion.Health.Facts;
+
+namespace Clarion.Commands.Bgp;
+
+/// <summary>A prefix that a node reports having sent to a BGP peer.</summary>
+/// <param name="Peer">The name of the BGPPeer.</param>
+internal sealed record SentRoute(NodeName Node, string Peer, Prefix Prefix, string NextHop, SentAttributes Attributes)
+{
+    /// <summary>The limit for one range of host routes. A speaker never reports more, but a forged report can.</summary>
+    private const int MaxRangeSize = 65_536;
+
+    /// <summary>Returns the routes in the current reports of the nodes.</summary>
+    public static IEnumerable<SentRoute> ReadAll(IEnumerable<ObservedNode> nodes) =>
+        from node in nodes
+        from session in node.Report?.Bgp.Sessions ?? []
+        where session.State == BgpSessionReport.Established
+        from routes in session.Routes
+        let attributes = SentAttributes.Create(routes)
+        from prefix in routes.Prefixes.SelectMany(entry => Expand(entry).Take(MaxRangeSize))
+        select new SentRoute(node.Name, session.Peer, prefix, routes.NextHop, attributes);
+
+    private static IEnumerable<Prefix> Expand(string entry)
+    {
+        if (!PrefixList.TryParseEntry(entry, out var prefix, out var last))
+            yield break;
+        yield return prefix;
+        while (prefix != last)
+        {
+            prefix = Prefix.Create(new IpAddress(prefix.Network.Family, prefix.Network.Value + 1), prefix.Length);
+            yield return prefix;
+        }
+    }
+}
+
+/// <summary>The path attributes that <c>clarion bgp routes</c> shows. Null means that one was not sent.</summary>
+/// <param name="Communities">The standard and large communities, separated by spaces.</param>
+/// <param name="PrependCount">How often the AS_PATH repeats the local ASN.</param>
+/// <param name="Weight">The link bandwidth in gigabits per second, which routers use for weighted ECMP.</param>
+internal sealed record SentAttributes(string Communities, uint? LocalPref, int PrependCount, uint? Med, long? Weight)
+{
+    public static SentAttributes Create(BgpRouteGroup routes) => new(
+        string.Join(' ', routes.Communities),
+        routes.LocalPref,
+        Math.Max(0, routes.AsPath.Count - 1),
+        routes.Med,
+        routes.ExtendedCommunities.Select(ParseWeight).FirstOrDefault(weight => weight is not null));
+
+    private static long? ParseWeight(string community) =>
+        ulong.TryParse(community, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var value)
+            ? RouteAttributes.ReadLinkBandwidth(value)
+            : null;
+}

@@ -1,0 +1,97 @@
+using Clarion.Health;
+using Clarion.Placement.Layer2;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Commands.Plan;
+
+/// <summary>Predicts the effect of draining a node, from the objects and the speakers' reports.</summary>
+internal sealed class DrainPlan
+{
+    private readonly DryRun dryRun;
+    private readonly NodeName node;
+
+    public DrainPlan(DryRun dryRun, NodeName node)
+    {
+        this.dryRun = dryRun;
+        this.node = node;
+        Planner = dryRun.PlanWithout(node);
+        var movedServices = dryRun.Groups.Where(group => group.Owner == node).SelectMany(group => group.Services)
+            .ToHashSet();
+        Moves = PlacedGroup.GetAll(Planner.ClusterState, Planner.Placements)
+            .RemoveAll(group => !group.Services.Any(movedServices.Contains));
+        StrandedAddresses = [.. FindStrandedOnLayer2().Concat(FindStrandedOnBgp()).OrderBy(entry => entry.Address)];
+    }
+
+    /// <summary>The placement after the drain.</summary>
+    public Planner Planner { get; }
+
+    /// <summary>The layer 2 groups that the node announces now, each with its owner after the drain.</summary>
+    public ImmutableArray<PlacedGroup> Moves { get; }
+
+    /// <summary>The IPs that no other node can serve with a protocol that the node uses for them, sorted.</summary>
+    public IReadOnlyList<StrandedAddress> StrandedAddresses { get; }
+
+    public TableSection CreateStrandedTable() => new(
+        "stranded",
+        [new Column("ADDRESS", "address"), new Column("SERVICE", "services"), new Column("CAUSE", "cause")],
+        [
+            .. StrandedAddresses.Select(entry => new Cell[]
+            {
+                entry.Address.ToString(),
+                Cell.FromList(dryRun.Health.Addresses[entry.Address].Services.Select(name => name.ToString())),
+                ((Cell)entry.Cause).WithTone(Tone.Bad),
+            }),
+        ])
+    {
+        Title = "IPs that no other node can serve",
+    };
+
+    private IEnumerable<StrandedAddress> FindStrandedOnLayer2() =>
+        from placed in Moves
+        from address in placed.Addresses
+        let cause = DescribeLayer2Obstacle(placed, address)
+        where cause is not null
+        select new StrandedAddress(address, cause);
+
+    private string? DescribeLayer2Obstacle(PlacedGroup placed, IpAddress address)
+    {
+        if (placed.Owner is not { } successor)
+        {
+            return Planner.Placements[placed.Services[0]].IsAnnounced
+                ? $"No node other than {node} can reply to ARP or NDP requests for it."
+                : $"Without node {node}: {PlacementReasons.Catalog[placed.Reason].Sentence}";
+        }
+
+        // Placement falls back to any node if none is on the subnet, but the clients there cannot reach that node.
+        var subnet = FindSubnet(node, address);
+        var isSuccessorObserved = dryRun.Health.Nodes[successor].Report is not null;
+        if (subnet is null || !isSuccessorObserved || FindSubnet(successor, address) is not null)
+            return null;
+        return $"No eligible node other than {node} has a working interface in {subnet}.";
+    }
+
+    private Prefix? FindSubnet(NodeName name, IpAddress address) => (
+        from link in dryRun.Health.Nodes[name].Report?.Host.Interfaces ?? []
+        where link is { HasCarrier: true, UnusableReason: null }
+        from text in link.Addresses
+        let subnet = Prefix.TryParse(text, out var prefix) ? prefix : (Prefix?)null
+        where subnet?.Contains(address) == true
+        select subnet).FirstOrDefault();
+
+    /// <summary>Only routes that were sent count, because a node whose session is down cannot take over.</summary>
+    private IEnumerable<StrandedAddress> FindStrandedOnBgp() =>
+        from verdict in dryRun.Health.Addresses.Values
+        where IsOnlyAdvertiser(verdict)
+        select new StrandedAddress(verdict.Address, $"No node other than {node} advertises it to a BGP peer.");
+
+    private bool IsOnlyAdvertiser(AddressHealth verdict)
+    {
+        // An aggregate from other nodes does not help a Service whose only local endpoints are on this node.
+        var planned = verdict.Services.Select(name => dryRun.GetService(name).PlannedBgpNodes);
+        return verdict.BgpNodes.SequenceEqual([node]) || planned.Any(nodes => nodes.SequenceEqual([node.Value]));
+    }
+}
+
+/// <summary>An IP that a drain would leave without a node.</summary>
+/// <param name="Cause">A sentence that explains why no other node can serve the IP.</param>
+internal sealed record StrandedAddress(IpAddress Address, string Cause);

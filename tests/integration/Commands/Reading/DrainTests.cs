@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+using Clarion.CommandLine;
+
+namespace Clarion.Tests.Integration.Commands.Reading;
+
+/// <summary>Tests that <c>plan drain</c> and <c>drain</c> fail if an IP would have no node that can serve it.</summary>
+public sealed class DrainTests
+{
+    private const string OtherSubnet = "{interfaces: [{name: eth0, hasCarrier: true, addresses: [10.0.0.9/24]}]}";
+
+    [Fact]
+    public async Task Plan_succeeds_when_another_node_can_serve_every_IP()
+    {
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        Assert.Empty(await GetStrandedAddressesAsync(api, "n2"));
+    }
+
+    [Fact]
+    public async Task Drain_is_rejected_when_the_node_has_the_only_local_endpoint()
+    {
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        await AssertRejectedAsync(api, "n1", "192.0.2.3");
+    }
+
+    [Fact]
+    public async Task Drain_is_rejected_when_no_other_node_is_on_the_subnet()
+    {
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        api.SetReport("n1", "host", OtherSubnet).SetReport("n3", "host", OtherSubnet);
+        await AssertRejectedAsync(api, "n2", "192.0.2.5", "192.0.2.6");
+    }
+
+    [Fact]
+    public async Task Drain_is_rejected_when_no_other_node_has_the_interface_of_the_advertisement()
+    {
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        api.Modify("L2Advertisement", "all", rule => rule["spec"] = JsonNode.Parse("""{"interfaces": ["eth1"]}"""))
+            .SetReport("n2", "host", "{interfaces: [{name: eth1, hasCarrier: true}]}");
+        await AssertRejectedAsync(api, "n2", "192.0.2.5", "192.0.2.6");
+    }
+
+    [Fact]
+    public async Task Drain_is_rejected_when_the_BGP_sessions_of_all_other_nodes_are_down()
+    {
+        await using var api = await RecordedApiServer.StartAsync("unhealthy");
+        api.Remove("Service", "twin");
+        Assert.Empty(await GetStrandedAddressesAsync(api, "n2"));
+
+        api.SetReport("n1", "bgp", "{sessions: [{peer: router, state: Down, error: the peer refused the connection}]}");
+        await AssertRejectedAsync(api, "n2", "192.0.2.10");
+    }
+
+    private static async Task AssertRejectedAsync(RecordedApiServer api, string node, params string[] addresses)
+    {
+        Assert.Equal(addresses, await GetStrandedAddressesAsync(api, node));
+        var run = await RecordedCli.RunAsync(api, $"drain {node}");
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.StartsWith($"Node {node} was not drained", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(api.Requests, request => request.StartsWith("PATCH", StringComparison.Ordinal));
+    }
+
+    private static async Task<string[]> GetStrandedAddressesAsync(RecordedApiServer api, string node)
+    {
+        var run = await RecordedCli.RunAsync(api, $"plan drain {node} -o json");
+        var rows = JsonNode.Parse(run.Output)!["stranded"]!.AsArray();
+        Assert.Equal(rows.Count > 0 ? ExitCode.ProblemFound : ExitCode.Success, run.ExitCode);
+        return [.. rows.Select(row => (string)row!["address"]!)];
+    }
+}
