@@ -107,6 +107,8 @@ nav:
           - Configure BGP mode: guides/bgp.md
           - Configure your router: guides/bgp-routers.md
           - Configure BGP peers: guides/bgp-peers.md
+          - Use an AS per node or rack: guides/bgp-per-node.md
+          - Run alongside another BGP daemon: guides/bgp-other-daemons.md
           - Control BGP advertisements: guides/bgp-advertisements.md
           - Enable BFD: guides/bfd.md
           - Accept BGP connections from routers: guides/bgp-listen.md

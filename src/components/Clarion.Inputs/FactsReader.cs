@@ -105,6 +105,7 @@ public static class FactsReader
         return new NodeFacts(new NodeName(node.Metadata.Name))
         {
             Labels = labels,
+            Annotations = LabelSet.From(Annotations.GetClarionAnnotations(node.Metadata)),
             IsReady = IsTrue(node.Status.Conditions, ConditionTypes.Ready),
             IsNetworkUnavailable = IsTrue(node.Status.Conditions, ConditionTypes.NetworkUnavailable),
             IsExcluded = !options.IgnoresExcludeLabel && labels.ContainsKey(Labels.ExcludeFromLoadBalancers),

@@ -25,6 +25,14 @@ public readonly record struct IpAddress(IpFamily Family, UInt128 Value) : ICompa
     public bool IsLinkLocal => Family == IpFamily.IPv6 && (uint)(Value >> 118) == 0xfe80 >> 6;
 
     /// <summary>
+    /// Whether the address can identify a host on a network. This excludes loopback and multicast addresses, the
+    /// unspecified address, and the reserved IPv4 blocks 0.0.0.0/8 and 240.0.0.0/4 (RFC 6890).
+    /// </summary>
+    public bool IsUnicast => !IsLoopback && (Family == IpFamily.IPv4
+        ? (uint)(Value >> 24) is > 0 and < 224
+        : Value != UInt128.Zero && (uint)(Value >> 120) != 0xff);
+
+    /// <summary>
     /// Parses a dotted-quad IPv4 address or an IPv6 address (RFC 4291, section 2.2). Ambiguous forms are rejected:
     /// zones ("fe80::1%eth0"), IPv4-mapped addresses, leading zeros in an octet ("010.0.0.1") and short forms ("10.1").
     /// </summary>

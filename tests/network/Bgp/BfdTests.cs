@@ -105,4 +105,13 @@ public sealed partial class BfdTests
 
     [GeneratedRegex("\"echo-packet-input\":([0-9]+)")]
     private static partial Regex EchoInputCountRegex();
+
+    [Fact]
+    public async Task Speaker_reports_BFD_that_never_comes_up()
+    {
+        await using var node = await RoutedNode.StartAsync("frr", [], """, "bfdProfile": "standard" """);
+        await node.WaitForStatusAsync("Established 0 Down");
+        await node.Speaker.WaitForLineAsync(
+            "log Connections through router (10.9.0.1:179) may fail: BFD is configured and has not come up");
+    }
 }

@@ -7,6 +7,8 @@ namespace Clarion.Tests.Network.Bgp;
 /// <summary>Tests a speaker on a node where BIRD already peers with the router from the node's address.</summary>
 public sealed class OtherDaemonTests
 {
+    private const string HeldBack = "Idle 0  another BGP daemon on this node has a session with";
+
     private const string BirdConfiguration = """
         router id 10.9.0.2;
         protocol device {}
@@ -16,6 +18,9 @@ public sealed class OtherDaemonTests
           local 10.9.0.2 as 64500;
           neighbor 10.9.0.1 as 64501;
           connect delay time 1;
+          connect retry time 1;
+          error wait time 1, 1;
+          graceful restart;
           ipv4 { import all; export all; next hop self; };
         }
         protocol bgp clarion {
@@ -52,6 +57,71 @@ public sealed class OtherDaemonTests
             },
             () => Task.FromResult(routes));
         Assert.DoesNotContain("203.0.113.1", await node.Node.RunIpAsync("route"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Speaker_holds_back_while_BIRD_has_a_session_from_the_same_address_and_resumes_afterward()
+    {
+        // The first speaker cannot connect, because the node does not have this address.
+        await using var node = await RoutedNode.StartAsync("frr", [], """, "sourceAddress": "10.9.0.99" """);
+        await node.Node.RunIpAsync("link set lo up");
+        await using (var bird = new DaemonRouter(node.Node.Name, BgpDaemon.Bird))
+        {
+            await bird.StartAsync(BirdConfiguration, TestContext.Current.CancellationToken);
+            await node.WaitForRoutesAsync(true, "198.51.100.0");
+
+            await node.ReplaceSpeakerAsync("");
+            await node.Speaker.WriteLineAsync("routes 203.0.113.1/32");
+
+            await node.WaitForStatusAsync($"{HeldBack} 10.9.0.1 from 10.9.0.2");
+            var dropCount = await ((FrrRouter)node.Router).SumAsync(
+                "show bgp neighbors json", "connectionsDropped", TestContext.Current.CancellationToken);
+            Assert.Equal(0, dropCount);
+            await node.WaitForRoutesAsync(true, "198.51.100.0");
+        }
+
+        await node.Speaker.WaitForLineAsync(line => line.EndsWith("established", StringComparison.Ordinal));
+        await node.WaitForRoutesAsync(true, "203.0.113.1");
+    }
+
+    [Fact]
+    public async Task Speaker_that_connected_first_reports_the_attempts_of_BIRD()
+    {
+        await using var node = await RoutedNode.StartAsync("frr", []);
+        await node.Node.RunIpAsync("link set lo up");
+        await node.WaitForStatusAsync("Established");
+
+        await using var bird = new DaemonRouter(node.Node.Name, BgpDaemon.Bird);
+        await bird.StartAsync(BirdConfiguration, TestContext.Current.CancellationToken);
+
+        await node.Speaker.WaitForLineAsync("log Connections through router (10.9.0.1:179) may fail: another process "
+            + "on this node keeps connecting to 10.9.0.1 from 10.9.0.2");
+    }
+
+    /// <summary>Two further speaker processes act as the router and the other daemon.</summary>
+    [Theory]
+    [InlineData("2001:db8::1", "2001:db8::2", false)]
+    [InlineData("10.9.0.1", "10.9.0.2", true)]
+    public async Task Speaker_detects_a_session_on_a_custom_port_in_either_direction(
+        string routerAddress, string nodeAddress, bool routerInitiates)
+    {
+        static string CreatePeer(string address, int port, string routerId) =>
+            $$"""peer {"myASN": 64500, "peerASN": 64500, "peerAddress": "{{address}}", "peerPort": {{port}}, """
+            + $$""" "routerID": "{{routerId}}"}""";
+
+        await using var lan = await LabLan.CreateAsync();
+        await using var router = lan.Node.StartHost("bgp");
+        await using var otherDaemon = lan.Client.StartHost("bgp");
+        await using var speaker = lan.Client.StartHost("bgp");
+        await (routerInitiates ? otherDaemon.WriteLineAsync("listen 1790") : router.WriteLineAsync("listen 1179"));
+        await router.WriteLineAsync(CreatePeer(nodeAddress, 1790, "10.9.0.1"));
+        await otherDaemon.WriteLineAsync(CreatePeer(routerAddress, 1179, "10.9.0.2"));
+        await RoutedNode.WaitForStatusAsync(otherDaemon, "Established");
+
+        await speaker.WriteLineAsync(CreatePeer(routerAddress, 1179, "10.9.0.3"));
+
+        await RoutedNode.WaitForStatusAsync(speaker, $"{HeldBack} {routerAddress} from {nodeAddress}");
+        Assert.Equal(0, otherDaemon.CountLines("lost"));
     }
 
     /// <summary>

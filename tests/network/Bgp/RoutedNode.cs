@@ -219,10 +219,13 @@ internal sealed class RoutedNode : IAsyncDisposable
     }
 
     /// <summary>Kills the speaker and starts a new one with the given BGPPeer fields.</summary>
-    public async Task ReplaceSpeakerAsync(string spec)
+    /// <param name="commands">The commands to send before the BGPPeer.</param>
+    public async Task ReplaceSpeakerAsync(string spec, params string[] commands)
     {
         await Speaker.DisposeAsync();
         Speaker = lan.Client.StartHost("bgp");
+        foreach (var command in commands)
+            await Speaker.WriteLineAsync(command);
         await ConfigurePeerAsync(spec);
     }
 

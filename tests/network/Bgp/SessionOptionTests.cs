@@ -39,7 +39,7 @@ public sealed class SessionOptionTests
         node.Annotate("source-interface", "lo");
         await node.ReplaceSpeakerAsync("");
         Assert.Contains(
-            "is not available on this node", await node.WaitForStatusAsync("Active"), StringComparison.Ordinal);
+            "interface lo has no IPv4 address", await node.WaitForStatusAsync("Active"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -102,6 +102,28 @@ public sealed class SessionOptionTests
         Assert.Equal(0, secondSpeaker.CountLines("lost"));
         await firstSpeaker.WriteLineAsync($"follow {CreatePeerSpec(2, FormatPasswordField("newer"))}");
         await firstSpeaker.WaitForLineAsync(line => line.Contains("lost", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Speaker_that_restarts_from_a_snapshot_leaves_newer_routes_on_the_router_until_it_has_synced()
+    {
+        const string Spec = """, "enableGracefulRestart": true""";
+        await using var node = await RoutedNode.StartAsync("frr", [], Spec);
+        await node.Speaker.WriteLineAsync("routes 198.51.100.2/32");
+        await node.WaitForRoutesAsync(true, "198.51.100.2");
+        await node.Speaker.WriteLineAsync("restart");
+        await node.Speaker.StopAsync();
+
+        await node.ReplaceSpeakerAsync(Spec, "snapshot true");
+        foreach (var route in new[] { "198.51.100.3", "198.51.100.4" })
+        {
+            await node.Speaker.WriteLineAsync($"routes {route}/32");
+            await node.WaitForRoutesAsync(true, route, "198.51.100.2");
+        }
+
+        await node.Speaker.WriteLineAsync("snapshot false");
+        await node.Speaker.WriteLineAsync("routes 198.51.100.4/32");
+        await node.WaitForRoutesAsync(false, "198.51.100.2");
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Api.Views;
 using Clarion.Bgp.Messages;
 using Clarion.Model.Communities;
@@ -23,6 +24,8 @@ namespace Clarion.LabHost;
 /// Input                      Effect or response
 /// annotate NAME VALUE        Sets a BGPPeer annotation. Send it before "peer".
 /// listen PORT                Accepts incoming connections. Send it before "peer".
+/// internal IP ...            Sets the Node's InternalIPs. Send it before "peer".
+/// snapshot true|false        Marks routes as coming from a saved snapshot. Send it before "routes".
 /// peer SPEC                  Starts or restarts the session from a BGPPeer spec in JSON.
 /// follow SPEC                Applies the settings that can change while the session is up.
 /// communities COMMUNITY ...  Adds communities. Send it before "routes".
@@ -44,6 +47,8 @@ internal static class BgpCommand
     private static DesiredSession? desired;
     private static PeerSession? session;
     private static PeerListener? listener;
+    private static Node? node;
+    private static bool isFromSnapshot;
     private static readonly RoutingLoopDetector loopDetector = new();
     private static ImmutableDictionary<string, string> annotations = ImmutableDictionary<string, string>.Empty;
 
@@ -78,6 +83,12 @@ internal static class BgpCommand
         {
             case "listen":
                 listener = new PeerListener(int.Parse(arguments, null), null, TimeProvider.System, logger);
+                break;
+            case "internal":
+                node = CreateNode(tokens);
+                break;
+            case "snapshot":
+                isFromSnapshot = bool.Parse(arguments);
                 break;
             case "annotate":
                 annotations = annotations.SetItem(tokens[0], tokens[1]);
@@ -136,18 +147,34 @@ internal static class BgpCommand
     private static void StartSession(Peer peer, BfdThread bfd, ILogger logger)
     {
         desired = new DesiredSession(
-            peer, (uint?)peer.RouterId?.Value ?? 0x0a090002, ImmutableDictionary<Prefix, RoutePolicy>.Empty);
+            peer, (uint?)peer.RouterId?.Value ?? 0x0a090002, ImmutableDictionary<Prefix, RoutePolicy>.Empty)
+        {
+            IsFromSnapshot = isFromSnapshot,
+        };
+        var loop = new PeerLoop(desired, bfd, TimeProvider.System, logger)
+        {
+            Listener = listener,
+            ReadAddresses = () => LocalAddressReader.Read(node),
+        };
         session = new PeerSession(
-            new PeerLoop(desired, bfd, TimeProvider.System, logger) { Listener = listener }, true,
-            session is null ? TimeSpan.Zero : PeerSession.ReplacementDelay, TimeProvider.System, logger);
+            loop, true, session is null ? TimeSpan.Zero : PeerSession.ReplacementDelay, TimeProvider.System, logger);
     }
+
+    private static Node CreateNode(string[] internalIps) => new()
+    {
+        Status = new NodeStatus(
+            Addresses: [.. internalIps.Select(ip => new NodeAddress { Type = NodeAddress.InternalIP, Address = ip })]),
+    };
 
     private static IEnumerable<Prefix> ParsePrefixes(string[] tokens) =>
         tokens.Select(token => Prefix.TryParse(token, out var prefix) ? prefix : default);
 
     private static void Advertise(IEnumerable<Prefix> prefixes)
     {
-        desired = desired! with { Routes = prefixes.ToDictionary(prefix => prefix, _ => policy) };
+        desired = desired! with
+        {
+            Routes = prefixes.ToDictionary(prefix => prefix, _ => policy), IsFromSnapshot = isFromSnapshot,
+        };
         session!.Loop.SetDesired(desired);
     }
 

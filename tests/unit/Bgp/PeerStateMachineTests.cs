@@ -46,6 +46,24 @@ public sealed class PeerStateMachineTests
     }
 
     [Fact]
+    public void Session_that_is_held_back_makes_no_attempt_until_it_is_released()
+    {
+        var machine = new PeerStateMachine(NodeSettings, isRestarting: false, 1, Instant.Zero);
+        var outbox = new Outbox<PeerOutput>();
+        machine.OnDeadline(Instant.Zero, outbox);
+        outbox.Clear();
+
+        machine.Handle(new PeerInput.HoldBack(true), Instant.Zero, outbox);
+        Assert.Equal(PeerState.Idle, machine.State);
+        Assert.Null(machine.NextDeadline);
+
+        var later = Instant.Zero + TimeSpan.FromHours(1);
+        machine.Handle(new PeerInput.HoldBack(false), later, outbox);
+        machine.OnDeadline(later, outbox);
+        Assert.IsType<PeerOutput.Connect>(Assert.Single(outbox.Items.ToArray()));
+    }
+
+    [Fact]
     public void Router_keeps_routes_until_they_are_withdrawn()
     {
         var link = new SimulatedBgpLink(NodeSettings, RouterSettings);

@@ -1,6 +1,7 @@
 using Clarion.Model.Advertisements;
 using Clarion.Model.Communities;
 using Clarion.Model.Peers;
+using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Bgp;
@@ -71,6 +72,68 @@ public sealed class NodeRoutesTests
             Observed(Service("two", "10.0.0.2")), Endpoints("two", "a"));
         var (prefix, policy) = Assert.Single(GetRoutes("a").GetRoutes("tor"));
         Assert.Equal("10.0.0.0/24 1:1 2:2, 200", $"{prefix} {policy.Communities}, {policy.LocalPref}");
+    }
+
+    [Fact]
+    public void Aggregated_Local_Service_also_has_host_routes_from_the_nodes_with_its_pods()
+    {
+        var aggregate = new BgpRule("a")
+        {
+            AggregationLength = 24, AggregationLengthV6 = 126, Communities = ParseCommunity("1:1"), IsWeighted = true,
+        };
+        Handle(
+            BgpConfiguration with { BgpRules = [aggregate] },
+            Observed(Service("local", "10.0.0.1", "fd00::5") with { TrafficPolicy = TrafficPolicy.Local }),
+            Endpoints("local", "a"), Observed(Service("other", "10.0.0.2", "fd00::6")), Endpoints("other", "a"));
+
+        Assert.Equal("tor 10.0.0.0/24, tor 10.0.0.1/32, tor fd00::4/126, tor fd00::5/128", FormatRoutes("a"));
+        Assert.Equal("tor 10.0.0.0/24, tor fd00::4/126", FormatRoutes("b"));
+        Assert.All(GetRoutes("a").GetRoutes("tor"), route =>
+        {
+            Assert.Equal("1:1", route.Value.Communities.ToString());
+            Assert.Equal(route.Key.Length is 32 or 128 ? 1 : null, route.Value.Weight);
+        });
+    }
+
+    [Fact]
+    public void Host_route_of_another_advertisement_does_not_get_the_communities_of_the_aggregate()
+    {
+        Handle(
+            BgpConfiguration with
+            {
+                BgpRules =
+                [
+                    new BgpRule("upstream") { AggregationLength = 24, Communities = ParseCommunity("1:1") },
+                    new BgpRule("site") { Communities = ParseCommunity("2:2") },
+                ],
+            },
+            Observed(Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("web", "a"));
+        var hostRoute = GetRoutes("a").GetRoutes("tor").Single(route => route.Key.Length == 32);
+        Assert.Equal("2:2", hostRoute.Value.Communities.ToString());
+    }
+
+    [Fact]
+    public void Each_node_takes_its_session_settings_from_its_own_annotations()
+    {
+        const string Name = "clarion-lb.dev/router";
+        PlacementInput Annotate(string node, string value) =>
+            Observed(Node(node) with { Annotations = LabelSet.From([KeyValuePair.Create(Name, value)]) });
+
+        var peer = CreatePeer("tor") with
+        {
+            IsDualStack = false, NodeSources = NodeSettingSources.None with { PeerAddress = Name },
+        };
+        Handle(
+            BgpConfiguration with { Peers = [peer] }, Annotate("a", "fd89::1"), Annotate("b", "rack-2"),
+            Observed(Service("web", "fd00::1")), Endpoints("web", "a"));
+
+        Assert.Equal("fd89::1", Assert.Single(GetRoutes("a").Peers).Address.ToString());
+        Assert.Equal("tor fd00::1/128", FormatRoutes("a"));
+        Assert.Empty(GetRoutes("b").Peers);
+        Assert.Contains("\"rack-2\"", Assert.Single(GetRoutes("b").UnresolvedPeers).Error, StringComparison.Ordinal);
+
+        Handle(BgpConfiguration with { Peers = [peer] }, Annotate("b", "fd89:2::1"));
+        Assert.Equal("tor fd00::1/128", FormatRoutes("b"));
     }
 
     [Theory]

@@ -79,6 +79,7 @@ internal static class BgpNeighborsCommand
         new Fact("Warning", "warning", ((Cell)session.Warning).WithTone(Tone.Warning)),
         new Fact("Router", "remote", FormatEndpoint(session.Remote ?? new BgpEndView() { Address = session.Address })),
         new Fact("Node", "local", FormatEndpoint(session.Local)),
+        new Fact("Next hops", "nextHops", FormatNextHops(session.NextHops)),
         new Fact("Timers", "timers", FormatTimers(session)),
         new Fact("Capabilities", "capabilities", Cell.FromList(session.Families.Concat(session.Capabilities))),
         new Fact("Graceful restart", "restartTimeSeconds", session.RestartTimeSeconds is { } restartTime
@@ -89,6 +90,15 @@ internal static class BgpNeighborsCommand
         new Fact("BFD", "bfd", FormatBfd(session)),
         new Fact("MD5 password", "hasPassword", session.HasPassword),
     ];
+
+    private static Cell FormatNextHops(IReadOnlyDictionary<string, string>? nextHops)
+    {
+        if (nextHops is not { Count: > 0 })
+            return Cell.None;
+        return new Cell(
+            string.Join(", ", nextHops.Select(nextHop => $"{nextHop.Value} for {nextHop.Key}")),
+            new JsonObject(nextHops.Select(nextHop => KeyValuePair.Create(nextHop.Key, (JsonNode?)nextHop.Value))));
+    }
 
     private static Cell FormatTimers(BgpSessionView session)
     {

@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Bfd;
 using Clarion.Bgp.Session;
 using Clarion.Linux.Links;
@@ -12,6 +13,13 @@ namespace Clarion.Speaker.Bfd;
 /// </summary>
 internal sealed class BfdBinding(BfdThread thread)
 {
+    /// <summary>
+    /// How long BFD may take to come up before that is reported. The handshake takes up to three seconds, because a
+    /// session that is down sends one packet per second (RFC 5880, section 6.8.3).
+    /// </summary>
+    private static readonly TimeSpan StartupGracePeriod = TimeSpan.FromSeconds(8);
+
+    private Instant lastUpOrStart;
     private (BfdParameters Parameters, SessionAddresses Addresses)? current;
     private BfdSessionHandle? handle;
 
@@ -28,8 +36,11 @@ internal sealed class BfdBinding(BfdThread thread)
     /// <param name="session">The parameters of the BGP session, or null if none is established.</param>
     /// <param name="sessionAddresses">The local and peer addresses of the BGP session.</param>
     /// <param name="onStateChanged">Called on the BFD thread when the BFD state changes. It must not block.</param>
-    public void Update(Peer peer, SessionParameters? session, SessionAddresses? sessionAddresses, Action onStateChanged)
+    public void Update(
+        Peer peer, SessionParameters? session, SessionAddresses? sessionAddresses, Action onStateChanged, Instant now)
     {
+        if (State == BfdState.Up)
+            lastUpOrStart = now;
         (BfdParameters Parameters, SessionAddresses Addresses)? next = null;
         if (session is not null && peer.Bfd is { } configured && sessionAddresses is not null)
             next = (configured, sessionAddresses);
@@ -57,6 +68,35 @@ internal sealed class BfdBinding(BfdThread thread)
         };
         var target = new BfdTarget(addresses.Local, addresses.Peer, peer.Interface, peer.Vrf, (byte)maxHops, settings);
         handle = thread.StartSession(target, Statistics, onStateChanged);
+        lastUpOrStart = now;
+    }
+
+    /// <summary>Returns the BFD settings that are not in effect on an established BGP session.</summary>
+    public IEnumerable<SessionProblem> GetProblems(Peer peer, Instant now)
+    {
+        if (peer is { BfdProfile: { } profile, Bfd: null })
+        {
+            yield return new SessionProblem(BgpProblemKind.BfdNotUp,
+                $"BFD is not running, because BFDProfile \"{profile}\" is missing or invalid; create or correct it");
+        }
+
+        if (handle is null)
+            yield break;
+        if (handle.State != BfdState.Up && now - lastUpOrStart >= StartupGracePeriod)
+        {
+            yield return new SessionProblem(BgpProblemKind.BfdNotUp,
+                $"BFD is configured and has not come up, so failover takes the full hold time; {GetFix(handle)}");
+        }
+
+        // The configuration check covers the peers that are known in advance not to support echo mode.
+        var isEchoDropped = current?.Parameters.EchoInterval > handle.Target.Settings.EchoInterval;
+        var isKnownInAdvance = !peer.IsGateway && (peer.IsMultihop || peer.Address.Family != IpFamily.IPv4);
+        if (isEchoDropped && !isKnownInAdvance)
+        {
+            yield return new SessionProblem(BgpProblemKind.SettingWithoutEffect,
+                $"echoMode has no effect, because {handle.Target.Peer} is not a directly connected IPv4 peer; use a "
+                    + "BFDProfile without echoMode");
+        }
     }
 
     public void Stop()
@@ -64,5 +104,16 @@ internal sealed class BfdBinding(BfdThread thread)
         handle?.Dispose();
         handle = null;
         current = null;
+    }
+
+    private static string GetFix(BfdSessionHandle session)
+    {
+        var port = session.Target.ReceiveEndpoint.Port;
+        if (session.SocketFailure is { } failure)
+            return $"make UDP port {port} of {session.Target.Local} available to the speaker ({failure})";
+        var mode = session.Target.IsMultihop ? "multihop" : "single-hop";
+        var passiveHint = session.Target.Settings.IsPassive ? " without passive mode" : "";
+        return $"enable {mode} BFD{passiveHint} for this neighbor on the router, and allow UDP port {port} in both "
+            + "directions";
     }
 }

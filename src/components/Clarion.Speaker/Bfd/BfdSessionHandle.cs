@@ -40,6 +40,7 @@ internal sealed class BfdSessionHandle(
 {
     private int state = (int)BfdState.Down;
     private bool hasFailed;
+    private string? socketFailure;
 
     public BfdTarget Target => target;
 
@@ -55,6 +56,13 @@ internal sealed class BfdSessionHandle(
     /// (RFC 5882, section 4.2).
     /// </summary>
     public bool HasFailed => Volatile.Read(ref hasFailed);
+
+    /// <summary>The reason why the session has no sockets, or null if it has them. Any thread may read it.</summary>
+    public string? SocketFailure
+    {
+        get => Volatile.Read(ref socketFailure);
+        set => Volatile.Write(ref socketFailure, value);
+    }
 
     /// <summary>The state machine. Only the BFD thread accesses it.</summary>
     public BfdSession? Session { get; set; }

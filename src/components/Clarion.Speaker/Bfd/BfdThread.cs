@@ -190,7 +190,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
             }
             else
             {
-                LogSocketFailure(receiverFailure);
+                OnSocketFailure(handle, receiverFailure);
                 continue;
             }
 
@@ -198,9 +198,14 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
             if (DatagramSocket.TryOpen(
                 target.Local, (ushort)lastSourcePort, maxHops, target.Interface ?? target.Vrf, out var socket,
                 out var failure))
+            {
                 handle.Socket = socket;
+                handle.SocketFailure = null;
+            }
             else
-                LogSocketFailure(failure);
+            {
+                OnSocketFailure(handle, failure);
+            }
         }
 
         poller.Watch([.. receivers.Values]);
@@ -242,8 +247,9 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
         outbox.Clear();
     }
 
-    private void LogSocketFailure(LinuxFailure failure)
+    private void OnSocketFailure(BfdSessionHandle handle, LinuxFailure failure)
     {
+        handle.SocketFailure = $"{failure.Operation}: {failure.Errno}";
         if (failure != lastFailure)
             Log.BfdSocketFailed(logger, failure);
         lastFailure = failure;

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Api.Reports;
 using Clarion.Api.Views;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Lifecycle;
@@ -40,6 +41,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     private readonly SessionEventReporter sessionReporter;
     private readonly UnservedPortFilter? unservedPortFilter;
     private readonly RoutingLoopDetector? loopDetector;
+    private readonly SnapshotTracker snapshot;
     private NodePlan? plan;
     private bool isStopping;
     private NodeRoutes routes = NodeRoutes.None;
@@ -63,6 +65,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
             unservedPortFilter = new UnservedPortFilter(logger);
         else
             loopDetector = new RoutingLoopDetector();
+        snapshot = new SnapshotTracker([informers.Services, informers.EndpointSlices, .. informers.Configuration.All]);
         signal = new LoopSignal(time);
         statusReporter = new BgpStatusReporter(
             informers, events,
@@ -96,11 +99,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
 
     public SpeakerView View => BgpViewBuilder.Build(Statuses);
 
-    public ImmutableArray<PeerStatus> Statuses =>
-    [
-        .. sessions.Statuses.Select(peer => peer.State != PeerState.Established ? peer
-            : peer with { Warning = peer.Warning ?? loopDetector?.Warning }),
-    ];
+    public ImmutableArray<PeerStatus> Statuses => [.. sessions.Statuses.Select(AddRoutingLoop)];
 
     /// <summary>See <see cref="PeerSessionManager.ValidationErrors"/>.</summary>
     public IEnumerable<ValidationError> ValidationErrors => sessions.ValidationErrors;
@@ -128,6 +127,11 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         signal.Dispose();
         statusReporter.Dispose();
     }
+
+    private PeerStatus AddRoutingLoop(PeerStatus peer) =>
+        peer.State == PeerState.Established && loopDetector?.Warning is { } warning
+            ? peer with { Problems = peer.Problems.Add(new SessionProblem(BgpProblemKind.RoutingLoop, warning)) }
+            : peer;
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -159,6 +163,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
                     hasChanged = true;
                 }
 
+                hasChanged |= plannedState is not null && snapshot.Update(now);
                 if (hasChanged && routes.Peers.Any())
                 {
                     nodeLock ??= NodeLock.TryAcquire(options.Namespace);
@@ -175,7 +180,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
 
                 if (hasChanged)
                 {
-                    await sessions.UpdateAsync(routes);
+                    await sessions.UpdateAsync(routes, snapshot.IsFromSnapshot);
                     statusReporter.SetRoutes(routes);
                 }
 

@@ -16,9 +16,9 @@ internal static class BgpViewBuilder
         Address = peer.Address,
         State = peer.State.ToString(),
         Since = peer.Since,
-        Local = ToEndView(peer.Parameters is null ? null : peer.Addresses?.Local, peer.Local.Asn, peer.Local.RouterId),
+        Local = ToEndView(peer.Parameters is null ? null : peer.Endpoints?.Local, peer.Local.Asn, peer.Local.RouterId),
         Remote = peer.Parameters is { } remote
-            ? ToEndView(peer.Addresses?.Peer, remote.PeerAsn, remote.PeerRouterId)
+            ? ToEndView(peer.Endpoints?.Peer, remote.PeerAsn, remote.PeerRouterId)
             : null,
         HoldTimeSeconds = (int?)peer.Parameters?.HoldTime.TotalSeconds,
         KeepaliveTimeSeconds = (int?)peer.Parameters?.KeepaliveTime.TotalSeconds,
@@ -34,7 +34,9 @@ internal static class BgpViewBuilder
         BfdDetectionMillis = peer.Bfd is null ? null : (int)peer.BfdStatistics!.DetectionTime.TotalMilliseconds,
         HasPassword = peer.HasPassword,
         LastError = peer.LastError,
-        Warning = peer.Warning,
+        NextHops = peer.NextHops.OrderBy(nextHop => nextHop.Key)
+            .ToDictionary(nextHop => nextHop.Key.ToString(), nextHop => nextHop.Value.ToString()),
+        Warning = peer.Impairments.FirstOrDefault()?.Detail,
     };
 
     private static BgpEndView ToEndView(IpAddress? address, Asn asn, uint routerId) => new()

@@ -17,7 +17,7 @@ internal static class ConnectionErrors
         SocketError.HostUnreachable => "the peer is unreachable; check peerAddress and that the peer is running",
         SocketError.NetworkUnreachable => "this node has no route to the peer; check peerAddress or add a route",
         SocketError.AddressNotAvailable =>
-            "the address selected by sourceAddress or source-interface is not available on this node",
+            "the source address is not available on this node; add it to an interface, or correct sourceAddress",
         SocketError.AccessDenied =>
             "a firewall on this node blocks the connection, or the NET_RAW capability is missing",
         _ => exception.Message,

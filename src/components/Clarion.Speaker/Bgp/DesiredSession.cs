@@ -11,6 +11,11 @@ namespace Clarion.Speaker.Bgp;
 /// <param name="Routes">All routes to advertise to the peer.</param>
 internal sealed record DesiredSession(Peer Peer, uint RouterId, IReadOnlyDictionary<Prefix, RoutePolicy> Routes)
 {
+    /// <summary>
+    /// Whether the routes come from a saved snapshot of the cluster, which may lack the most recent Services.
+    /// </summary>
+    public bool IsFromSnapshot { get; init; }
+
     public PeerSettings Settings => new(Peer.LocalAsn, RouterId)
     {
         PeerAs = new(Peer.PeerAsn, Peer.IsInternal),

@@ -47,7 +47,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     /// <summary>The local address of the connection.</summary>
     public IpAddress Local { get; } = IpAddress.From(((IPEndPoint)socket.LocalEndPoint!).Address);
 
-    public IpAddress Peer => target.Address;
+    public TcpTarget Target => target;
 
     /// <summary>Whether the last send has not succeeded yet, typically because the peer is not reading.</summary>
     public bool IsBlocked => sendTask is { IsCompletedSuccessfully: false };

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Sockets;
+using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
 using Clarion.Linux.Streams;
 using Clarion.Model.Peers;
@@ -11,8 +13,10 @@ namespace Clarion.Speaker.Bgp;
 /// session's loop owns the connector.
 /// </summary>
 /// <param name="listener">The listener for incoming connections, or null if the speaker does not listen.</param>
+/// <param name="readAddresses">Reads the node's current addresses.</param>
 /// <param name="notify">Wakes the owner. It is called on any thread and must not block.</param>
-internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action notify) : IDisposable
+internal sealed class PeerConnector(
+    Peer peer, PeerListener? listener, Func<LocalAddresses> readAddresses, Action notify) : IDisposable
 {
     /// <summary>The maximum number of accepted connections that may wait for the session's loop.</summary>
     private const int MaxPendingConnections = 4;
@@ -23,7 +27,13 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
     private TcpTarget? target;
     private ConnectionAttempt? attempt;
     private bool needsAttempt;
+    private string? sourceError;
     private int lastConnectionId;
+
+    public OtherDaemonGuard Guard { get; } = new();
+
+    /// <summary>The source and peer address of the last connection attempt, or null before the first one.</summary>
+    public (IpAddress Source, IpAddress Peer)? LastAttempt { get; private set; }
 
     /// <summary>The time when <see cref="Poll"/> is next due, or null if the peer has a fixed address.</summary>
     public Instant? NextPoll => discovery?.NextPoll;
@@ -41,15 +51,16 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
         target = peerAddress is { } address ? desired.CreateTcpTarget(address) : null;
         if (target is not null)
             listener?.Register(target, Accept);
-        StartPendingAttempt();
+        Guard.Poll(now);
+        StartPendingAttempt(now);
     }
 
     /// <summary>Cancels any attempt in progress and starts a new one as soon as the peer's address is known.</summary>
-    public void Connect()
+    public void Connect(Instant now)
     {
         CancelAttempt();
         needsAttempt = true;
-        StartPendingAttempt();
+        StartPendingAttempt(now);
     }
 
     public void CancelAttempt()
@@ -57,6 +68,7 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
         attempt?.Dispose();
         attempt = null;
         needsAttempt = false;
+        sourceError = null;
     }
 
     /// <summary>
@@ -73,6 +85,10 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
             machine.Handle(new PeerInput.Connected(lastConnectionId, isIncoming), now, outbox);
         }
 
+        machine.Handle(new PeerInput.HoldBack(Guard.IsHeldBack), now, outbox);
+        if (sourceError is not null)
+            machine.Handle(new PeerInput.ConnectFailed(sourceError), now, outbox);
+        sourceError = null;
         if (attempt is { IsCompleted: true } completed)
         {
             attempt = null;
@@ -84,6 +100,12 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
 
         while (target is not null && incomingSockets.TryDequeue(out var socket))
         {
+            if (!Guard.AllowIncoming(target, IpAddress.From(((IPEndPoint)socket.LocalEndPoint!).Address)))
+            {
+                socket.Dispose();
+                continue;
+            }
+
             // The listener may have accepted the connection before the peer's TCP MD5 key was installed.
             BgpSocketOptions.Apply(socket, target);
             Add(socket, target, true);
@@ -95,6 +117,7 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
         CancelAttempt();
         listener?.Unregister(Accept);
         discovery?.Dispose();
+        Guard.Dispose();
         while (incomingSockets.TryDequeue(out var socket))
             socket.Dispose();
     }
@@ -106,12 +129,42 @@ internal sealed class PeerConnector(Peer peer, PeerListener? listener, Action no
         return peer.IsGateway ? new DefaultGatewayDiscovery(interfaceName) : new RouterDiscovery(interfaceName);
     }
 
-    private void StartPendingAttempt()
+    private void StartPendingAttempt(Instant now)
     {
         if (!needsAttempt || target is null)
             return;
-        attempt = new ConnectionAttempt(target, notify);
         needsAttempt = false;
+        var source = SelectSource(target);
+        if (source is { } address)
+        {
+            LastAttempt = (address, target.Address);
+            if (!Guard.AllowOutgoing(target, address, now))
+            {
+                notify();
+                return;
+            }
+        }
+        else if (target.SourceInterface is { } name)
+        {
+            sourceError = $"interface {name} has no {target.Address.Family} address; add one, or correct the "
+                + "BGPPeer's source-interface";
+            notify();
+            return;
+        }
+
+        attempt = new ConnectionAttempt(target with { Source = source }, notify);
+    }
+
+    /// <summary>Returns the source address for an outgoing connection, or null if there is none.</summary>
+    private IpAddress? SelectSource(TcpTarget remote)
+    {
+        if (remote.SourceInterface is { } name)
+            return readAddresses().SelectSource(name, remote.Address);
+        if (remote.Source is not null)
+            return remote.Source;
+        return TcpConnector.FindDefaultSource(remote) is { } kernelChoice
+            ? readAddresses().SelectSource(kernelChoice, remote.Address)
+            : null;
     }
 
     /// <summary>Queues an incoming connection from the peer. Any thread may call this method.</summary>

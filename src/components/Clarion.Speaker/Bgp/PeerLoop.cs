@@ -1,4 +1,6 @@
+using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
+using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Loops;
 using Clarion.Placement.Bgp;
@@ -26,12 +28,16 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     private PeerConnector? connector;
     private DesiredSession desired = initialDesired;
     private PeerStatus status = PeerStatus.Create(initialDesired.Peer, PeerState.Idle);
-    private IReadOnlyDictionary<Prefix, RoutePolicy>? appliedRoutes;
+    private (IReadOnlyDictionary<Prefix, RoutePolicy> Routes, bool AreComplete)? appliedRoutes;
+    private bool mayPeerRetainRoutes;
     private SessionAddresses? addresses;
     private string? returnPathWarning;
 
     /// <summary>The listener for incoming connections, or null if the speaker does not listen.</summary>
     public PeerListener? Listener { get; init; }
+
+    /// <summary>Reads the node's current addresses. The default knows no InternalIP.</summary>
+    public Func<LocalAddresses> ReadAddresses { get; init; } = () => LocalAddressReader.Read(null);
 
     /// <summary>The current session status. Any thread may read it.</summary>
     public PeerStatus Status => Volatile.Read(ref status);
@@ -57,7 +63,8 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         var machine = new PeerStateMachine(
             Desired.Settings, isRestarting, (ulong)(time.GetTimestamp() ^ Desired.Peer.Address.GetHashCode()),
             Instant.Now(time));
-        connector = new PeerConnector(Desired.Peer, Listener, signal.Set);
+        connector = new PeerConnector(Desired.Peer, Listener, ReadAddresses, signal.Set);
+        mayPeerRetainRoutes = isRestarting;
         try
         {
             while (!cancellationToken.IsCancellationRequested)
@@ -91,10 +98,8 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
 
     private Instant? GetNextDeadline(PeerStateMachine machine)
     {
-        var next = machine.NextDeadline;
-        if (machine.Parameters is not null)
-            next = Instant.Earliest(next, addresses?.NextPoll);
-        next = Instant.Earliest(next, connector!.NextPoll);
+        // The slower polls need no deadline, because the signal wakes the loop once per second.
+        var next = Instant.Earliest(machine.NextDeadline, connector!.NextPoll);
         foreach (var connection in connections)
             next = Instant.Earliest(next, connection.NextDeadline);
         return next;
@@ -129,11 +134,13 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         // Keep BFD running until the connection has closed. If BFD stopped first, the router would drop the routes of a
         // restarting speaker.
         if (machine.Parameters is not null || connections.Count == 0)
-            bfdBinding.Update(Desired.Peer, machine.Parameters, addresses, signal.Set);
+            bfdBinding.Update(Desired.Peer, machine.Parameters, addresses, signal.Set, now);
+        if (machine.Parameters is null)
+            connector.Guard.OnClosed();
         // Check again, because an operator may have corrected rp_filter.
         if (returnPathWarning is not null && addresses is not null)
             returnPathWarning = ReturnPathCheck.GetWarning(addresses.Local);
-        PublishStatus(machine);
+        PublishStatus(machine, now);
     }
 
     private void ExecuteOutputs(PeerStateMachine machine, Instant now)
@@ -143,7 +150,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             switch (output)
             {
                 case PeerOutput.Connect:
-                    connector!.Connect();
+                    connector!.Connect(now);
                     break;
                 case PeerOutput.CancelConnect:
                     connector!.CancelAttempt();
@@ -154,12 +161,8 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
                 case PeerOutput.Close { Connection: var id }:
                     FindConnection(id)?.Close(now);
                     break;
-                case PeerOutput.Established { Connection: var id }:
-                    var connection = FindConnection(id)!;
-                    addresses = new SessionAddresses(connection.Local, connection.Peer, Desired.Peer.IsDualStack);
-                    appliedRoutes = null;
-                    returnPathWarning = ReturnPathCheck.GetWarning(connection.Local);
-                    bfdBinding.Stop();
+                case PeerOutput.Established { Connection: var id, Parameters: var parameters }:
+                    OnEstablished(FindConnection(id)!, parameters);
                     break;
             }
         }
@@ -172,6 +175,15 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         }
     }
 
+    private void OnEstablished(PeerConnection connection, SessionParameters parameters)
+    {
+        addresses = new SessionAddresses(connection.Local, connection.Target.Address, parameters, ReadAddresses);
+        appliedRoutes = null;
+        returnPathWarning = ReturnPathCheck.GetWarning(connection.Local);
+        bfdBinding.Stop();
+        connector!.Guard.OnEstablished(connection.Target, connection.Local);
+    }
+
     /// <summary>
     /// Sends route updates only as fast as the peer reads them, so that intermediate changes are coalesced.
     /// </summary>
@@ -179,13 +191,15 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     {
         if (machine.Parameters is not { } session || addresses is null)
             return;
-        var desiredRoutes = Desired.Routes;
-        if (addresses.Poll(now) || !ReferenceEquals(desiredRoutes, appliedRoutes))
+        var current = Desired;
+        // The routes that the peer retains from the previous speaker may be newer than the snapshot.
+        var defersEndOfRib = current.IsFromSnapshot && mayPeerRetainRoutes && session.GracefulRestartTime is not null;
+        var next = (current.Routes, AreComplete: !defersEndOfRib);
+        if (addresses.Poll(current.Peer, now) || next != appliedRoutes)
         {
-            appliedRoutes = desiredRoutes;
-            machine.Handle(
-                new PeerInput.SetRoutes(addresses.BuildRoutes(desiredRoutes, session, machine.Settings.LocalAsn)), now,
-                outbox);
+            appliedRoutes = next;
+            var routes = addresses.BuildRoutes(next.Routes, machine.Settings.LocalAsn);
+            machine.Handle(new PeerInput.SetRoutes(routes, next.AreComplete), now, outbox);
         }
 
         var connection = FindConnection(machine.ConnectionId!.Value)!;
@@ -205,15 +219,15 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         }
     }
 
-    private void PublishStatus(PeerStateMachine machine)
+    private void PublishStatus(PeerStateMachine machine, Instant now)
     {
         var previous = status;
         var isUp = machine.State == PeerState.Established;
+        var holdBack = isUp ? null : connector!.Guard.HoldBackProblem;
         var next = PeerStatus.Create(Desired.Peer, machine.State) with
         {
             Since = machine.State == previous.State ? previous.Since : time.GetUtcNow(),
             Local = (machine.Settings.LocalAsn, machine.Settings.RouterId),
-            Addresses = addresses,
             Parameters = machine.Parameters,
             Messages = machine.Counts,
             AdvertisedRouteCount = machine.AdvertisedRouteCount,
@@ -221,11 +235,35 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             ReceivedRouteCount = machine.ReceivedRouteCount,
             Bfd = bfdBinding.State,
             BfdStatistics = bfdBinding.Statistics,
-            LastError = connector!.DiscoveryError ?? droppedSegments.Diagnose(isUp, machine.LastCloseReason?.Detail),
-            Warning = isUp ? addresses!.Warning ?? returnPathWarning : null,
+            Endpoints = isUp ? (addresses!.Local, addresses.Peer) : connector!.LastAttempt,
+            NextHops = isUp ? addresses!.NextHops : ImmutableDictionary<IpFamily, IpAddress>.Empty,
+            LastError = holdBack?.Detail ?? connector!.DiscoveryError
+                ?? droppedSegments.Diagnose(isUp, machine.LastCloseReason?.Detail),
+            Problems = [.. GetProblems(machine, holdBack, now).OrderBy(problem => problem.Kind)],
         };
         Volatile.Write(ref status, next);
         SessionLog.LogChanges(logger, previous, next);
+    }
+
+    private IEnumerable<SessionProblem> GetProblems(PeerStateMachine machine, SessionProblem? holdBack, Instant now)
+    {
+        if (machine.Parameters is not { } session)
+            return holdBack is null ? [] : [holdBack];
+        List<SessionProblem> problems =
+        [
+            .. addresses!.Problems, .. connector!.Guard.GetSessionProblems(),
+            .. bfdBinding.GetProblems(Desired.Peer, now),
+        ];
+        if (returnPathWarning is not null)
+            problems.Add(new SessionProblem(BgpProblemKind.ReversePathFilter, returnPathWarning, IpFamily.IPv4));
+        if (Desired.Peer.HasGracefulRestart && session.GracefulRestartTime is null)
+        {
+            problems.Add(new SessionProblem(BgpProblemKind.GracefulRestartNotNegotiated,
+                "enableGracefulRestart has no effect, because the peer did not negotiate graceful restart; enable it "
+                    + "on the router"));
+        }
+
+        return problems;
     }
 
     private PeerConnection? FindConnection(int id) => connections.Find(connection => connection.Id == id);

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Core;
+using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Lifecycle;
@@ -27,12 +28,14 @@ internal sealed class PeerSessionManager(
     private ImmutableDictionary<PeerConnectionKey, PeerSession> sessions =
         ImmutableDictionary<PeerConnectionKey, PeerSession>.Empty;
     private ImmutableArray<PeerStatus> missingPasswordStatuses = [];
+    private ImmutableArray<PeerStatus> unresolvedStatuses = [];
     private uint? routerId;
 
     /// <summary>The status of each session, sorted by peer name. Any thread may read it.</summary>
     public ImmutableArray<PeerStatus> Statuses =>
     [
-        .. Volatile.Read(ref sessions).Values.Select(session => session.Loop.Status).Concat(missingPasswordStatuses)
+        .. DuplicateSessions.Mark([.. Volatile.Read(ref sessions).Values.Select(session => session.Loop.Status)])
+            .Concat(missingPasswordStatuses).Concat(unresolvedStatuses)
             .OrderBy(status => status.Peer, StringComparer.Ordinal),
     ];
 
@@ -51,11 +54,16 @@ internal sealed class PeerSessionManager(
     public bool IsSuccessor { get; set; }
 
     /// <summary>Starts and stops sessions to match the planned peers, and gives each session its routes.</summary>
-    public async Task UpdateAsync(NodeRoutes routes)
+    /// <param name="isFromSnapshot">See <see cref="DesiredSession.IsFromSnapshot"/>.</param>
+    public async Task UpdateAsync(NodeRoutes routes, bool isFromSnapshot)
     {
+        ReportUnresolvedPeers(routes);
         var desired = routes.Peers.Select(ResolvePassword).OfType<Peer>().ToDictionary(
             peer => peer.ConnectionKey,
-            peer => new DesiredSession(peer, (uint?)peer.RouterId?.Value ?? RouterId, routes.GetRoutes(peer.Name)));
+            peer => new DesiredSession(peer, (uint?)peer.RouterId?.Value ?? RouterId, routes.GetRoutes(peer.Name))
+            {
+                IsFromSnapshot = isFromSnapshot,
+            });
         ReportMissingPasswords([.. routes.Peers.Where(peer => !desired.ContainsKey(peer.ConnectionKey))]);
         var obsoleteSessions = sessions.Where(session => !desired.TryGetValue(session.Key, out var desiredSession)
             || !desiredSession.CanReuseSession(session.Value.Loop.Desired)).ToList();
@@ -75,6 +83,7 @@ internal sealed class PeerSessionManager(
             var loop = new PeerLoop(desiredSession, bfd, time, logger)
             {
                 Listener = GetOrCreateListener(desiredSession.Peer.Vrf),
+                ReadAddresses = () => LocalAddressReader.Read(FindNode()),
             };
             // Only the first session with a peer counts as a restart, because only then can the peer still have routes
             // from a previous speaker.
@@ -148,9 +157,29 @@ internal sealed class PeerSessionManager(
             Log.NoSession(logger, status.Peer, status.Address, status.LastError!);
     }
 
+    private void ReportUnresolvedPeers(NodeRoutes routes)
+    {
+        var previous = unresolvedStatuses;
+        unresolvedStatuses =
+        [
+            .. routes.UnresolvedPeers.Select(entry => PeerStatus.Create(entry.Peer, PeerState.Idle) with
+            {
+                LastError = entry.Error,
+                Problems = [new SessionProblem(BgpProblemKind.NodeAnnotation, entry.Error)],
+            }),
+        ];
+        foreach (var status in unresolvedStatuses.Where(
+            status => !previous.Any(entry => entry.Peer == status.Peer && entry.LastError == status.LastError)))
+            Log.NoSession(logger, status.Peer, status.Address, status.LastError!);
+    }
+
+    /// <summary>Returns this node's Node object, or null if it is unknown. Any thread may call this method.</summary>
+    private Node? FindNode() =>
+        informers.Nodes.Store.TryGet(new Api.Meta.ObjectKey("", options.Node.Value), out var node) ? node : null;
+
     /// <summary>
-    /// The default BGP Identifier: the node's IPv4 address or, if it has none, a hash of the node name. The value is
-    /// cached for the lifetime of the process, because a change would reset all sessions.
+    /// The default BGP Identifier, which is preferably the node's InternalIP. The value is cached for the lifetime of
+    /// the process, because a change would reset all sessions.
     /// </summary>
     private uint RouterId
     {
@@ -158,11 +187,12 @@ internal sealed class PeerSessionManager(
         {
             if (routerId is { } cached)
                 return cached;
-            informers.Nodes.Store.TryGet(new Api.Meta.ObjectKey("", options.Node.Value), out var node);
-            var nodeAddress = HostAddressReader.GetAddresses(node).Where(address => address.Family == IpFamily.IPv4)
-                .Select(address => (uint?)address.Value).FirstOrDefault();
-            routerId = nodeAddress ?? (BinaryPrimitives.ReadUInt32BigEndian(
-                SHA256.HashData(Encoding.UTF8.GetBytes(options.Node.Value))) | 1);
+            var node = FindNode();
+            var localAddresses = LocalAddressReader.Read(node);
+            var candidates = LocalAddressReader.GetInternalIps(node).Concat(HostAddressReader.GetAddresses(node))
+                .Where(address => !localAddresses.IsUnstable(address));
+            var nameHash = SHA256.HashData(Encoding.UTF8.GetBytes(options.Node.Value));
+            routerId = RouterIds.Select(candidates, BinaryPrimitives.ReadUInt32BigEndian(nameHash));
             return routerId.Value;
         }
     }

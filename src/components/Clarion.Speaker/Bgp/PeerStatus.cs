@@ -11,6 +11,9 @@ namespace Clarion.Speaker.Bgp;
 /// <param name="Address">The peer's address and port or, for a discovered peer, the interface name.</param>
 internal sealed record PeerStatus(string Peer, string Address, PeerState State)
 {
+    /// <summary>The TCP port of the peer.</summary>
+    public int Port { get; init; }
+
     /// <summary>The VRF of the session, or an empty string for the default VRF.</summary>
     public string Vrf { get; init; } = "";
 
@@ -28,8 +31,14 @@ internal sealed record PeerStatus(string Peer, string Address, PeerState State)
     /// <summary>The negotiated parameters, or null if no session is established.</summary>
     public SessionParameters? Parameters { get; init; }
 
-    /// <summary>The addresses of the current or last session, or null before the first session.</summary>
-    public SessionAddresses? Addresses { get; init; }
+    /// <summary>
+    /// The addresses of the established session or else of the last connection attempt, or null if there was none.
+    /// </summary>
+    public (IpAddress Local, IpAddress Peer)? Endpoints { get; init; }
+
+    /// <summary>The next hop for the routes of each family. It is empty if no session is established.</summary>
+    public ImmutableDictionary<IpFamily, IpAddress> NextHops { get; init; } =
+        ImmutableDictionary<IpFamily, IpAddress>.Empty;
 
     /// <summary>The message counters, or null before the first connection attempt.</summary>
     public MessageCounts? Messages { get; init; }
@@ -50,15 +59,17 @@ internal sealed record PeerStatus(string Peer, string Address, PeerState State)
     /// <summary>The reason why the last session ended or the last connection attempt failed.</summary>
     public string? LastError { get; init; }
 
-    /// <summary>
-    /// The reason why client traffic may fail although the session is established, or null if none is known.
-    /// </summary>
-    public string? Warning { get; init; }
+    /// <summary>The observed problems, in order of root cause.</summary>
+    public ImmutableArray<SessionProblem> Problems { get; init; } = [];
+
+    /// <summary>The problems that exist although the session is established.</summary>
+    public ImmutableArray<SessionProblem> Impairments => State == PeerState.Established ? Problems : [];
 
     public static PeerStatus Create(Peer peer, PeerState state) =>
         new PeerStatus(
             peer.Name, peer.Interface ?? new IPEndPoint(peer.Address.ToIPAddress(), peer.Port).ToString(), state)
         {
+            Port = peer.Port,
             Vrf = peer.Vrf ?? "",
             Local = (peer.LocalAsn, 0),
             HasPassword = peer.Password is not null || peer.PasswordSecret is not null,

@@ -33,9 +33,8 @@ internal sealed class RoutingLoopDetector
         Warning = null;
         if (!isFirstPoll && expiredSinceLastPoll >= ExpiredPacketThreshold)
         {
-            Warning = $"{expiredSinceLastPoll} packets in one minute looped between this node and a router until their "
-                + "TTL expired. "
-                + "They may be addressed to ports that no Service uses; start the speakers with --drop-unserved";
+            Warning = "packets looped between this node and a router until their TTL expired, probably because they "
+                + "are addressed to ports that no Service uses; start the speakers with --drop-unserved";
         }
 
         previousCount = totalCount;

@@ -1,6 +1,8 @@
+using Clarion.Api.Reports;
+using Clarion.Api.Vocabulary;
 using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
-using Clarion.Linux.Links;
+using Clarion.Model.Peers;
 using Clarion.Placement.Bgp;
 
 namespace Clarion.Speaker.Bgp;
@@ -9,71 +11,69 @@ namespace Clarion.Speaker.Bgp;
 /// Holds the addresses of an established session and selects the next hop for the routes advertised over it.
 /// </summary>
 /// <param name="localAddress">The local address of the session.</param>
-/// <param name="peer">The address of the peer.</param>
-/// <param name="isDualStack">Whether routes of the other IP family are also advertised over this session.</param>
-internal sealed class SessionAddresses(IpAddress localAddress, IpAddress peer, bool isDualStack)
+/// <param name="peerAddress">The address of the peer.</param>
+/// <param name="readAddresses">Reads the node's current addresses.</param>
+internal sealed class SessionAddresses(
+    IpAddress localAddress, IpAddress peerAddress, SessionParameters parameters, Func<LocalAddresses> readAddresses)
 {
-    /// <summary>
-    /// How often to check the session's local interface for an address of the other IP family (IPv6 for an IPv4
-    /// session, and vice versa). That address may be assigned late or may change.
-    /// </summary>
+    /// <summary>How often to select the next hops again. Addresses may be assigned late, or may expire.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
 
-    private IpAddress? otherFamilyAddress;
+    private Instant nextPoll;
+    private NextHopOverride? appliedOverride;
+    private ImmutableArray<SessionProblem> nextHopProblems = [];
 
     public IpAddress Local => localAddress;
 
-    public IpAddress Peer => peer;
+    public IpAddress Peer => peerAddress;
 
-    /// <summary>The reason why some routes are not advertised, or null if all are.</summary>
-    public string? Warning { get; private set; }
+    /// <summary>The next hop for each negotiated family that has one.</summary>
+    public ImmutableDictionary<IpFamily, IpAddress> NextHops { get; private set; } =
+        ImmutableDictionary<IpFamily, IpAddress>.Empty;
 
-    /// <summary>The time when <see cref="Poll"/> is next due, or null if no polling is needed.</summary>
-    public Instant? NextPoll { get; private set; } = isDualStack ? Instant.Zero : null;
+    /// <summary>The problems that affect the routes of the last call to <see cref="BuildRoutes"/>.</summary>
+    public ImmutableArray<SessionProblem> Problems { get; private set; } = [];
 
-    /// <summary>Looks up the interface's address in the other IP family if a poll is due.</summary>
-    /// <returns>True if that address changed.</returns>
-    public bool Poll(Instant now)
+    /// <summary>Selects the next hops if a poll is due or the override has changed.</summary>
+    /// <returns>True if <see cref="BuildRoutes"/> must be called again.</returns>
+    public bool Poll(Peer peer, Instant now)
     {
-        if (!(NextPoll <= now))
+        if (now < nextPoll && peer.NextHop == appliedOverride)
             return false;
-        NextPoll = now + PollInterval;
-        var previous = otherFamilyAddress;
-        var addresses = AddressTable.Read();
-        var interfaceName = addresses.FirstOrDefault(entry => entry.Address == localAddress).Interface;
-        ImmutableArray<IpAddress> candidates =
-        [
-            .. addresses.Where(entry => entry.Interface == interfaceName && entry.Address.Family != localAddress.Family
-                && !entry.Address.IsLinkLocal && !entry.Address.IsLoopback).Select(entry => entry.Address).Order(),
-        ];
-        // Keep the current address while it exists, because an address that was added later may be a floating IP.
-        var isStillAssigned = otherFamilyAddress is { } current && candidates.Contains(current);
-        if (interfaceName is not null && !isStillAssigned)
-            otherFamilyAddress = candidates.IsEmpty ? null : candidates[0];
-        return otherFamilyAddress != previous;
+        nextPoll = now + PollInterval;
+        appliedOverride = peer.NextHop;
+        var addresses = readAddresses();
+        // Keep the next hops while the addresses cannot be read or the interface is being reconfigured.
+        if (!addresses.Contains(localAddress) && !NextHops.IsEmpty)
+            return false;
+        var previousNextHops = NextHops;
+        var previousProblems = nextHopProblems;
+        var nextHops = ImmutableDictionary.CreateBuilder<IpFamily, IpAddress>();
+        foreach (var family in parameters.Families)
+        {
+            if (SelectNextHop(family, peer, addresses) is { } nextHop)
+                nextHops[family] = nextHop;
+        }
+
+        NextHops = nextHops.ToImmutable();
+        var problems = Enum.GetValues<IpFamily>().Select(family => CheckNextHop(family, peer, addresses));
+        nextHopProblems = [.. problems.OfType<SessionProblem>()];
+        return NextHops.Count != previousNextHops.Count || NextHops.Except(previousNextHops).Any()
+            || !nextHopProblems.SequenceEqual(previousProblems);
     }
 
     /// <summary>Builds the path attributes of each route. Routes without a usable next hop are omitted.</summary>
     public Dictionary<Prefix, RouteAttributes> BuildRoutes(
-        IReadOnlyDictionary<Prefix, RoutePolicy> routes, SessionParameters parameters, Asn localAsn)
+        IReadOnlyDictionary<Prefix, RoutePolicy> routes, Asn localAsn)
     {
         var result = new Dictionary<Prefix, RouteAttributes>(routes.Count);
         var attributeCache = new Dictionary<(IpAddress, RoutePolicy), RouteAttributes>();
-        Warning = null;
+        var families = new HashSet<IpFamily>();
         foreach (var (prefix, policy) in routes)
         {
-            var family = prefix.Network.Family;
-            if (isDualStack && !parameters.Families.Contains(family))
-                Warning =
-                    $"the peer does not accept {family} routes; activate {family} unicast for this node on the router";
-            if (SelectNextHop(family, parameters) is not { } nextHop)
-            {
-                if (isDualStack)
-                    Warning ??= $"{family} routes are not advertised because the interface facing the peer has no "
-                        + $"{family} address; add one";
+            families.Add(prefix.Network.Family);
+            if (!NextHops.TryGetValue(prefix.Network.Family, out var nextHop))
                 continue;
-            }
-
             if (!attributeCache.TryGetValue((nextHop, policy), out var attributes))
             {
                 attributes = CreateAttributes(nextHop, policy, parameters, localAsn);
@@ -82,19 +82,79 @@ internal sealed class SessionAddresses(IpAddress localAddress, IpAddress peer, b
             result[prefix] = attributes;
         }
 
+        // A family without routes needs no next hop, so its problems are not reported.
+        Problems = nextHopProblems.RemoveAll(problem => !families.Contains(problem.Family!.Value));
+        if (attributeCache.Values.Any(attributes => !attributes.FitsInMessage))
+        {
+            Problems = Problems.Add(new SessionProblem(BgpProblemKind.AttributesTooLarge,
+                "routes whose communities do not fit in a 4,096-byte UPDATE message are not advertised; use fewer "
+                    + "communities"));
+        }
+
         return result;
     }
 
-    private IpAddress? SelectNextHop(IpFamily family, SessionParameters parameters)
+    private IpAddress? SelectNextHop(IpFamily family, Peer peer, LocalAddresses addresses)
     {
-        if (family == localAddress.Family)
+        IpAddress? current = NextHops.TryGetValue(family, out var inUse) ? inUse : null;
+        if (peer.NextHop?.GetAddress(family) is { } fixedAddress)
+            return fixedAddress;
+        if (peer.NextHop?.Interface is { } name && addresses.SelectOnInterface(name, family, current) is { } selected)
+            return selected;
+        var hasExplicitSource = peer.SourceAddress is not null || peer.SourceInterface is not null;
+        if (family == localAddress.Family && hasExplicitSource)
             return localAddress;
+        var nextHop = addresses.SelectNextHop(family, localAddress, peerAddress, current);
         // Prefer an IPv6 next hop for IPv4 routes on a link-local session, where the two sides may share no IPv4
         // subnet.
-        var canUseExtendedNextHop = family == IpFamily.IPv4 && parameters.HasExtendedNextHop;
-        return canUseExtendedNextHop && (localAddress.IsLinkLocal || otherFamilyAddress is null)
-            ? localAddress
-            : otherFamilyAddress;
+        var canUseExtendedNextHop =
+            family == IpFamily.IPv4 && localAddress.Family == IpFamily.IPv6 && parameters.HasExtendedNextHop;
+        return canUseExtendedNextHop && (localAddress.IsLinkLocal || nextHop is null)
+            ? SelectNextHop(IpFamily.IPv6, peer, addresses)
+            : nextHop;
+    }
+
+    private SessionProblem? CheckNextHop(IpFamily family, Peer peer, LocalAddresses addresses)
+    {
+        SessionProblem Create(BgpProblemKind kind, string detail) => new(kind, detail, family);
+
+        if (!parameters.Families.Contains(family))
+        {
+            return Create(BgpProblemKind.FamilyNotNegotiated,
+                $"the peer does not accept {family} routes; activate {family} unicast for this node on the router");
+        }
+
+        if (!NextHops.TryGetValue(family, out var nextHop))
+        {
+            return Create(BgpProblemKind.NoNextHop,
+                $"{family} routes are not advertised because the interface facing the peer has no {family} address "
+                    + $"that is neither deprecated, temporary nor floating; add one, or set {Annotations.NextHop}");
+        }
+
+        var isSingleHop = !parameters.IsInternal && !peer.IsMultihop && !peerAddress.IsLinkLocal
+            && addresses.IsOnLink(peerAddress, localAddress);
+        if (isSingleHop && nextHop != localAddress && !addresses.IsOnLink(nextHop, localAddress))
+        {
+            return Create(BgpProblemKind.UnsuitableNextHop,
+                $"next hop {nextHop} is not on the link to the peer, which a directly connected eBGP router requires; "
+                    + "use an address of that link, or enable multihop on both sides");
+        }
+
+        if (peer is { NextHop: null, SourceAddress: null } && addresses.IsUnstable(nextHop))
+        {
+            return Create(BgpProblemKind.UnsuitableNextHop,
+                $"next hop {nextHop} is deprecated, temporary or floating, but its interface has no other {family} "
+                    + "address; add a permanent address");
+        }
+
+        if (peer.NextHop?.Interface is { } name && addresses.SelectOnInterface(name, family, null) is null)
+        {
+            return Create(BgpProblemKind.SettingWithoutEffect,
+                $"the next hop override has no effect on {family} routes, because interface {name} has no suitable "
+                    + $"{family} address; add one");
+        }
+
+        return null;
     }
 
     private static RouteAttributes CreateAttributes(

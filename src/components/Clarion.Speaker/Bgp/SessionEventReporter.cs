@@ -9,15 +9,17 @@ using Clarion.Kubernetes.Informers;
 namespace Clarion.Speaker.Bgp;
 
 /// <summary>
-/// Records Events on a BGPPeer: one for each distinct reason why this node's session is down, and one when the session
-/// recovers. The BGP loop owns the reporter.
+/// Records Events on a BGPPeer: one for each distinct reason why this node's session is down, one when the session
+/// recovers, and one for each new problem of an established session. The BGP loop owns the reporter.
 /// </summary>
 internal sealed class SessionEventReporter(Informer<BgpPeer> peers, EventRecorder events, SpeakerOptions options)
 {
     private readonly HashSet<(string Peer, string Error)> reportedErrors = [];
+    private HashSet<(string Peer, SessionProblem Problem)> reportedProblems = [];
 
     public void Report(IReadOnlyList<PeerStatus> sessions)
     {
+        ReportImpairments(sessions);
         reportedErrors.RemoveWhere(entry => sessions.All(session => session.Peer != entry.Peer));
         foreach (var session in sessions)
         {
@@ -33,6 +35,25 @@ internal sealed class SessionEventReporter(Informer<BgpPeer> peers, EventRecorde
                     $"BGP session between node \"{options.Node}\" and {session.Address} is down: {error}");
             }
         }
+    }
+
+    private void ReportImpairments(IReadOnlyList<PeerStatus> sessions)
+    {
+        var current = new HashSet<(string Peer, SessionProblem Problem)>();
+        foreach (var session in sessions)
+        {
+            foreach (var problem in session.Impairments)
+            {
+                current.Add((session.Peer, problem));
+                if (reportedProblems.Contains((session.Peer, problem)))
+                    continue;
+                events.Record(GetInvolvedObject(session), EventSeverity.Warning, SpeakerEventReasons.SessionImpaired,
+                    $"BGP session between node \"{options.Node}\" and {session.Address} is established, but "
+                        + problem.Detail);
+            }
+        }
+
+        reportedProblems = current;
     }
 
     /// <summary>

@@ -25,7 +25,7 @@ internal static class SessionLog
             Log.SessionLost(logger, current.Peer, current.Address, current.LastError ?? "the session was stopped");
         else if (current.LastError is { } error && error != previous.LastError)
             Log.NoSession(logger, current.Peer, current.Address, error);
-        if (current.Warning is { } warning && warning != previous.Warning)
-            Log.SessionImpaired(logger, current.Peer, current.Address, warning);
+        foreach (var problem in current.Impairments.Except(previous.Impairments))
+            Log.SessionImpaired(logger, current.Peer, current.Address, problem.Detail);
     }
 }

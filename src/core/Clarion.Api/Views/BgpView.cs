@@ -60,6 +60,9 @@ public sealed record BgpSessionView
     /// </summary>
     public IReadOnlyDictionary<string, long>? MessagesReceived { get; init; }
 
+    /// <summary>The next hop of the advertised routes by address family (IPv4 or IPv6).</summary>
+    public IReadOnlyDictionary<string, string>? NextHops { get; init; }
+
     /// <summary>The number of routes advertised to the peer.</summary>
     public int RoutesSent { get; init; }
 

@@ -102,6 +102,49 @@ public static class Annotations
     public const string PeerFrom = ClarionPrefix + "peer-from";
 
     /// <summary>
+    /// Overrides the next hop of the routes that are advertised to the peer. An IP family without an override keeps its
+    /// default next hop.
+    /// </summary>
+    /// <value>
+    /// An interface name, such as <c>eth1</c>, which makes each node use its own addresses on that interface.
+    /// Alternatively, one IP address, or one IPv4 and one IPv6 address separated by a comma.
+    /// </value>
+    /// <remarks>Applies to: BGPPeer.</remarks>
+    public const string NextHop = ClarionPrefix + "next-hop";
+
+    /// <summary>
+    /// Makes each node read its AS number from an annotation of its Node instead of <c>spec.myASN</c> and
+    /// <c>spec.localASN</c>. A node without a valid annotation opens no session with the peer.
+    /// </summary>
+    /// <value>The name of a Node annotation that starts with <c>clarion-lb.dev/</c>.</value>
+    /// <remarks>Applies to: BGPPeer.</remarks>
+    public const string LocalAsnFrom = ClarionPrefix + "local-asn-from";
+
+    /// <summary>
+    /// Makes each node read the peer's AS number from an annotation of its Node instead of <c>spec.peerASN</c>. A node
+    /// without a valid annotation opens no session with the peer.
+    /// </summary>
+    /// <value>The name of a Node annotation that starts with <c>clarion-lb.dev/</c>.</value>
+    /// <remarks>Applies to: BGPPeer.</remarks>
+    public const string PeerAsnFrom = ClarionPrefix + "peer-asn-from";
+
+    /// <summary>
+    /// Makes each node read the peer's address from an annotation of its Node instead of <c>spec.peerAddress</c>. A
+    /// node without a valid annotation opens no session with the peer.
+    /// </summary>
+    /// <value>The name of a Node annotation that starts with <c>clarion-lb.dev/</c>.</value>
+    /// <remarks>Applies to: BGPPeer.</remarks>
+    public const string PeerAddressFrom = ClarionPrefix + "peer-address-from";
+
+    /// <summary>
+    /// Makes each node read its next hop from an annotation of its Node, in the format of
+    /// <c>clarion-lb.dev/next-hop</c>. A node without that annotation keeps the next hop that it would otherwise use.
+    /// </summary>
+    /// <value>The name of a Node annotation that starts with <c>clarion-lb.dev/</c>.</value>
+    /// <remarks>Applies to: BGPPeer.</remarks>
+    public const string NextHopFrom = ClarionPrefix + "next-hop-from";
+
+    /// <summary>
     /// Records the pool that the load balancer IP was allocated from. The controller writes this annotation. Do not set
     /// it.
     /// </summary>

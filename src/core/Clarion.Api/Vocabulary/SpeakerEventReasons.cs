@@ -20,4 +20,10 @@ public static class SpeakerEventReasons
 
     /// <summary>A Normal event on a BGPPeer: a session that was reported as down is established.</summary>
     public const string SessionUp = "sessionUp";
+
+    /// <summary>
+    /// A Warning event on a BGPPeer: a session is established, but a setting such as BFD is not in effect or client
+    /// traffic may fail.
+    /// </summary>
+    public const string SessionImpaired = "sessionImpaired";
 }

@@ -22,6 +22,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
     private readonly Queue<IpFamily> pendingRefreshEnds = new();
     private IReadOnlyDictionary<Prefix, RouteAttributes>? desired;
     private KeyValuePair<Prefix, RouteAttributes>[]? sent;
+    private bool isComplete;
 
     /// <summary>The number of routes advertised to the peer.</summary>
     public int Count => advertised.Count;
@@ -37,8 +38,10 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
     /// Replaces the set of routes that the peer should have. Routes of other families are skipped, as are routes with
     /// more communities than fit in one message (about 900).
     /// </summary>
-    public void SetDesired(IReadOnlyDictionary<Prefix, RouteAttributes> routes)
+    /// <param name="areComplete">See <see cref="Session.PeerInput.SetRoutes"/>.</param>
+    public void SetDesired(IReadOnlyDictionary<Prefix, RouteAttributes> routes, bool areComplete = true)
     {
+        isComplete = areComplete;
         desired = routes;
         batches.Clear();
         var withdrawn = advertised.Keys
@@ -66,7 +69,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
         foreach (var prefix in advertised.Keys.Where(prefix => prefix.Network.Family == family).ToList())
             advertised[prefix] = null;
         if (desired is not null)
-            SetDesired(desired);
+            SetDesired(desired, isComplete);
     }
 
     /// <summary>Writes the next pending UPDATE or ROUTE-REFRESH message.</summary>
@@ -84,7 +87,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
 
         if (batches.TryPeek(out var batch))
             return WriteBatch(buffer, batch);
-        if (pendingEndOfRib.TryDequeue(out var endOfRibFamily))
+        if (isComplete && pendingEndOfRib.TryDequeue(out var endOfRibFamily))
         {
             UpdateWriter.WriteWithdrawal(buffer, endOfRibFamily, [], out var length);
             return length;

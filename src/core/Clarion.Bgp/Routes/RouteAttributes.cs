@@ -27,6 +27,9 @@ public sealed record RouteAttributes(IpAddress NextHop)
     /// <summary>The large communities (RFC 8092), sorted.</summary>
     public ImmutableArray<LargeCommunity> LargeCommunities { get; init; } = [];
 
+    /// <summary>Whether the attributes fit in an UPDATE message. Routes with larger attributes are not sent.</summary>
+    public bool FitsInMessage => Update.UpdateWriter.FitsInMessage(this);
+
     /// <summary>
     /// Creates a link bandwidth extended community, which routers use for weighted ECMP
     /// (draft-ietf-idr-link-bandwidth).

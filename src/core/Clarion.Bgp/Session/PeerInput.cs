@@ -29,13 +29,24 @@ public abstract record PeerInput
     public sealed record Blocked(int Connection, bool IsBlocked) : PeerInput;
 
     /// <summary>
-    /// Sets the complete set of routes to advertise to the peer. See <see cref="PeerOutput.Established"/>.
+    /// Replaces the set of routes to advertise to the peer. See <see cref="PeerOutput.Established"/>.
     /// </summary>
-    public sealed record SetRoutes(IReadOnlyDictionary<Prefix, RouteAttributes> Routes) : PeerInput;
+    /// <param name="AreComplete">
+    /// False defers the End-of-RIB marker, which would make the peer delete the routes that it retains from before a
+    /// graceful restart (RFC 4724, section 4.2).
+    /// </param>
+    public sealed record SetRoutes(IReadOnlyDictionary<Prefix, RouteAttributes> Routes, bool AreComplete = true)
+        : PeerInput;
 
     /// <summary>Closes the session, for example after a BFD failure. The state machine then reconnects.</summary>
     /// <param name="Notification">The NOTIFICATION to send to the peer.</param>
     public sealed record Reset(Messages.Notification Notification) : PeerInput;
+
+    /// <summary>
+    /// Suspends or resumes connection attempts (the AutomaticStop and AutomaticStart events of RFC 4271). Existing
+    /// connections are not affected. Resuming starts an attempt without delay.
+    /// </summary>
+    public sealed record HoldBack(bool IsHeldBack) : PeerInput;
 
     /// <summary>Closes the session permanently (the ManualStop event of RFC 4271).</summary>
     /// <param name="Notification">

@@ -57,6 +57,7 @@ public sealed class PeerStateMachine
     private Instant? connectRetryDeadline;
     private Instant? connectTimeoutDeadline;
     private bool isStopped;
+    private bool isHeldBack;
 
     /// <summary>Creates the state machine. The first connection attempt is due immediately.</summary>
     /// <param name="settings">The configuration of the peer.</param>
@@ -111,6 +112,8 @@ public sealed class PeerStateMachine
         Instant.Earliest(connectRetryDeadline, connectTimeoutDeadline),
         (next, connection) => Instant.Earliest(next, connection.NextDeadline));
 
+    private bool MayConnect => !isStopped && !isHeldBack && EstablishedConnection is null;
+
     private BgpConnection? EstablishedConnection =>
         connections.Find(connection => connection.State == PeerState.Established);
 
@@ -131,8 +134,8 @@ public sealed class PeerStateMachine
             case PeerInput.Blocked { Connection: var id, IsBlocked: var isBlocked }:
                 FindConnection(id)?.SetSendBlocked(isBlocked, now);
                 break;
-            case PeerInput.SetRoutes { Routes: var routes }:
-                EstablishedConnection?.AdvertisedRoutes?.SetDesired(routes);
+            case PeerInput.SetRoutes { Routes: var routes, AreComplete: var areComplete }:
+                EstablishedConnection?.AdvertisedRoutes?.SetDesired(routes, areComplete);
                 break;
             case PeerInput.Reset { Notification: var notification }:
                 var resetReason = new SessionCloseReason(SessionCloseCause.Stopped, notification.ToString())
@@ -140,6 +143,11 @@ public sealed class PeerStateMachine
                     Notification = notification,
                 };
                 CloseAllConnections(resetReason, outbox);
+                break;
+            case PeerInput.HoldBack { IsHeldBack: var holdsBack } when holdsBack != isHeldBack:
+                isHeldBack = holdsBack;
+                connectTimeoutDeadline = null;
+                connectRetryDeadline = MayConnect ? now : null;
                 break;
             case PeerInput.Stop { Notification: var notification }:
                 isStopped = true;
@@ -303,7 +311,7 @@ public sealed class PeerStateMachine
         // If the router's prefix limit was exceeded, an early retry would fail in the same way.
         if (reason.Notification?.Code == NotificationCode.MaximumPrefixesReached)
             delay = ConnectRetryBackoff.MaxDelay;
-        connectRetryDeadline = isStopped || EstablishedConnection is not null ? null : now + delay;
+        connectRetryDeadline = MayConnect ? now + delay : null;
     }
 
     /// <summary>
@@ -326,7 +334,7 @@ public sealed class PeerStateMachine
         // Keep connecting even while an incoming connection is pending, because the peer may never send OPEN.
         var isConnectScheduled = connectRetryDeadline is not null || connectTimeoutDeadline is not null;
         var hasOnlyIncoming = connections.TrueForAll(connection => connection.IsIncoming);
-        if (!isStopped && EstablishedConnection is null && !isConnectScheduled && hasOnlyIncoming)
+        if (MayConnect && !isConnectScheduled && hasOnlyIncoming)
             connectRetryDeadline = now + Settings.ConnectTime;
 
         if (connections.Count > 0)
@@ -334,6 +342,6 @@ public sealed class PeerStateMachine
         else if (connectTimeoutDeadline is not null)
             State = PeerState.Connect;
         else
-            State = isStopped ? PeerState.Idle : PeerState.Active;
+            State = isStopped || isHeldBack ? PeerState.Idle : PeerState.Active;
     }
 }

@@ -32,8 +32,13 @@ internal static class CommunityParser
                     $"\"{alias.Value}\" is not a valid BGP community; {FormatHint}");
             else
                 values.Add(new KeyValuePair<string, CommunitySet>(alias.Name, value));
+            if (alias.Name?.Contains(':', StringComparison.Ordinal) == true)
+                errors.AddWarning($"{field}.name", ValidationReason.WithoutEffect,
+                    $"no BGPAdvertisement can refer to \"{alias.Name}\", because text with a colon is read as a number; "
+                        + "remove the colon");
         }
 
+        errors.WarnAboutUnknownAnnotations(community.Metadata);
         return errors.ToResult(new CommunityNames(values.ToImmutable()));
     }
 }

@@ -44,6 +44,13 @@ internal static class BfdProfileParser
         CheckRange(spec.EchoInterval, MinIntervalMilliseconds, MaxIntervalMilliseconds, "echoInterval");
         CheckRange(spec.DetectMultiplier, 2, byte.MaxValue, "detectMultiplier");
         CheckRange(spec.MinimumTtl, 1, 254, "minimumTtl");
+        if (spec is { EchoInterval: { } echoInterval, EchoMode: not true })
+        {
+            errors.AddWarning("spec.echoInterval", ValidationReason.WithoutEffect,
+                $"{echoInterval} ms has no effect without echo mode; set echoMode: true or remove echoInterval");
+        }
+
+        errors.WarnAboutUnknownAnnotations(profile.Metadata);
         var defaults = new BfdParameters();
         if (errors.Count > 0)
             return errors.ToResult(defaults);

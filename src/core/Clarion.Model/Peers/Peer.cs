@@ -77,7 +77,7 @@ public sealed record Peer(string Name, Asn LocalAsn)
     public BfdParameters? Bfd { get; init; }
 
     /// <summary>Gets the name of the BFDProfile that <see cref="Bfd"/> is resolved from.</summary>
-    internal string? BfdProfile { get; init; }
+    public string? BfdProfile { get; init; }
 
     /// <summary>
     /// Gets whether the peer is asked to keep the routes while a speaker restarts (graceful restart, RFC 4724).
@@ -97,6 +97,35 @@ public sealed record Peer(string Name, Asn LocalAsn)
     /// Gets whether both IPv4 and IPv6 routes are advertised, regardless of the session's address family.
     /// </summary>
     public bool IsDualStack { get; init; }
+
+    /// <summary>Gets the configured next hop, or null if each node chooses its own.</summary>
+    public NextHopOverride? NextHop { get; init; }
+
+    /// <summary>
+    /// Gets the Node annotations that replace settings of this peer. Until <see cref="ResolveForNode"/> has been
+    /// applied, those settings are placeholders.
+    /// </summary>
+    public NodeSettingSources NodeSources { get; init; } = NodeSettingSources.None;
+
+    /// <summary>Gets whether the session is iBGP (true) or eBGP (false), or null if that depends on the node.</summary>
+    public bool? IsInternalSession
+    {
+        get
+        {
+            if (IsInternal is not null)
+                return IsInternal;
+            return NodeSources is { LocalAsn: null, PeerAsn: null } ? PeerAsn == LocalAsn : null;
+        }
+    }
+
+    /// <summary>Applies the settings that come from a Node's annotations.</summary>
+    /// <param name="error">The reason for a null result, as a lowercase clause with a fix.</param>
+    /// <returns>The node's version of the peer, or null if an annotation is missing or invalid.</returns>
+    public Peer? ResolveForNode(LabelSet nodeAnnotations, out string? error)
+    {
+        error = null;
+        return NodeSources == NodeSettingSources.None ? this : NodeSources.Apply(this, nodeAnnotations, out error);
+    }
 
     /// <summary>Returns whether routes of an address family are advertised to the peer.</summary>
     public bool CarriesFamily(IpFamily family) => IsDualStack || family == Address.Family;
@@ -127,6 +156,7 @@ public sealed record Peer(string Name, Asn LocalAsn)
         BfdProfile = null,
         Password = null,
         PasswordSecret = null,
+        NextHop = null,
     };
 
     public bool SelectsNode(LabelSet labels) => Selector.MatchesAnyOrEmpty(NodeSelectors, labels);

@@ -14,7 +14,10 @@ internal static class PeerParser
     private static readonly TimeSpan MaxHoldTime = TimeSpan.FromSeconds(MaxTimerSeconds);
 
     private static readonly string[] KnownAnnotations =
-        [Annotations.TtlSecurity, Annotations.SourceInterface, Annotations.PeerFrom];
+    [
+        Annotations.TtlSecurity, Annotations.SourceInterface, Annotations.PeerFrom, Annotations.NextHop,
+        Annotations.LocalAsnFrom, Annotations.PeerAsnFrom, Annotations.PeerAddressFrom, Annotations.NextHopFrom,
+    ];
 
     /// <summary>The hold time must be zero or at least three seconds (RFC 4271, section 4.2).</summary>
     private const int MinHoldSeconds = 3;
@@ -35,16 +38,11 @@ internal static class PeerParser
                 + "ebgpMultiHop", errors);
         Check(NullIfEmpty(spec.Password) is not { } text || Password.IsValid(text), "password",
             "the password is longer than TCP MD5 allows; use at most 80 bytes", errors);
-        var unknownAnnotations = Annotations.GetClarionAnnotations(peer.Metadata)
-            .Where(annotation => !KnownAnnotations.Contains(annotation.Key));
-        foreach (var (name, _) in unknownAnnotations)
-        {
-            errors.AddWarning($"metadata.annotations[{name}]", ValidationReason.WithoutEffect,
-                $"unknown annotation \"{name}\" is ignored; use {string.Join(" or ", KnownAnnotations)}");
-        }
-        if (spec.DisableMp == true)
-            errors.AddWarning("spec.disableMP", ValidationReason.WithoutEffect,
-                "disableMP has no effect; use dualStackAddressFamily to choose the advertised address families");
+        var nodeSources = NodeSettingSources.Read(peer.Metadata, errors);
+        Check(nodeSources.PeerAddress is null || NullIfEmpty(spec.Interface) is null, "interface",
+            $"annotation {Annotations.PeerAddressFrom} cannot be combined with spec.interface; set spec.peerAddress to "
+                + "a placeholder instead", errors);
+        errors.WarnAboutUnknownAnnotations(peer.Metadata, KnownAnnotations);
         var (holdTime, keepalive) = ReadTimers(spec, errors);
         if (spec.PeerPort is < 0 or > MaxPort)
         {
@@ -52,7 +50,7 @@ internal static class PeerParser
                 "spec.peerPort", ValidationReason.OutOfRange, $"{spec.PeerPort} is out of range; use 1 to {MaxPort}");
         }
 
-        return errors.ToResult(new Peer(peer.Metadata.Name, new Asn(spec.LocalAsn ?? spec.MyAsn))
+        var parsed = new Peer(peer.Metadata.Name, new Asn(spec.LocalAsn ?? spec.MyAsn))
         {
             PeerAsn = spec.PeerAsn is { } asn and not 0 ? new Asn(asn) : null,
             IsInternal = NullIfEmpty(spec.DynamicAsn) is { } dynamicAsn ? dynamicAsn == "internal" : null,
@@ -78,7 +76,24 @@ internal static class PeerParser
             Vrf = NullIfEmpty(spec.Vrf),
             // Routers conventionally exchange both families over an unnumbered link.
             IsDualStack = spec.DualStackAddressFamily == true || NullIfEmpty(spec.Interface) is not null,
-        });
+            NextHop = ReadNextHop(peer.Metadata, errors),
+            NodeSources = nodeSources,
+        };
+        PeerWarnings.Add(peer, parsed, errors);
+        return errors.ToResult(parsed);
+    }
+
+    private static NextHopOverride? ReadNextHop(ObjectMeta metadata, ValidationErrorCollector errors)
+    {
+        if (NullIfEmpty(metadata.Annotations?.GetValueOrDefault(Annotations.NextHop)) is not { } text)
+            return null;
+        if (!NextHopOverride.TryParse(text, out var nextHop))
+        {
+            errors.Add($"metadata.annotations[{Annotations.NextHop}]", ValidationReason.OutOfRange,
+                $"\"{text}\" is not a valid next hop; {NextHopOverride.FormatHint}");
+        }
+
+        return nextHop;
     }
 
     private static void Check(bool isValid, string field, string detail, ValidationErrorCollector errors)

@@ -14,7 +14,7 @@ internal static class BgpDuplicates
 {
     /// <param name="peers">The active peers, oldest first.</param>
     public static IEnumerable<ValidationError> FindDuplicatePeers(ImmutableArray<Peer> peers) =>
-        from sameConnection in peers.GroupBy(peer => peer.ConnectionKey)
+        from sameConnection in peers.GroupBy(peer => (peer.ConnectionKey, peer.NodeSources.PeerAddress))
         from peer in sameConnection.Skip(1)
         let older = sameConnection
             .TakeWhile(other => other != peer)

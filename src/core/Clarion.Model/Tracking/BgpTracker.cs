@@ -58,11 +58,14 @@ internal sealed class BgpTracker
         {
             Peers = activePeers,
             BgpRules = activeRules,
+            BfdProfiles = [.. bfdProfiles.Keys.Order(StringComparer.Ordinal)],
             Errors = [.. configuration.Errors, .. errors],
             Warnings =
             [
                 .. configuration.Warnings, .. warnings, .. peers.OldestFirst.SelectMany(peer => peer.Parsed.Warnings),
                 .. rules.OldestFirst.SelectMany(rule => rule.Parsed.Warnings),
+                .. profiles.OldestFirst.SelectMany(profile => profile.Parsed.Warnings),
+                .. communities.OldestFirst.SelectMany(community => community.Parsed.Warnings),
                 .. BgpDuplicates.FindDuplicatePeers(activePeers),
                 .. BgpDuplicates.FindDuplicateRules(activeRules, configuration.Pools),
             ],
@@ -86,7 +89,7 @@ internal sealed class BgpTracker
             Warn(ValidationReason.UnknownReference,
                 $"BFDProfile \"{name}\" is missing or invalid, so the session runs without BFD; create or correct it");
         else if (bfd.EchoInterval > TimeSpan.Zero && !peer.IsGateway
-            && (peer.IsMultihop || peer.Address.Family != IpFamily.IPv4))
+            && (peer.IsMultihop || (peer.Address.Family != IpFamily.IPv4 && peer.NodeSources.PeerAddress is null)))
             Warn(ValidationReason.WithoutEffect,
                 $"BFDProfile \"{name}\" enables echoMode, which requires a directly connected IPv4 peer, so this "
                     + "session runs without echo mode");

@@ -34,6 +34,9 @@ public sealed record Configuration
     /// </summary>
     public ImmutableArray<Peer> Peers { get; init; } = [];
 
+    /// <summary>Gets the sorted names of the BFDProfiles, including those that no peer uses.</summary>
+    public ImmutableArray<string> BfdProfiles { get; init; } = [];
+
     /// <summary>Gets the validation errors. The last valid version of an invalid object may still be active.</summary>
     public ImmutableArray<ValidationError> Errors { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 
 namespace Clarion.Model.Validation;
 
@@ -31,6 +32,20 @@ internal sealed class ValidationErrorCollector(ConfigurationSource source)
     /// <summary>Adds a warning, which does not make the object invalid.</summary>
     public void AddWarning(string field, ValidationReason reason, string detail) =>
         warnings.Add(new ValidationError(source, field, reason, detail));
+
+    /// <summary>Adds a warning for each annotation that has Clarion's prefix but does not apply to the object.</summary>
+    public void WarnAboutUnknownAnnotations(ObjectMeta metadata, params string[] knownNames)
+    {
+        var fix = knownNames.Length == 0 ? "remove it" : $"use {string.Join(" or ", knownNames)}";
+        foreach (var (name, _) in Annotations.GetClarionAnnotations(metadata))
+        {
+            if (!knownNames.Contains(name))
+            {
+                AddWarning($"metadata.annotations[{name}]", ValidationReason.WithoutEffect,
+                    $"unknown annotation \"{name}\" is ignored; {fix}");
+            }
+        }
+    }
 
     /// <summary>Returns the distinct values in their original order and reports an error for each duplicate.</summary>
     public ImmutableArray<T> RejectDuplicates<T>(IEnumerable<T> values, Func<T, string> getKey, string field)

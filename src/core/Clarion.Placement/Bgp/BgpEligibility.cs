@@ -19,8 +19,11 @@ internal static class BgpEligibility
     private static bool HasPeer(
         ClusterState cluster, ServiceFacts service, ImmutableArray<BgpRule> rules, NodeFacts node)
     {
-        foreach (var peer in cluster.Configuration.Peers)
+        foreach (var configuredPeer in cluster.Configuration.Peers)
         {
+            // A peer with an invalid Node annotation still counts. Its session reports the error, which is more
+            // specific than NoPeer.
+            var peer = configuredPeer.ResolveForNode(node.Annotations, out _) ?? configuredPeer;
             if (!service.Addresses.Any(address => peer.CarriesFamily(address.Family)))
                 continue;
             foreach (var rule in rules)

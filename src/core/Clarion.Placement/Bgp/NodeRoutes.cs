@@ -27,6 +27,12 @@ public sealed class NodeRoutes
     /// <summary>The BGP peers that the node maintains a session with.</summary>
     public IEnumerable<Peer> Peers => sessions.Select(session => session.Peer);
 
+    /// <summary>
+    /// The peers that select the node but have no session, because a Node annotation that they require is missing or
+    /// invalid. The error is a lowercase clause with a fix.
+    /// </summary>
+    public ImmutableArray<(Peer Peer, string Error)> UnresolvedPeers { get; private init; } = [];
+
     /// <summary>The sorted names of the peers that receive each advertised Service's routes.</summary>
     public IReadOnlyDictionary<ServiceName, ImmutableArray<string>> Services => services;
 
@@ -56,8 +62,19 @@ public sealed class NodeRoutes
             return None;
         if (isGracefulShutdown)
             node = node with { IsExcluded = false, IsCordoned = false };
-        var result = new NodeRoutes(GetSessions(node, cluster.Configuration.Peers))
+        var peers = new List<Peer>();
+        var unresolvedPeers = ImmutableArray.CreateBuilder<(Peer Peer, string Error)>();
+        foreach (var peer in cluster.Configuration.Peers.Where(peer => peer.SelectsNode(node.Labels)))
         {
+            if (peer.ResolveForNode(node.Annotations, out var error) is { } resolved)
+                peers.Add(resolved);
+            else
+                unresolvedPeers.Add((peer, error!));
+        }
+
+        var result = new NodeRoutes(GetSessions(peers))
+        {
+            UnresolvedPeers = unresolvedPeers.DrainToImmutable(),
             isGracefulShutdown = isGracefulShutdown,
         };
         if (result.sessions.IsEmpty)
@@ -76,10 +93,9 @@ public sealed class NodeRoutes
     /// <summary>
     /// Groups BGPPeers that describe the same session. The oldest object defines the session's settings.
     /// </summary>
-    private static ImmutableArray<(Peer Peer, ImmutableArray<string> Names)> GetSessions(
-        NodeFacts node, IEnumerable<Peer> peers) =>
+    private static ImmutableArray<(Peer Peer, ImmutableArray<string> Names)> GetSessions(IEnumerable<Peer> peers) =>
     [
-        .. peers.Where(peer => peer.SelectsNode(node.Labels)).GroupBy(peer => peer.ConnectionKey)
+        .. peers.GroupBy(peer => peer.ConnectionKey)
             .Select(duplicates => (duplicates.First(), duplicates.Select(peer => peer.Name).ToImmutableArray())),
     ];
 
@@ -92,19 +108,11 @@ public sealed class NodeRoutes
         var peerNames = ImmutableArray.CreateBuilder<string>();
         foreach (var (peer, names) in sessions)
         {
-            var isAdvertised = false;
             var addresses = eligibility.Service.Addresses.RemoveAll(address => !peer.CarriesFamily(address.Family));
-            foreach (var rule in rules.Where(rule => names.Any(rule.SelectsPeer)))
-            {
-                isAdvertised |= !addresses.IsEmpty;
-                var policy = RoutePolicy.FromRule(rule, endpointCount);
-                if (isGracefulShutdown)
-                    policy = policy.ForGracefulShutdown;
-                foreach (var address in addresses)
-                    AddRoute(peer.Name, GetAdvertisedPrefix(cluster.Configuration, rule, address), policy);
-            }
-
-            if (isAdvertised)
+            var peerRules = rules.RemoveAll(rule => !names.Any(rule.SelectsPeer));
+            foreach (var address in addresses)
+                AddAddressRoutes(cluster.Configuration, peer.Name, address, peerRules, endpointCount);
+            if (!addresses.IsEmpty && !peerRules.IsEmpty)
                 peerNames.AddRange(names);
         }
 
@@ -112,6 +120,32 @@ public sealed class NodeRoutes
             return;
         peerNames.Sort(StringComparer.Ordinal);
         services[eligibility.Service.Name] = peerNames.DrainToImmutable();
+    }
+
+    /// <summary>Adds the routes that the advertisements specify for one address and one peer.</summary>
+    /// <param name="endpointCount">
+    /// The number of ready endpoints on this node, or null for externalTrafficPolicy Cluster.
+    /// </param>
+    private void AddAddressRoutes(
+        Configuration configuration, string peer, IpAddress address, ImmutableArray<BgpRule> rules, int? endpointCount)
+    {
+        // Nodes without a local endpoint advertise the same aggregate for other Services, and would drop this
+        // Service's traffic. The host route wins by longest prefix match. An advertisement that specifies the host
+        // route itself determines its attributes, so communities that are meant for the aggregate do not leak to it.
+        var hostPrefix = Prefix.Create(address, address.BitCount);
+        var needsHostRoute = endpointCount is not null
+            && !rules.Any(rule => GetAdvertisedPrefix(configuration, rule, address) == hostPrefix);
+        foreach (var rule in rules)
+        {
+            var policy = RoutePolicy.FromRule(rule, endpointCount);
+            if (isGracefulShutdown)
+                policy = policy.ForGracefulShutdown;
+            var prefix = GetAdvertisedPrefix(configuration, rule, address);
+            // The weight describes one Service, so it must not skew the traffic of the others in the aggregate.
+            AddRoute(peer, prefix, prefix == hostPrefix ? policy : policy with { Weight = null });
+            if (needsHostRoute)
+                AddRoute(peer, hostPrefix, policy);
+        }
     }
 
     /// <summary>

@@ -88,6 +88,9 @@ public sealed record NodeFacts(NodeName Name)
     /// <summary>The node's <c>metadata.labels</c>, which the node selectors of advertisements match against.</summary>
     public LabelSet Labels { get; init; } = LabelSet.Empty;
 
+    /// <summary>The node's annotations with Clarion's prefix, from which BGPPeers can take per-node settings.</summary>
+    public LabelSet Annotations { get; init; } = LabelSet.Empty;
+
     /// <summary>Whether the node's Ready condition is True.</summary>
     public bool IsReady { get; init; } = true;
 

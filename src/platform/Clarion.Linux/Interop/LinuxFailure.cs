@@ -15,6 +15,7 @@ public readonly record struct LinuxFailure(string Operation, Errno Errno)
             "The capability NET_RAW is missing: run as uid 0 with securityContext.capabilities.add [\"NET_RAW\"]",
         (LinuxOperation.ChangeRoutes, Errno.EPERM) =>
             "The capability NET_ADMIN is missing: run as uid 0 with securityContext.capabilities.add [\"NET_ADMIN\"]",
+        (LinuxOperation.ListSockets, Errno.ENOENT or Errno.EPROTONOSUPPORT) => "Load the kernel module tcp_diag",
         (LinuxOperation.EnterNamespace, _) => "Run as root",
         (LinuxOperation.BindToPort, Errno.EADDRINUSE) =>
             "Another process is using the port, possibly a speaker that is being replaced. Clarion will retry",
@@ -41,6 +42,7 @@ internal static class LinuxOperation
     public const string BindToInterface = "cannot bind a socket to the interface";
     public const string OpenNetlinkSocket = "cannot monitor network interfaces through netlink";
     public const string ReadNetlink = "cannot list network interfaces through netlink";
+    public const string ListSockets = "cannot list TCP sockets through netlink";
     public const string ChangeRoutes = "cannot change routing rules and routes";
     public const string JoinGroup = "cannot join a multicast group on the interface";
     public const string OpenEvent = "cannot create an eventfd";

@@ -97,9 +97,26 @@ public static class AddressTable
         return addressAttribute is { } linkAddress
             ? new InterfaceSubnet(
                 link.Name, localAddress ?? linkAddress, Prefix.Create(linkAddress, prefixLength), link.Mac)
+            {
+                Flags = (AddressFlags)payload[2],
+            }
             : null;
     }
 }
 
 /// <summary>A local address, with its interface and its directly connected subnet.</summary>
-public readonly record struct InterfaceSubnet(string Interface, IpAddress Address, Prefix Subnet, MacAddress? Mac);
+public readonly record struct InterfaceSubnet(string Interface, IpAddress Address, Prefix Subnet, MacAddress? Mac)
+{
+    public AddressFlags Flags { get; init; }
+}
+
+/// <summary>The address flags from <c>linux/if_addr.h</c>. Flags that are not listed here are preserved.</summary>
+[Flags]
+public enum AddressFlags
+{
+    None = 0,
+    SecondaryOrTemporary = 0x1, // A secondary IPv4 address, or a temporary IPv6 address (RFC 8981).
+    Deprecated = 0x20, // The preferred lifetime has expired.
+    Tentative = 0x40, // Duplicate address detection is running or has failed.
+    Permanent = 0x80, // The address has no lifetime.
+}

@@ -20,6 +20,7 @@ internal static unsafe class NetlinkSocket
     private const int ReceiveBufferBytes = 1 << 20;
 
     public const int NETLINK_ROUTE = 0;
+    public const int NETLINK_SOCK_DIAG = 4;
     public const int NETLINK_NETFILTER = 12;
 
     private const int SOL_NETLINK = 270;

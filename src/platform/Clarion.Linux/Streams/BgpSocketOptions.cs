@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using Clarion.Linux.Interop;
+using Clarion.Linux.Links;
 
 namespace Clarion.Linux.Streams;
 
@@ -100,18 +101,19 @@ public static class BgpSocketOptions
         }
     }
 
-    private static void BindToDevice(Socket socket, string device)
+    internal static void BindToDevice(Socket socket, string device)
     {
         try
         {
             socket.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_BINDTODEVICE, Encoding.UTF8.GetBytes($"{device}\0"));
         }
-        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.SocketError)
+        catch (SocketException exception)
         {
-            // .NET has no error code for ENODEV, and reports it as "Unknown socket error".
-            throw new SocketException(
-                (int)SocketError.SocketError,
-                $"VRF or interface \"{device}\" does not exist on this node; create it, or correct the BGPPeer");
+            // .NET has no error code for ENODEV and reports it as "Unknown socket error", so look the device up.
+            var message = InterfaceIndexes.Find(device) is null
+                ? $"VRF or interface \"{device}\" does not exist on this node; create it, or correct the BGPPeer"
+                : $"cannot bind to VRF or interface \"{device}\": {exception.Message} ({exception.SocketErrorCode})";
+            throw new SocketException((int)SocketError.SocketError, message);
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Linux.Links;
 
 namespace Clarion.Linux.Streams;
 
@@ -18,7 +17,7 @@ public static class TcpConnector
         try
         {
             BgpSocketOptions.Apply(socket, target);
-            if (GetSourceAddress(target) is { } source)
+            if (target.Source is { } source)
                 socket.Bind(new IPEndPoint(source.ToIPAddress(), 0));
             await socket.ConnectAsync(new IPEndPoint(target.Address.ToIPAddress(), target.Port), cancellationToken);
             return socket;
@@ -30,17 +29,25 @@ public static class TcpConnector
         }
     }
 
-    private static IpAddress? GetSourceAddress(TcpTarget target)
+    /// <summary>
+    /// Returns the source address that the kernel would choose for the target, without sending a packet. Returns null
+    /// if the kernel cannot choose one. <see cref="ConnectAsync"/> then fails and reports the cause.
+    /// </summary>
+    public static IpAddress? FindDefaultSource(TcpTarget target)
     {
-        if (target.SourceInterface is not { } name)
-            return target.Source;
-        var family = target.Address.Family;
-        foreach (var entry in AddressTable.Read())
+        ArgumentNullException.ThrowIfNull(target);
+        var remote = new IPEndPoint(target.Address.ToIPAddress(), target.Port);
+        try
         {
-            if (entry.Interface == name && entry.Address.Family == family && !entry.Address.IsLinkLocal)
-                return entry.Address;
+            using var socket = new Socket(remote.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            if (target.Device is { } device)
+                BgpSocketOptions.BindToDevice(socket, device);
+            socket.Connect(remote);
+            return IpAddress.From(((IPEndPoint)socket.LocalEndPoint!).Address);
         }
-
-        throw new SocketException((int)SocketError.AddressNotAvailable);
+        catch (SocketException)
+        {
+            return null;
+        }
     }
 }

@@ -7,7 +7,8 @@ public sealed record TcpTarget(IpAddress Address, int Port)
     public IpAddress? Source { get; init; }
 
     /// <summary>
-    /// The interface whose address is used as the source address, or <c>null</c> to use <see cref="Source"/>.
+    /// The interface that must have the local address of an incoming connection, or <c>null</c> to accept any. An
+    /// outgoing connection uses only <see cref="Source"/>.
     /// </summary>
     public string? SourceInterface { get; init; }
 

@@ -1,0 +1,110 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using Clarion.Linux.Interop;
+using Clarion.Linux.Netlink;
+
+namespace Clarion.Linux.Streams;
+
+/// <summary>An established TCP connection of any process in this network namespace.</summary>
+/// <param name="Inode">The inode that identifies the socket, or 0 if no process has accepted the connection.</param>
+internal sealed record TcpSocketEntry(IpAddress Local, int LocalPort, int RemotePort, uint Inode)
+{
+    /// <summary>The index of the interface or VRF that the socket is bound to, or 0 if there is none.</summary>
+    public int Device { get; init; }
+
+    /// <summary>Whether a socket listens on the local port, which means that the remote side connected.</summary>
+    public bool IsIncoming { get; init; }
+
+    /// <summary>Whether the socket sends with DSCP CS6, as routing daemons do.</summary>
+    public bool IsNetworkControl { get; init; }
+}
+
+/// <summary>
+/// Lists TCP connections through sock_diag(7), which requires no capability. Unlike /proc/net/tcp, sock_diag reports
+/// the device that a socket is bound to, and therefore its VRF.
+/// </summary>
+internal static class TcpSocketTable
+{
+    // <linux/sock_diag.h>, <linux/inet_diag.h>, <net/tcp_states.h>
+    private const ushort SOCK_DIAG_BY_FAMILY = 20;
+    private const ushort INET_DIAG_TOS = 5;
+    private const ushort INET_DIAG_TCLASS = 6;
+    private const int TCP_ESTABLISHED = 1;
+    private const int TCP_LISTEN = 10;
+
+    // The layouts of struct inet_diag_req_v2 and struct inet_diag_msg.
+    private const int RequestLength = 56;
+    private const int MessageLength = 72;
+    private const int StateOffset = 1;
+    private const int LocalPortOffset = 4;
+    private const int RemotePortOffset = 6;
+    private const int LocalAddressOffset = 8;
+    private const int RemoteAddressOffset = 24;
+    private const int DeviceOffset = 40;
+    private const int InodeOffset = 68;
+
+    private const int DscpMask = 0xfc;
+
+    /// <summary>Lists the established connections with one remote address.</summary>
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno Read(IpAddress remote, out List<TcpSocketEntry> connections)
+    {
+        var entries = new List<TcpSocketEntry>();
+        var listeningPorts = new HashSet<int>();
+        void OnMessage(NetlinkMessage message)
+        {
+            var payload = message.Payload;
+            if (payload.Length < MessageLength)
+                return;
+            if (payload[StateOffset] == TCP_LISTEN)
+                listeningPorts.Add(BinaryPrimitives.ReadUInt16BigEndian(payload[LocalPortOffset..]));
+            else if (ReadAddress(payload, RemoteAddressOffset) == remote)
+                entries.Add(Parse(payload));
+        }
+
+        var errno = NetlinkClient.Run(NetlinkSocket.NETLINK_SOCK_DIAG, client =>
+        {
+            // An IPv6 socket can have an IPv4 connection, as in GoBGP, so IPv6 sockets are always listed.
+            var ipv6Errno = client.SendRequest(CreateRequest(LibC.AF_INET6), OnMessage);
+            return remote.Family == IpFamily.IPv4
+                ? client.SendRequest(CreateRequest(LibC.AF_INET), OnMessage)
+                : ipv6Errno;
+        });
+        connections = entries.ConvertAll(entry => entry with { IsIncoming = listeningPorts.Contains(entry.LocalPort) });
+        return errno;
+    }
+
+    private static NetlinkRequest CreateRequest(int family)
+    {
+        var header = new byte[RequestLength];
+        header[0] = (byte)family;
+        header[1] = BgpSocketOptions.IPPROTO_TCP;
+        header[2] = (1 << (INET_DIAG_TOS - 1)) | (1 << (INET_DIAG_TCLASS - 1));
+        MemoryMarshal.Write(header.AsSpan(4), (1 << TCP_ESTABLISHED) | (1 << TCP_LISTEN));
+        return new NetlinkRequest(SOCK_DIAG_BY_FAMILY, NetlinkMessage.NLM_F_DUMP, header);
+    }
+
+    private static TcpSocketEntry Parse(ReadOnlySpan<byte> payload)
+    {
+        var local = ReadAddress(payload, LocalAddressOffset);
+        var trafficClass = payload[MessageLength..]
+            .FindAttribute(local.Family == IpFamily.IPv4 ? INET_DIAG_TOS : INET_DIAG_TCLASS);
+        return new TcpSocketEntry(
+            local, BinaryPrimitives.ReadUInt16BigEndian(payload[LocalPortOffset..]),
+            BinaryPrimitives.ReadUInt16BigEndian(payload[RemotePortOffset..]),
+            MemoryMarshal.Read<uint>(payload[InodeOffset..]))
+        {
+            Device = MemoryMarshal.Read<int>(payload[DeviceOffset..]),
+            IsNetworkControl = !trafficClass.IsEmpty && (trafficClass[0] & DscpMask) == KernelSocket.Cs6TrafficClass,
+        };
+    }
+
+    /// <summary>Reads an address, and converts an IPv4-mapped IPv6 address to IPv4.</summary>
+    private static IpAddress ReadAddress(ReadOnlySpan<byte> payload, int offset)
+    {
+        if (payload[0] == LibC.AF_INET)
+            return IpAddress.FromBytes(payload.Slice(offset, 4));
+        var address = IpAddress.FromBytes(payload.Slice(offset, 16));
+        return address.Value >> 32 == 0xffff ? new IpAddress(IpFamily.IPv4, (uint)address.Value) : address;
+    }
+}
