@@ -35,6 +35,9 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
 
     public ListResult<BfdProfile> BfdProfiles { get; init; } = ListResult<BfdProfile>.Empty;
 
+    /// <summary>The FRRConfigurations of all namespaces. The list is empty if FRR-K8s is not installed.</summary>
+    public ListResult<FrrConfiguration> FrrConfigurations { get; init; } = ListResult<FrrConfiguration>.Empty;
+
     public ListResult<ServiceL2Status> Layer2Statuses { get; init; } = ListResult<ServiceL2Status>.Empty;
 
     public ListResult<SpeakerReport> Reports { get; init; } = ListResult<SpeakerReport>.Empty;

@@ -10,7 +10,7 @@ using Clarion.Model.Legacy;
 namespace Clarion.Inspection;
 
 /// <summary>
-/// Reads a <see cref="ClusterSnapshot"/> with 14 concurrent requests, plus one for the namespaces if a pool selects
+/// Reads a <see cref="ClusterSnapshot"/> with 15 concurrent requests, plus one for the namespaces if a pool selects
 /// them by label. Configuration objects are listed in all namespaces to detect misplaced ones. If the user lacks
 /// permission for a cluster-wide list, only Clarion's namespace is listed.
 /// </summary>
@@ -40,6 +40,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         var peers = ListConfigurationAsync(Kinds.BgpPeer, cancellationToken);
         var communities = ListConfigurationAsync(Kinds.Community, cancellationToken);
         var profiles = ListConfigurationAsync(Kinds.BfdProfile, cancellationToken);
+        var frrConfigurations = ListFrrConfigurationsAsync(cancellationToken);
         var statuses = ListAsync(Kinds.ServiceL2Status, ClarionNamespace, cancellationToken);
         var reports = ListAsync(Kinds.SpeakerReport, ClarionNamespace, cancellationToken);
         var legacy = FindLegacyAsync(cancellationToken);
@@ -56,6 +57,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             BgpPeers = await peers,
             Communities = await communities,
             BfdProfiles = await profiles,
+            FrrConfigurations = await frrConfigurations,
             Layer2Statuses = await statuses,
             Reports = await reports,
             LegacyConfigMaps = await legacy,
@@ -83,6 +85,23 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         return clusterWideResult.Error?.Reason == ApiErrorReason.Forbidden
             ? await ListAsync(kind, ClarionNamespace, cancellationToken)
             : SplitByNamespace(kind, clusterWideResult, _ => true);
+    }
+
+    /// <summary>
+    /// Lists the FRRConfigurations. The API server checks permissions before it looks for the resource, so a denied
+    /// request counts as an error only if the API group exists.
+    /// </summary>
+    private async Task<ListResult<FrrConfiguration>> ListFrrConfigurationsAsync(CancellationToken cancellationToken)
+    {
+        var kind = Kinds.FrrConfiguration;
+        var result = await ListAsync(kind, AllNamespaces, cancellationToken);
+        var isAbsent = result.Error?.Reason switch
+        {
+            ApiErrorReason.KindNotServed or ApiErrorReason.NotFound => true,
+            ApiErrorReason.Forbidden => !await session.Client.Raw.IsGroupServedAsync(kind.Group, cancellationToken),
+            _ => false,
+        };
+        return isAbsent ? ListResult<FrrConfiguration>.Empty : result;
     }
 
     /// <summary>

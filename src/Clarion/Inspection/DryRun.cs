@@ -203,6 +203,8 @@ internal sealed class DryRun
             Snapshot.Nodes.Items, [.. Speakers.Select(pod => pod.Object)], Snapshot.Reports.Items);
         return HealthEvaluator.Evaluate(input with
         {
+            FrrConfigurations = Snapshot.FrrConfigurations.Items,
+            FrrConfigurationsError = Snapshot.FrrConfigurations.Error?.Message,
             ReportsError = Snapshot.Reports.Error?.Message,
             ObjectsError = Snapshot.CanComputePlacement
                 ? null

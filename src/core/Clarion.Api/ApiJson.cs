@@ -38,6 +38,7 @@ namespace Clarion.Api;
 [JsonSerializable(typeof(ObjectList<BgpPeer>))]
 [JsonSerializable(typeof(ObjectList<Community>))]
 [JsonSerializable(typeof(ObjectList<BfdProfile>))]
+[JsonSerializable(typeof(ObjectList<FrrConfiguration>))]
 [JsonSerializable(typeof(ObjectList<ServiceL2Status>))]
 [JsonSerializable(typeof(ObjectList<ServiceBgpStatus>))]
 [JsonSerializable(typeof(ObjectList<SpeakerReport>))]

@@ -148,6 +148,10 @@ public static class Kinds
         MetalLbGroup, "v1beta1", "BFDProfile", "bfdprofiles", true,
         ApiJson.Default.BfdProfile, ApiJson.Default.ObjectListBfdProfile);
 
+    public static ObjectKind<FrrConfiguration> FrrConfiguration => field ??= new(
+        "frrk8s.metallb.io", "v1beta1", "FRRConfiguration", "frrconfigurations", true,
+        ApiJson.Default.FrrConfiguration, ApiJson.Default.ObjectListFrrConfiguration);
+
     public static ObjectKind<ServiceL2Status> ServiceL2Status => field ??= new(
         MetalLbGroup, "v1beta1", "ServiceL2Status", "servicel2statuses", true,
         ApiJson.Default.ServiceL2Status, ApiJson.Default.ObjectListServiceL2Status);

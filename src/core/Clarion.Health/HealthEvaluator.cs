@@ -38,6 +38,8 @@ public sealed class HealthEvaluator
         new Layer2Rules(),
         new MembershipRules(),
         new BgpRules(),
+        new BgpConfigurationRules(),
+        new BgpLayoutRules(),
         new FlowHealthRules(),
     ];
 

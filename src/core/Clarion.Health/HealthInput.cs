@@ -1,5 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
+using Clarion.Api.MetalLb;
 using Clarion.Api.Reports;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
@@ -21,6 +22,12 @@ public sealed record HealthInput(ClusterState Cluster)
 
     /// <summary>Why the reports could not be read, or null if <see cref="Reports"/> is complete.</summary>
     public string? ReportsError { get; init; }
+
+    /// <summary>The FRRConfigurations of all namespaces. Only the CLI reads them, as they can hold passwords.</summary>
+    public IReadOnlyList<FrrConfiguration> FrrConfigurations { get; init; } = [];
+
+    /// <summary>Why the FRRConfigurations could not be read although their CRD is installed, or null.</summary>
+    public string? FrrConfigurationsError { get; init; }
 
     /// <summary>
     /// Why the nodes, the speaker pods, the EndpointSlices or the configuration could not be read, or null if all are

@@ -31,6 +31,10 @@ internal sealed class ManifestValidator(string clarionNamespace)
         ValidateConfiguration(validObjects, legacySources);
         foreach (var service in objects.Where(manifest => manifest is { Kind: "Service", ApiVersion: "v1" }))
             ValidateService(service);
+        findings.AddRange(objects.Where(manifest => manifest.Kind == Kinds.FrrConfiguration.Kind).Select(
+            manifest => manifest.CreateWarning("spec", ValidationReason.WithoutEffect,
+                "Clarion ignores FRRConfigurations and does not install received routes; see "
+                + "docs/guides/migrate-from-metallb.md")));
         var secrets = objects.Where(manifest => manifest is { Kind: "Secret", ApiVersion: "v1" });
         findings.AddRange(ReferenceValidator.Validate([.. validObjects, .. secrets]));
         return [.. findings.Where(

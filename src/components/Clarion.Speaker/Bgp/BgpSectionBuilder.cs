@@ -37,7 +37,12 @@ internal sealed class BgpSectionBuilder(BgpProtocol bgp, TimeProvider time)
 
     private BgpSessionReport CreateSession(PeerStatus peer)
     {
-        var session = new BgpSessionReport { Peer = peer.Peer, Address = peer.Address };
+        var session = new BgpSessionReport
+        {
+            Peer = peer.Peer,
+            Address = peer.Address,
+            Problems = [.. peer.Problems.Select(CreateProblem)],
+        };
         if (peer.State != PeerState.Established)
         {
             var isOverdue = time.GetUtcNow() - peer.Since > EstablishGracePeriod;
@@ -52,14 +57,16 @@ internal sealed class BgpSectionBuilder(BgpProtocol bgp, TimeProvider time)
         return session with
         {
             State = BgpSessionReport.Established,
-            LocalAddress = peer.Addresses?.Local.ToString(),
+            LocalAddress = peer.Endpoints?.Local.ToString(),
             Families = [.. (peer.Parameters?.Families ?? []).Select(family => family.ToString())],
             Bfd = peer.Bfd?.ToString(),
-            Warning = peer.Warning,
             Routes = routesByPeer[peer.Peer].Groups,
             OmittedPrefixes = routesByPeer[peer.Peer].OmittedCount,
         };
     }
+
+    private static BgpSessionProblem CreateProblem(SessionProblem problem) =>
+        new() { Kind = problem.Kind.ToString(), Detail = problem.Detail, Family = problem.Family?.ToString() };
 
     private static GroupedRoutes GroupRoutes(IReadOnlyList<KeyValuePair<Prefix, RouteAttributes>> routes, int limit)
     {

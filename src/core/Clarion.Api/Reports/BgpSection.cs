@@ -43,16 +43,27 @@ public sealed record BgpSessionReport
     /// <summary>Why the session is down. It is absent in the other states.</summary>
     public string? Error { get; init; }
 
-    /// <summary>
-    /// Why traffic may fail although the session is established. It is absent if no problem is known.
-    /// </summary>
-    public string? Warning { get; init; }
+    /// <summary>The problems that the speaker observes on the session, in order of root cause.</summary>
+    public IReadOnlyList<BgpSessionProblem> Problems { get; init => field = value ?? []; } = [];
 
     /// <summary>The routes that were sent to the peer, grouped by their path attributes.</summary>
     public IReadOnlyList<BgpRouteGroup> Routes { get; init => field = value ?? []; } = [];
 
     /// <summary>The number of prefix entries that were left out because of the size limit.</summary>
     public int OmittedPrefixes { get; init; }
+}
+
+/// <summary>A problem that prevents a session, or that exists although the session is established.</summary>
+public sealed record BgpSessionProblem
+{
+    /// <summary>The kind of the problem, such as OtherDaemon or BfdNotUp.</summary>
+    public string Kind { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The offending value and the fix.</summary>
+    public string Detail { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The address family of the affected routes. It is absent if all routes are affected.</summary>
+    public string? Family { get; init; }
 }
 
 /// <summary>Routes that were sent with the same path attributes.</summary>

@@ -4,6 +4,18 @@ namespace Clarion.Health.Bgp;
 public enum BgpHealthReason
 {
     SessionImpaired,
+    BgpNodeAnnotationInvalid,
+    OtherBgpDaemon,
+    CompetingBgpDaemon,
+    DuplicateBgpSession,
+    FamilyNotAdvertised,
+    NextHopUnusable,
+    NextHopShared,
+    BfdNotUp,
+    GracefulRestartNotNegotiated,
+    BgpSettingWithoutEffect,
+    BgpPoolOnLink,
+    FrrConfigurationIgnored,
 }
 
 /// <summary>The messages for <see cref="BgpHealthReason"/>.</summary>
@@ -21,7 +33,43 @@ public static class BgpHealthReasons
     {
         BgpHealthReason.SessionImpaired => (
             "A BGP session is established, but client traffic may fail.",
-            "Apply the change that the session's warning describes, and see docs/guides/bgp-troubleshooting.md."),
+            "Apply the change that the message describes, and see docs/guides/bgp-troubleshooting.md."),
+        BgpHealthReason.BgpNodeAnnotationInvalid => (
+            "A node has no BGP session, because an annotation that the BGPPeer names is missing or invalid.",
+            "Correct the annotation with kubectl annotate node, and see docs/guides/bgp-per-node.md."),
+        BgpHealthReason.OtherBgpDaemon => (
+            "A speaker does not connect, because another BGP daemon has a session between the same addresses.",
+            "Use another source address, and see docs/guides/bgp-other-daemons.md for further options."),
+        BgpHealthReason.CompetingBgpDaemon => (
+            "Another process keeps connecting to the router from the address of the speaker's session.",
+            "Use another source address, and see docs/guides/bgp-other-daemons.md for further options."),
+        BgpHealthReason.DuplicateBgpSession => (
+            "Two BGPPeers make a node connect to the same router from the same address.",
+            "Remove one of the BGPPeers, or give them different source addresses."),
+        BgpHealthReason.FamilyNotAdvertised => (
+            "The routes of an IP family are not advertised over BGP.",
+            "Set dualStackAddressFamily: true in the BGPPeer, and activate the family on the router."),
+        BgpHealthReason.NextHopUnusable => (
+            "A node has no next hop that the router can rely on.",
+            "Add a permanent address to the interface that faces the router, or set clarion-lb.dev/next-hop."),
+        BgpHealthReason.NextHopShared => (
+            "Several nodes advertise the same next hop, so the router sends their traffic to one host.",
+            "Set clarion-lb.dev/next-hop to an interface name, or use clarion-lb.dev/next-hop-from."),
+        BgpHealthReason.BfdNotUp => (
+            "BFD is configured but not up, so the router detects a failed node only after the hold time.",
+            "Enable BFD for the nodes on the router, and see docs/guides/bfd.md."),
+        BgpHealthReason.GracefulRestartNotNegotiated => (
+            "The router did not negotiate graceful restart, so it drops the routes when a speaker restarts.",
+            "Enable graceful restart on the router."),
+        BgpHealthReason.BgpSettingWithoutEffect => (
+            "A BGP setting is valid but has no effect.",
+            "Apply the change that the message describes, or remove the setting."),
+        BgpHealthReason.BgpPoolOnLink => (
+            "A pool is in a subnet of the nodes but has no L2Advertisement, so clients there cannot connect.",
+            "Move the pool out of the subnet, or add an L2Advertisement for it."),
+        BgpHealthReason.FrrConfigurationIgnored => (
+            "Clarion ignores FRRConfigurations and does not install the routes that peers send.",
+            "Keep FRR-K8s or replace its routes before you remove it, as in docs/guides/migrate-from-metallb.md."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -1,24 +1,78 @@
+using Clarion.Api.Reports;
 using Clarion.Health.Facts;
+using Clarion.Health.General;
 
 namespace Clarion.Health.Bgp;
 
-/// <summary>Checks established BGP sessions and their routes.</summary>
+/// <summary>Checks the problems and the next hops that the speakers report for their BGP sessions.</summary>
 internal sealed class BgpRules : HealthRules
 {
-    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) => CheckWarnings(cluster);
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
+        CheckProblems(cluster).Concat(CheckSharedNextHops(cluster));
 
-    /// <summary>Reports the warnings of sessions. The same warning from several nodes becomes one finding.</summary>
-    private static IEnumerable<HealthFinding> CheckWarnings(ObservedCluster cluster) =>
+    /// <summary>Returns whether a problem keeps a session from sending the routes of a family.</summary>
+    internal static bool PreventsRoutes(BgpSessionProblem problem, IpFamily family) =>
+        AppliesTo(problem, family) && problem.Kind is nameof(BgpProblemKind.FamilyNotNegotiated)
+            or nameof(BgpProblemKind.NoNextHop) or nameof(BgpProblemKind.AttributesTooLarge);
+
+    private static bool AppliesTo(BgpSessionProblem problem, IpFamily family) =>
+        problem.Family is null || problem.Family == family.ToString();
+
+    /// <summary>Reports the problems of sessions. The same problem on several nodes becomes one finding.</summary>
+    private static IEnumerable<HealthFinding> CheckProblems(ObservedCluster cluster) =>
         from entry in cluster.Reporting
         from session in entry.Report.Bgp.Sessions
-        where session.Warning is not null
-        group entry.Node.Name by (session.Peer, session.Warning) into nodes
-        select BgpHealthReason.SessionImpaired.ToFinding(Impact.Notice, CauseRank.Session,
-            $"The BGP session on {NameList.Format(nodes)} is established, but client traffic may fail: "
-            + nodes.Key.Warning) with
+        from problem in session.Problems
+        group entry.Node.Name by (session.Peer, Problem: problem) into nodes
+        select CreateFinding(nodes.Key.Peer, nodes.Key.Problem, [.. nodes], cluster);
+
+    private static HealthFinding CreateFinding(
+        string peer, BgpSessionProblem problem, List<NodeName> nodes, ObservedCluster cluster)
+    {
+        var (reason, impact) = Classify(problem.Kind);
+        var message = $"BGPPeer {peer} on {NameList.FormatNodes(nodes)}: {problem.Detail}";
+        return reason.ToFinding(impact, CauseRank.Session, message) with
+        {
+            Subject = $"BGPPeer/{peer}",
+            Node = nodes is [var node] ? node : null,
+            Fix = "",
+            Affects = address => address.UsesBgp && AppliesTo(problem, address.Address.Family)
+                && nodes.Exists(name => AnnouncementRules.ShouldAdvertise(address, name, peer, cluster)),
+        };
+    }
+
+    private static (BgpHealthReason Reason, Impact Impact) Classify(string kind) => kind switch
+    {
+        nameof(BgpProblemKind.NodeAnnotation) => (BgpHealthReason.BgpNodeAnnotationInvalid, Impact.Degraded),
+        nameof(BgpProblemKind.OtherDaemon) => (BgpHealthReason.OtherBgpDaemon, Impact.Degraded),
+        nameof(BgpProblemKind.DuplicateSession) => (BgpHealthReason.DuplicateBgpSession, Impact.Degraded),
+        nameof(BgpProblemKind.CompetingDaemon) => (BgpHealthReason.CompetingBgpDaemon, Impact.Degraded),
+        nameof(BgpProblemKind.FamilyNotNegotiated) => (BgpHealthReason.FamilyNotAdvertised, Impact.Degraded),
+        nameof(BgpProblemKind.NoNextHop) or nameof(BgpProblemKind.UnsuitableNextHop) =>
+            (BgpHealthReason.NextHopUnusable, Impact.Degraded),
+        nameof(BgpProblemKind.AttributesTooLarge) or nameof(BgpProblemKind.ReversePathFilter) =>
+            (BgpHealthReason.SessionImpaired, Impact.Degraded),
+        nameof(BgpProblemKind.BfdNotUp) => (BgpHealthReason.BfdNotUp, Impact.Degraded),
+        nameof(BgpProblemKind.GracefulRestartNotNegotiated) =>
+            (BgpHealthReason.GracefulRestartNotNegotiated, Impact.Degraded),
+        nameof(BgpProblemKind.SettingWithoutEffect) => (BgpHealthReason.BgpSettingWithoutEffect, Impact.Notice),
+        nameof(BgpProblemKind.OtherDaemonsNotChecked) => (BgpHealthReason.SessionImpaired, Impact.NotChecked),
+        // This includes RoutingLoop and the kinds that a newer speaker reports.
+        _ => (BgpHealthReason.SessionImpaired, Impact.Notice),
+    };
+
+    /// <summary>Finds nodes that send one router the same next hop, so that only one of them gets traffic.</summary>
+    private static IEnumerable<HealthFinding> CheckSharedNextHops(ObservedCluster cluster) =>
+        from entry in cluster.Reporting
+        from session in entry.Report.Bgp.Sessions
+        from nextHop in IpAddress.ParseDistinct(session.Routes.Select(routes => routes.NextHop))
+        where nextHop is { IsLoopback: false, IsLinkLocal: false }
+        group entry.Node.Name by (session.Peer, session.Address, NextHop: nextHop) into nodes
+        where nodes.Count() > 1
+        select BgpHealthReason.NextHopShared.ToFinding(Impact.Degraded, CauseRank.Session,
+            $"Nodes {NameList.Format(nodes)} all send next hop {nodes.Key.NextHop} to BGPPeer {nodes.Key.Peer}") with
         {
             Subject = $"BGPPeer/{nodes.Key.Peer}",
-            Fix = "",
-            Affects = address => address.UsesBgp,
+            Affects = address => address.Routes.Any(route => route.Attributes.NextHop == $"{nodes.Key.NextHop}"),
         };
 }

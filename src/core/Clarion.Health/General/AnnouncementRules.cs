@@ -11,11 +11,14 @@ namespace Clarion.Health.General;
 /// </summary>
 internal sealed class AnnouncementRules : HealthRules
 {
-    /// <summary>Reports the BGP sessions that are down. The same error on several nodes becomes one finding.</summary>
+    /// <summary>
+    /// Reports the BGP sessions that are down. The same error on several nodes becomes one finding. If the speaker has
+    /// identified a specific problem, <see cref="Bgp.BgpRules"/> reports that instead.
+    /// </summary>
     public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
         from entry in cluster.Reporting
         from session in entry.Report.Bgp.Sessions
-        where session.State == BgpSessionReport.Down
+        where session.State == BgpSessionReport.Down && session.Problems.Count == 0
         group entry.Node.Name by (session.Peer, session.Error) into sessions
         let nodes = sessions.ToList()
         select HealthReason.SessionDown.ToFinding(Impact.Degraded, CauseRank.Session,
@@ -136,17 +139,22 @@ internal sealed class AnnouncementRules : HealthRules
                 + $"is down: {first.Error}");
         }
 
-        var warning = sessions.Select(session => session.Warning).FirstOrDefault(text => text is not null);
+        var warning = sessions.SelectMany(session => session.Problems)
+            .FirstOrDefault(problem => Bgp.BgpRules.PreventsRoutes(problem, address.Address.Family))?.Detail;
         return HealthReason.RouteNotSent.ToFinding(Impact.Down, CauseRank.Announcement,
             $"No node has sent a route for {address.Address} to a BGP peer{(warning is null ? "" : $": {warning}")}");
     }
 
     /// <summary>Returns whether the configuration makes a node advertise the IP to a peer.</summary>
-    private static bool ShouldAdvertise(AddressFacts address, NodeName node, string peerName, ObservedCluster cluster)
+    internal static bool ShouldAdvertise(AddressFacts address, NodeName node, string peerName, ObservedCluster cluster)
     {
-        if (!cluster.PeersByName.TryGetValue(peerName, out var peer) || !peer.CarriesFamily(address.Address.Family))
+        if (!cluster.PeersByName.TryGetValue(peerName, out var peer))
             return false;
-        var labels = cluster.State.Nodes[node].Labels;
+        var facts = cluster.State.Nodes[node];
+        // Without a valid Node annotation, the family of the peer's address is unknown, so the peer may carry both.
+        if (peer.ResolveForNode(facts.Annotations, out _)?.CarriesFamily(address.Address.Family) == false)
+            return false;
+        var labels = facts.Labels;
         return peer.SelectsNode(labels) && address.Services.Any(service => service.Eligibility.IsEligibleForBgp(node)
             && service.Eligibility.BgpRules.Any(rule => rule.SelectsPeer(peerName) && rule.SelectsNode(labels)));
     }

@@ -58,6 +58,18 @@ public sealed class RawObjectReader(KubernetesClient client)
         ClientLimits.ReadTimeout,
         cancellationToken);
 
+    /// <summary>Returns whether discovery, which every authenticated user may read, confirms an API group.</summary>
+    public async Task<bool> IsGroupServedAsync(string group, CancellationToken cancellationToken)
+    {
+        var request = new ApiRequest(new ApiOperation("get", "", "", "apis", new ObjectKey("", group)))
+        {
+            Path = $"/apis/{group}",
+        };
+        var result = await client.RequestSender.SendAsync(
+            request, ReadAsync, ClientLimits.ReadTimeout, cancellationToken);
+        return result.Error is null;
+    }
+
     private static async Task<JsonNode> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken) =>
         await JsonNode.ParseAsync(
             await response.Content.ReadAsStreamAsync(cancellationToken), cancellationToken: cancellationToken)
