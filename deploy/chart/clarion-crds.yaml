@@ -1751,6 +1751,21 @@ spec:
                     peer:
                       type: string
                       description: "The name of the BGPPeer."
+                    problems:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          detail:
+                            type: string
+                            description: "The offending value and the fix."
+                          family:
+                            type: string
+                            description: "The address family of the affected routes. It is absent if all routes are affected."
+                          kind:
+                            type: string
+                            description: "The kind of the problem, such as OtherDaemon or BfdNotUp."
+                      description: "The problems that the speaker observes on the session, in order of root cause."
                     routes:
                       type: array
                       items:
@@ -1798,9 +1813,6 @@ spec:
                     state:
                       type: string
                       description: "Established, Connecting (no attempt has failed yet) or Down. The states of RFC 4271 are not reported, because they change with every connection attempt."
-                    warning:
-                      type: string
-                      description: "Why traffic may fail although the session is established. It is absent if no problem is known."
                 description: "One entry for each BGPPeer that selects the node, sorted by name."
             description: "The node's BGP sessions and the routes that were sent."
           host:
