@@ -74,7 +74,8 @@ public sealed partial class BfdTests
             "local":{"address":"10.9.0.2","asn":64500,"routerId":"10.9.0.2"},
             "remote":{"address":"10.9.0.1","asn":64501,"routerId":"10.9.0.1"},
             "holdTimeSeconds":9,"keepaliveTimeSeconds":3,"families":["IPv4","IPv6"],
-            "capabilities":["4-octet AS numbers","extended messages"],"routesSent":0,"routesReceived":0,
+            "capabilities":["4-octet AS numbers","extended messages"],
+            "nextHops":{"IPv4":"10.9.0.2","IPv6":"2001:db8::2"},"routesSent":0,"routesReceived":0,
             "restartTimeSeconds":120,"bfd":"Up","bfdIntervalMillis":300,"bfdDetectionMillis":900,"hasPassword":true}
             """.ReplaceLineEndings(""),
             view.ToJsonString());

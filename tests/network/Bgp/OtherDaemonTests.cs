@@ -98,6 +98,23 @@ public sealed class OtherDaemonTests
             + "on this node keeps connecting to 10.9.0.1 from 10.9.0.2");
     }
 
+    [Fact]
+    public async Task Speaker_reports_further_connections_from_its_IPv6_address()
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await using var router = lan.Node.StartHost("bgp");
+        await using var speaker = lan.Client.StartHost("bgp");
+        await router.WriteLineAsync("listen 179");
+        await router.WriteLineAsync(CreatePeer("2001:db8::2", 179, "10.9.0.1"));
+        await speaker.WriteLineAsync(CreatePeer("2001:db8::1", 179, "10.9.0.2"));
+        await RoutedNode.WaitForStatusAsync(speaker, "Established");
+
+        await lan.Client.RunShellAsync("for i in 1 2; do : > /dev/tcp/2001:db8::1/179; done");
+
+        await speaker.WaitForLineAsync(
+            line => line.Contains("keeps connecting to 2001:db8::1 from 2001:db8::2", StringComparison.Ordinal));
+    }
+
     /// <summary>Two further speaker processes act as the router and the other daemon.</summary>
     [Theory]
     [InlineData("2001:db8::1", "2001:db8::2", false)]
@@ -105,10 +122,6 @@ public sealed class OtherDaemonTests
     public async Task Speaker_detects_a_session_on_a_custom_port_in_either_direction(
         string routerAddress, string nodeAddress, bool routerInitiates)
     {
-        static string CreatePeer(string address, int port, string routerId) =>
-            $$"""peer {"myASN": 64500, "peerASN": 64500, "peerAddress": "{{address}}", "peerPort": {{port}}, """
-            + $$""" "routerID": "{{routerId}}"}""";
-
         await using var lan = await LabLan.CreateAsync();
         await using var router = lan.Node.StartHost("bgp");
         await using var otherDaemon = lan.Client.StartHost("bgp");
@@ -146,4 +159,8 @@ public sealed class OtherDaemonTests
         await node.WaitForStatusAsync("Established 0 Up");
         Assert.Equal(0, node.Speaker.CountLines("lost"));
     }
+
+    private static string CreatePeer(string address, int port, string routerId) =>
+        $$"""peer {"myASN": 64500, "peerASN": 64500, "peerAddress": "{{address}}", "peerPort": {{port}}, """
+        + $$""" "routerID": "{{routerId}}"}""";
 }

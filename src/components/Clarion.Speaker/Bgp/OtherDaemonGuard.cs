@@ -20,7 +20,9 @@ internal sealed class OtherDaemonGuard : IDisposable
     /// <summary>The number of connections that are reported. A single one may be a manual test of the port.</summary>
     private const int ConnectionsBeforeWarning = 2;
 
-    /// <summary>How long the other session must be absent before the speaker connects, so that it can reconnect.</summary>
+    /// <summary>
+    /// How long the other session must be absent before the speaker connects, so that it can reconnect.
+    /// </summary>
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(10);
 
     /// <summary>The interval between checks while holding back. Each check scans the kernel's socket table.</summary>

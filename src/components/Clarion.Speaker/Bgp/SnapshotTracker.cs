@@ -17,7 +17,9 @@ internal sealed class SnapshotTracker(IReadOnlyList<IInformer> informers)
     /// <summary>Whether the plan may lack objects that the API server has.</summary>
     public bool IsFromSnapshot { get; private set; }
 
-    /// <summary>Updates <see cref="IsFromSnapshot"/> and returns whether it changed. Call this once a plan exists.</summary>
+    /// <summary>
+    /// Updates <see cref="IsFromSnapshot"/> and returns whether it changed. Call this once a plan exists.
+    /// </summary>
     public bool Update(Instant now)
     {
         var previous = IsFromSnapshot;

@@ -32,7 +32,9 @@ public sealed class LocalAddresses(ImmutableArray<LocalAddress> addresses, Immut
     public bool IsUnstable(IpAddress address) =>
         Contains(address) && !addresses.Any(entry => entry.Address == address && IsStable(entry));
 
-    /// <summary>Returns whether an address is in a subnet of the interface that has a session's local address.</summary>
+    /// <summary>
+    /// Returns whether an address is in a subnet of the interface that has a session's local address.
+    /// </summary>
     public bool IsOnLink(IpAddress address, IpAddress sessionAddress) => address.IsLinkLocal
         || GetLink(sessionAddress).Any(entry => entry.Subnet.Contains(address));
 

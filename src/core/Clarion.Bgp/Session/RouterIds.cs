@@ -12,7 +12,9 @@ public static class RouterIds
     /// <summary>The first two octets of the IPv4 link-local block 169.254.0.0/16 (RFC 3927).</summary>
     private const uint LinkLocalBlock = 0xa9fe;
 
-    /// <summary>Returns the first valid IPv4 address or, if there is none, a valid address derived from a hash.</summary>
+    /// <summary>
+    /// Returns the first valid IPv4 address or, if there is none, a valid address derived from a hash.
+    /// </summary>
     /// <param name="candidates">The node's stable addresses, in order of preference.</param>
     /// <param name="nodeNameHash">A hash of the node's name.</param>
     public static uint Select(IEnumerable<IpAddress> candidates, uint nodeNameHash)

@@ -34,8 +34,8 @@ internal static class CommunityParser
                 values.Add(new KeyValuePair<string, CommunitySet>(alias.Name, value));
             if (alias.Name?.Contains(':', StringComparison.Ordinal) == true)
                 errors.AddWarning($"{field}.name", ValidationReason.WithoutEffect,
-                    $"no BGPAdvertisement can refer to \"{alias.Name}\", because text with a colon is read as a number; "
-                        + "remove the colon");
+                    $"no BGPAdvertisement can refer to \"{alias.Name}\", because text with a colon is read as a "
+                        + "number; remove the colon");
         }
 
         errors.WarnAboutUnknownAnnotations(community.Metadata);

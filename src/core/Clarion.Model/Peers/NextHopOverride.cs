@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Clarion.Model.Peers;
 
-/// <summary>The parsed value of the annotation <c>clarion-lb.dev/next-hop</c>: an interface or fixed addresses.</summary>
+/// <summary>
+/// The parsed value of the annotation <c>clarion-lb.dev/next-hop</c>: an interface or fixed addresses.
+/// </summary>
 public sealed record NextHopOverride
 {
     /// <summary>The part of an error message that describes the valid formats.</summary>

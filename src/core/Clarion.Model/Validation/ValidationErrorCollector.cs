@@ -33,7 +33,9 @@ internal sealed class ValidationErrorCollector(ConfigurationSource source)
     public void AddWarning(string field, ValidationReason reason, string detail) =>
         warnings.Add(new ValidationError(source, field, reason, detail));
 
-    /// <summary>Adds a warning for each annotation that has Clarion's prefix but does not apply to the object.</summary>
+    /// <summary>
+    /// Adds a warning for each annotation that has Clarion's prefix but does not apply to the object.
+    /// </summary>
     public void WarnAboutUnknownAnnotations(ObjectMeta metadata, params string[] knownNames)
     {
         var fix = knownNames.Length == 0 ? "remove it" : $"use {string.Join(" or ", knownNames)}";

@@ -84,12 +84,13 @@ internal static class Manifests
     /// Returns the objects that make every node advertise one Service to the router over BGP. The Service has
     /// <c>externalTrafficPolicy: Local</c>, so each response shows which node the router chose.
     /// </summary>
-    public static (ObjectKind<UntypedObject> Kind, string Json)[] BgpObjects(string service) =>
+    /// <param name="usesBfd">Whether the router supports BFD. BFD that never comes up would degrade the IP.</param>
+    public static (ObjectKind<UntypedObject> Kind, string Json)[] BgpObjects(string service, bool usesBfd) =>
     [
-        CustomResource(LabKinds.BfdProfile, "standard", ""),
+        .. usesBfd ? new[] { CustomResource(LabKinds.BfdProfile, "standard", "") } : [],
         CustomResource(LabKinds.BgpPeer, "router", $"""
             "myASN":{NodesAsn},"peerASN":{RouterAsn},"peerAddress":"{LabAddresses.Router}","holdTime":"3s",
-            "bfdProfile":"standard"
+            "bfdProfile":"{(usesBfd ? "standard" : "")}"
             """),
         CustomResource(LabKinds.IPAddressPool, "routed", $"""
             "addresses":["{LabAddresses.RoutedPool}"],"autoAssign":false

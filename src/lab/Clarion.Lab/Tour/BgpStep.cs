@@ -38,7 +38,7 @@ internal static class BgpStep
     {
         var usesFrr = await lab.StartBgpAsync();
         var target = usesFrr ? FrrTarget : BuiltInRouterTarget;
-        foreach (var (kind, json) in Manifests.BgpObjects(ServiceName))
+        foreach (var (kind, json) in Manifests.BgpObjects(ServiceName, usesBfd: usesFrr))
             await lab.Cluster.Api.CreateOrThrowAsync(kind, json, cancellationToken);
         var address = (await lab.Services.WaitForAddressesAsync(ServiceName, cancellationToken))[0];
         var server = new IPEndPoint(address.ToIPAddress(), 80);
