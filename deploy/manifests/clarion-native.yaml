@@ -1967,6 +1967,13 @@ spec:
           membership:
             type: object
             properties:
+              gossipPort:
+                type: integer
+                format: int32
+                description: "The UDP port that the speakers use for gossip."
+              isKeyMissing:
+                type: boolean
+                description: "Whether the speaker cannot exchange gossip with its peers because it has no encryption key."
               omittedPeers:
                 type: integer
                 format: int32
@@ -1976,9 +1983,12 @@ spec:
                 items:
                   type: object
                   properties:
-                    isIcmpBlocked:
-                      type: boolean
-                      description: "Whether the node's speaker is reachable by gossip while the node does not reply to ICMP probes."
+                    gossip:
+                      type: string
+                      description: "Whether UDP gossip from the node arrives: Unknown, Reachable, Blocked (messages arrive only on a served network), Silent (only probes succeed), WrongKey or Incompatible."
+                    icmp:
+                      type: string
+                      description: "The result of ICMP echo probes to the node: Unknown, Reachable, Blocked (only its speaker responds) or NoReply."
                     isKernelDead:
                       type: boolean
                       description: "Whether the node's kernel has stopped replying to probes, and not only its speaker."
@@ -1992,6 +2002,32 @@ spec:
               phase:
                 type: string
                 description: "The node's connection to the other nodes: Syncing, Connected or Isolated."
+              servedInterfaces:
+                type: array
+                items:
+                  type: string
+                description: "The interfaces on which the speaker exchanges gossip frames, sorted by name."
+              silentLinks:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    interface:
+                      type: string
+                      description: "The local interface on which the beacons used to arrive."
+                    node:
+                      type: string
+                      description: "The name of the peer."
+                    peerInterface:
+                      type: string
+                      description: "The peer's interface that sent the beacons."
+                    receivesOtherNodes:
+                      type: boolean
+                      description: "Whether beacons of another peer still arrive on the local interface."
+                description: "The peers that are reachable on the cluster network, but no longer on a served network."
+              tiebreaker:
+                type: string
+                description: "How the node distinguishes a failure of its only peer from a local link failure: Gateway, ApiServer or None. It is absent unless the cluster has exactly two speakers."
             description: "The other nodes, as the failure detector observes them."
           speaker:
             type: object

@@ -237,6 +237,8 @@ public sealed class FailureTests
         var pausedNode = cluster.Nodes[1];
         var claimant = cluster.Nodes[4];
         var claim = new MembershipInput.ClaimAddresses([IpAddress.ParseOrThrow("10.9.9.9")]);
+        foreach (var node in cluster.Nodes)
+            node.Handle(new MembershipInput.AddressesInUseChanged(_ => true));
         pausedNode.Stall(TimeSpan.FromSeconds(3));
         cluster.SetConnected(pausedNode, false);
         cluster.Run(1);

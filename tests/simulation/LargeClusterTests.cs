@@ -1,4 +1,5 @@
 using Clarion.Membership;
+using Clarion.Membership.Paths;
 
 namespace Clarion.Tests.Simulation;
 
@@ -101,11 +102,11 @@ public sealed class LargeClusterTests
         var survivors = cluster.Nodes.Skip(40).ToList();
         var firewalledNodes = survivors.Where((_, i) => i % 4 == 0).ToList();
         firewalledNodes.ForEach(node => node.DropsPings = true);
-        cluster.Run(3);
+        cluster.Run(7);
         var monitoredNodes = firewalledNodes.FindAll(
             node =>
                 survivors.Except(firewalledNodes).Any(
-                    monitor => monitor.Membership!.IcmpBlockedNodes.Contains(node.Name)));
+                    monitor => monitor.GetReachability(node).Icmp == IcmpReachability.Blocked));
         firewalledNodes.ForEach(node => node.Stall(TimeSpan.FromSeconds(1)));
         var addressesByNode = firewalledNodes.ToDictionary(node => node, node => node.Announced.ToList());
         PowerOff(40);

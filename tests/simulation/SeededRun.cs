@@ -102,7 +102,7 @@ internal sealed class SeededRun
         var deadNodes = cluster.Nodes.Where(node => !node.HasPower).ToList();
         var liveNodes = cluster.Nodes.Except(deadNodes).ToArray();
         Random.Shuffle(liveNodes);
-        switch (Random.Next(9))
+        switch (Random.Next(10))
         {
             case 0 when deadNodes.Count > 0:
                 deadNodes.ForEach(node => node.Start());
@@ -151,6 +151,13 @@ internal sealed class SeededRun
                 cluster.Run(0.3);
                 cluster.HealPartitions();
                 return ($"{liveNodes[0].Name} was isolated for 300 ms", true);
+            case 9:
+                liveNodes[0].DropsPings = true;
+                liveNodes[0].DropsGossip = true;
+                cluster.Run(Random.NextDouble() * 4);
+                liveNodes[0].DropsPings = false;
+                liveNodes[0].DropsGossip = false;
+                return ($"{liveNodes[0].Name} dropped pings and gossip for a while", true);
             default:
                 return ("no failure", true);
         }

@@ -1,4 +1,5 @@
 using Clarion.Membership;
+using Clarion.Membership.Paths;
 
 namespace Clarion.Tests.Simulation;
 
@@ -21,7 +22,7 @@ public sealed class SilenceTests
         Assert.True(cluster.History.CountMoves(startTime) == 0, cluster.History.Describe(startTime));
         var owner = cluster.GetOwner(cluster.Addresses[0]);
         var observer = cluster.Nodes.First(node => node != owner);
-        Assert.Contains(owner.Name, observer.Membership!.IcmpBlockedNodes);
+        Assert.Equal(IcmpReachability.Blocked, observer.GetReachability(owner).Icmp);
 
         // A restarting speaker is silent for less than five seconds.
         owner.Kill();

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Clarion.Membership;
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 using Clarion.Placement.Cluster;
 using Clarion.Primitives;
@@ -6,9 +8,13 @@ using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
 namespace Clarion.Tests.Simulation;
 
-/// <summary>Simulates nodes on one link in virtual time. The same seed always produces the same run.</summary>
+/// <summary>Simulates the nodes and their networks in virtual time. The same seed produces the same run.</summary>
 internal sealed class VirtualCluster
 {
+    /// <summary>The interface with the node IP and the default route.</summary>
+    public const string NodeInterface = "eth0";
+
+    private readonly HashSet<(VirtualNode Node, string Interface)> cutInterfaces = [];
     private readonly PriorityQueue<Action, (Instant DueAt, long Order)> events = new();
     private readonly HashSet<(VirtualNode From, VirtualNode To)> cuts = [];
     private readonly HashSet<VirtualNode> unplugged = [];
@@ -56,6 +62,13 @@ internal sealed class VirtualCluster
     /// The probability, from 0 to 1, that a packet is delayed by up to 20 ms and may arrive out of order.
     /// </summary>
     public double ReorderingRate { get; set; }
+
+    /// <summary>The served interfaces of every node. Each name is a separate network.</summary>
+    public ImmutableArray<ServedInterface> ServedInterfaces { get; init; } =
+        [new ServedInterface(NodeInterface, HasNodeAddress: true)];
+
+    /// <summary>The number of gossip frames that have been sent, including beacons.</summary>
+    public long FrameCount { get; private set; }
 
     public bool HasApiServer { get; private set; } = true;
 
@@ -114,6 +127,15 @@ internal sealed class VirtualCluster
         RecordAnnouncements(node);
     }
 
+    /// <summary>Connects or disconnects one interface of a node without a change of carrier.</summary>
+    public void SetConnected(VirtualNode node, string interfaceName, bool isConnected)
+    {
+        if (isConnected)
+            cutInterfaces.Remove((node, interfaceName));
+        else
+            cutInterfaces.Add((node, interfaceName));
+    }
+
     /// <summary>Drops all packets from one node to another, in that direction only.</summary>
     public void Cut(VirtualNode from, VirtualNode to) => cuts.Add((from, to));
 
@@ -145,8 +167,17 @@ internal sealed class VirtualCluster
         if (transmission.Kind == TransmissionKind.GatewayArpRequest)
         {
             // Both the request and the reply can be lost.
-            if (HasGateway && !unplugged.Contains(from) && !IsLost() && !IsLost())
-                Schedule(Now + NextDelay(), () => from.Handle(new MembershipInput.GatewayReplied()));
+            if (HasGateway && IsConnected(from, NodeInterface) && !IsLost() && !IsLost())
+                Schedule(Now + NextDelay(), () => from.Handle(new MembershipInput.GatewayReplied(NodeInterface)));
+            return;
+        }
+
+        if (transmission.Kind == TransmissionKind.Beacon)
+        {
+            FrameCount++;
+            var beacon = (GossipMessage.Beacon)transmission.Message;
+            foreach (var node in Nodes.Where(node => node != from))
+                SendFrame(from, node, new MembershipInput.FrameReceived(beacon, beacon.Interface));
             return;
         }
 
@@ -160,11 +191,29 @@ internal sealed class VirtualCluster
         }
     }
 
+    /// <summary>Sends a copy of a message on every served network.</summary>
+    public void SendFrames(VirtualNode from, Transmission transmission)
+    {
+        var to = Nodes[GetNodeIndex(transmission.Destination.Address)];
+        foreach (var served in ServedInterfaces)
+        {
+            SentCount++;
+            FrameCount++;
+            SendFrame(from, to, new MembershipInput.FrameReceived(transmission.Message, served.Name));
+        }
+    }
+
+    private void SendFrame(VirtualNode from, VirtualNode to, MembershipInput.FrameReceived frame)
+    {
+        if (IsDelivered(from, to, frame.Interface))
+            Schedule(Now + NextDelay(), () => to.Handle(frame));
+    }
+
     private void Deliver(VirtualNode from, VirtualNode to, Transmission transmission)
     {
         if (transmission.Kind == TransmissionKind.Message)
         {
-            if (!to.IsGossipPortInUse)
+            if (!to.IsGossipPortInUse && !to.DropsGossip)
                 to.Handle(
                     new MembershipInput.MessageReceived(transmission.Message, new GossipEndpoint(from.Address, 7946)));
         }
@@ -194,8 +243,11 @@ internal sealed class VirtualCluster
         return ((low >> 8) * 250) + (low & 0xff) - 2;
     }
 
-    private bool IsDelivered(VirtualNode from, VirtualNode to) =>
-        !unplugged.Contains(from) && !unplugged.Contains(to) && !cuts.Contains((from, to)) && !IsLost();
+    private bool IsDelivered(VirtualNode from, VirtualNode to, string interfaceName = NodeInterface) =>
+        IsConnected(from, interfaceName) && IsConnected(to, interfaceName) && !cuts.Contains((from, to)) && !IsLost();
+
+    private bool IsConnected(VirtualNode node, string interfaceName) =>
+        !unplugged.Contains(node) && (cutInterfaces.Count == 0 || !cutInterfaces.Contains((node, interfaceName)));
 
     private bool IsLost() => NextChance(LossRate);
 

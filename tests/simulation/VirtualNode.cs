@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Clarion.Membership;
 using Clarion.Membership.Interfaces;
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Placement.Cluster;
@@ -48,6 +49,9 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     /// <summary>Whether the node's firewall drops ICMP echo requests.</summary>
     public bool DropsPings { get; set; }
 
+    /// <summary>Whether the node's firewall drops incoming UDP gossip. Frames bypass the firewall.</summary>
+    public bool DropsGossip { get; set; }
+
     /// <summary>
     /// Whether another process is using the gossip port, as MetalLB's speaker does during a migration.
     /// </summary>
@@ -82,6 +86,10 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     /// <summary>Returns this node's probe statistics for a peer.</summary>
     public PingStatistics GetPingStatistics(VirtualNode peer) => protocol!.Pings[peer.Name];
 
+    /// <summary>Returns this node's view of a peer, or the default value if it does not watch the peer.</summary>
+    public PeerReachability GetReachability(VirtualNode peer) =>
+        Membership!.Reachability.FirstOrDefault(entry => entry.Node == peer.Name);
+
     /// <summary>The addresses that the speaker answers ARP requests for.</summary>
     public IReadOnlyCollection<IpAddress> Announced { get; private set; } = [];
 
@@ -108,6 +116,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
             ]),
             now, outbox));
         PublishInterfaces();
+        Handle(new MembershipInput.ServedInterfacesChanged(Address, cluster.ServedInterfaces));
     }
 
     /// <summary>Begins a graceful shutdown. The speaker keeps announcing until other nodes have taken over.</summary>
@@ -220,7 +229,13 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         UpdateOwnership(now);
         UpdateAnnouncements(now);
         foreach (var transmission in outbox.Items)
+        {
             cluster.Send(this, transmission);
+            var isMessage = transmission.Kind == TransmissionKind.Message;
+            if (isMessage && protocol.SelectFrameRecipient(transmission.Destination, now) is not null)
+                cluster.SendFrames(this, transmission);
+        }
+
         outbox.Clear();
         var next = Instant.Earliest(protocol.NextDeadline, conflictDetector.NextDeadline)!.Value;
         Schedule(new Instant((long)Math.Ceiling(next.Nanoseconds / clockRate)));

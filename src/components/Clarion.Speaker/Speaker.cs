@@ -30,6 +30,7 @@ public sealed class Speaker : IDisposable
     private readonly ILogger logger;
     private readonly ConfigurationView configurations;
     private readonly ShutdownHandover handover;
+    private readonly ApiServerProbe apiServerProbe;
     private readonly List<HostedLoop> loops = [];
     private SpeakerLoop? planningLoop;
     private PlacementInput.HealthUpdated? health;
@@ -52,6 +53,8 @@ public sealed class Speaker : IDisposable
         this.logger = logger;
         protocols = [.. planConsumers.OfType<IAnnouncementProtocol>()];
         handover = new ShutdownHandover(gossip, options, time, logger);
+        apiServerProbe = new ApiServerProbe(gossip, client, options.Node, time);
+        AddLoop("API server probe", apiServerProbe.RunAsync);
         configurations = new ConfigurationView(
             informers.Configuration, () => Volatile.Read(ref planningLoop)?.Signal());
         foreach (var informer in informers.All)
@@ -201,6 +204,7 @@ public sealed class Speaker : IDisposable
             {
                 GetHealth = () => Volatile.Read(ref health),
                 OnMembershipChanged = OnMembershipChanged,
+                GetApiProbeError = () => apiServerProbe.Error,
             };
             Volatile.Write(ref planningLoop, speakerLoop);
             await speakerLoop.RunAsync(cancellationToken);

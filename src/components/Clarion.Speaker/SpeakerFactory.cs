@@ -49,7 +49,10 @@ public static class SpeakerFactory
             },
             (informers, hasCarrier) => new GossipThread(
                 options, new GossipKeys(informers.UserGossipSecret, informers.ManagedGossipSecret).Read, hasCarrier,
-                time, loggers.CreateLogger(LoggerName)),
+                time, loggers.CreateLogger(LoggerName))
+            {
+                GetLinks = () => linkMonitor.Current,
+            },
             linkMonitor);
         speaker.AddLoop(new Hosting.Loops.HostedLoop("links", linkMonitor.RunAsync) { StopsLast = true });
         speaker.AddLoop("withdrawn addresses", addressReader!.RunAsync);
@@ -92,6 +95,9 @@ public static class SpeakerFactory
             LastIteration = () => gossip.LastIteration,
             StopsLast = true,
         });
+        var servedInterfaces = new ServedInterfaceMonitor(
+            gossip, informers, () => layer2.AnnouncerView.Interfaces, () => speaker.Configuration, options.Node, time);
+        speaker.AddLoop("served interfaces", servedInterfaces.RunAsync);
         speaker.AddLoop(new Hosting.Loops.HostedLoop("events", events.RunAsync));
         var stateWriter = new ConfigurationStateWriter(
             client, options.Namespace, options.Pod, options.Node,
@@ -103,7 +109,8 @@ public static class SpeakerFactory
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
         speaker.AddLoop("node health", new NodeHealthMonitor(layer2, speaker.SetHealth, time, logger).RunAsync);
-        var buildReport = CreateReportBuilder(speaker, layer2, gossip, bgp, flows, linkMonitor, time);
+        var membershipSection = new MembershipSectionBuilder(gossip, informers, options);
+        var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, linkMonitor, time);
         var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger);
         speaker.OnMembershipChanged = reportWriter.Signal;
         speaker.AddLoop("speaker report", reportWriter.RunAsync);
@@ -121,7 +128,7 @@ public static class SpeakerFactory
     private static Func<SpeakerReport?> CreateReportBuilder(
         Speaker speaker,
         Layer2Protocol layer2,
-        IGossip gossip,
+        MembershipSectionBuilder membershipSection,
         BgpProtocol bgp,
         StableFlows? flows,
         LinkMonitor? linkMonitor,
@@ -129,7 +136,6 @@ public static class SpeakerFactory
     {
         var hostSection = new HostSectionBuilder(layer2, linkMonitor, time);
         var layer2Section = new Layer2SectionBuilder(layer2);
-        var membershipSection = new MembershipSectionBuilder(gossip);
         var bgpSection = new BgpSectionBuilder(bgp, time);
         var flowsSection = new StableFlowsSectionBuilder(flows);
         return () => speaker.Configuration is null ? null : new SpeakerReport

@@ -37,6 +37,7 @@ public sealed class HealthEvaluator
         new AddressRules(),
         new Layer2Rules(),
         new MembershipRules(),
+        new BlockedTrafficRules(),
         new BgpRules(),
         new BgpConfigurationRules(),
         new BgpLayoutRules(),

@@ -89,7 +89,9 @@ internal sealed class Heartbeats(
 
     private static bool NeedsChallenge(Peer peer, Instant now)
     {
-        var hasRecentMessage = now - peer.LastSpeakerMessageAt < DigestOverdueAfter;
+        // While only frames arrive, the challenges test UDP and make the peer keep sending frames.
+        var hasRecentMessage =
+            now - peer.LastSpeakerMessageAt < DigestOverdueAfter && !peer.Paths.IsDatagramOverdue(now);
         return peer.State switch
         {
             PeerState.Dead => peer.IsWatched,

@@ -1,7 +1,7 @@
 namespace Clarion.Membership;
 
 /// <summary>Derives the published <see cref="MemberStatus"/> of each node from the state of its peer.</summary>
-internal sealed class MemberStatusTracker(NodeName self, Peers peers, MembershipTiming timing)
+internal sealed class MemberStatusTracker(NodeName self, Peers peers)
 {
     private readonly ImmutableSortedDictionary<NodeName, MemberStatus>.Builder members =
         ImmutableSortedDictionary.CreateBuilder<NodeName, MemberStatus>();
@@ -40,8 +40,7 @@ internal sealed class MemberStatusTracker(NodeName self, Peers peers, Membership
                 PeerState.SpeakerDead => MemberStatus.SpeakerGone,
                 _ => GetLivePeerStatus(peer, isStarting, canDetectSilence, now),
             };
-            var isIcmpBlocked = !peer.IsDead && peer.BlocksIcmp(timing);
-            if (peer.UpdateReportedStatus(status, isIcmpBlocked))
+            if (peer.UpdateReportedStatus(status))
             {
                 members[peer.Node] = status;
                 hasChanged = true;
@@ -59,7 +58,6 @@ internal sealed class MemberStatusTracker(NodeName self, Peers peers, Membership
         return new MembershipState(phase, members.ToImmutable(), hasDiscoveredSpeakers)
         {
             IsReceivingClaims = isReceivingClaims,
-            IcmpBlockedNodes = [.. peers.Active.Where(peer => peer.IsReportedIcmpBlocked).Select(peer => peer.Node)],
         };
     }
 

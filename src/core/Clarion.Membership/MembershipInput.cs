@@ -1,4 +1,5 @@
 using Clarion.Membership.Interfaces;
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership;
@@ -17,7 +18,21 @@ public abstract record MembershipInput
     public sealed record CarrierChanged(bool HasCarrier) : MembershipInput;
 
     /// <summary>Reports that a default gateway replied to an ARP request.</summary>
-    public sealed record GatewayReplied : MembershipInput;
+    /// <param name="Interface">The name of the interface on which the reply arrived.</param>
+    public sealed record GatewayReplied(string Interface) : MembershipInput;
+
+    /// <summary>Replaces the list of interfaces on which messages are sent when the node IPs are unreachable.</summary>
+    /// <param name="NodeAddress">This node's IP, as it appears in the other speakers' member lists.</param>
+    /// <param name="Interfaces">The interfaces on the served networks.</param>
+    public sealed record ServedInterfacesChanged(IpAddress NodeAddress, ImmutableArray<ServedInterface> Interfaces)
+        : MembershipInput;
+
+    /// <summary>Reports which addresses Services use. Claims on other addresses are not passed on.</summary>
+    /// <param name="IsInUse">A thread-safe function whose results never change.</param>
+    public sealed record AddressesInUseChanged(Func<IpAddress, bool> IsInUse) : MembershipInput;
+
+    /// <summary>Reports a key rotation, after which nothing that a holder of an old key sent may persist.</summary>
+    public sealed record KeysChanged : MembershipInput;
 
     /// <summary>Replaces the usable interfaces that this node publishes.</summary>
     public sealed record InterfacesChanged(NodeInterfaces Interfaces) : MembershipInput;
@@ -40,6 +55,11 @@ public abstract record MembershipInput
     /// <param name="Message">The decoded message.</param>
     /// <param name="From">The source of the datagram. Responses are sent to this endpoint.</param>
     public sealed record MessageReceived(GossipMessage Message, GossipEndpoint From) : MembershipInput;
+
+    /// <summary>Delivers a message that another speaker sent in an Ethernet frame on a served network.</summary>
+    /// <param name="Message">The decoded message.</param>
+    /// <param name="Interface">The name of the interface on which the frame arrived.</param>
+    public sealed record FrameReceived(GossipMessage Message, string Interface) : MembershipInput;
 }
 
 /// <summary>A node that runs a speaker.</summary>

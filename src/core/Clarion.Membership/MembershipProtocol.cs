@@ -1,5 +1,6 @@
 using Clarion.Membership.Claims;
 using Clarion.Membership.Interfaces;
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership;
@@ -26,7 +27,6 @@ public sealed class MembershipProtocol
 
     private readonly NodeName self;
     private readonly MembershipTiming timing;
-    private readonly long unixMillisAtZero;
     private readonly NonceSource nonces;
     private readonly Peers peers;
     private readonly FailureDetector detector;
@@ -35,6 +35,7 @@ public sealed class MembershipProtocol
     private readonly ClaimExchange claims;
     private readonly InterfaceExchange interfaces;
     private readonly Heartbeats heartbeats;
+    private readonly PathMonitor paths;
 
     /// <summary>The sync in progress, or null.</summary>
     private InitialSync? initialSync;
@@ -43,7 +44,7 @@ public sealed class MembershipProtocol
     private Instant? joinedAt;
     private Instant? discoveryStartedAt;
     private Instant? carrierLostAt;
-    private bool hasEverReachedGateway;
+    private bool hadGatewayBeforeIsolation;
     private bool hasEverReachedSpeaker;
     private bool hasDiscoveredSpeakers;
     private bool isLeaving;
@@ -56,15 +57,15 @@ public sealed class MembershipProtocol
     {
         this.self = self;
         this.timing = timing;
-        this.unixMillisAtZero = unixMillisAtZero;
         nonces = new NonceSource(seed);
         peers = new Peers(self);
         challenger = new Challenger(self, timing, nonces);
         detector = new FailureDetector(self, peers, timing, nonces, challenger);
-        statuses = new MemberStatusTracker(self, peers, timing);
-        claims = new ClaimExchange(self, peers, detector, timing, nonces);
+        statuses = new MemberStatusTracker(self, peers);
+        claims = new ClaimExchange(self, peers, detector, timing, nonces, new EpochLimit(unixMillisAtZero));
         interfaces = new InterfaceExchange(self, peers, timing, nonces);
         heartbeats = new Heartbeats(self, peers, claims, interfaces, challenger);
+        paths = new PathMonitor(self, peers, timing);
     }
 
     /// <summary>The current membership. Every change produces a new instance.</summary>
@@ -99,13 +100,14 @@ public sealed class MembershipProtocol
     /// unclaimed.
     /// </summary>
     private IEnumerable<Claim> ShareableClaims =>
-        joinedAt is null && initialSync is { MustQueryMorePeers: true } ? [] : claims.AllClaims;
+        joinedAt is null && initialSync is { MustQueryMorePeers: true } ? [] : claims.SharedClaims;
 
     /// <summary>Handles a probe ack. It does not allocate unless the membership changes.</summary>
     public void Handle(EchoReply reply, Instant now, Outbox<Transmission> outbox)
     {
         if (detector.OnProbeAck(reply, now) is not { } peer)
             return;
+        paths.OnProbeAck();
         if (peer.IsDead)
             Revive(peer, now, outbox);
         OnNetworkReachable(now, outbox);
@@ -122,8 +124,8 @@ public sealed class MembershipProtocol
             case MembershipInput.CarrierChanged { HasCarrier: var hasCarrier }:
                 OnCarrierChanged(hasCarrier, now, outbox);
                 break;
-            case MembershipInput.GatewayReplied:
-                hasEverReachedGateway = true;
+            case MembershipInput.GatewayReplied { Interface: var interfaceName }:
+                paths.OnGatewayReply(interfaceName);
                 detector.OnGatewayReply();
                 OnNetworkReachable(now, outbox);
                 break;
@@ -132,23 +134,52 @@ public sealed class MembershipProtocol
                     heartbeats.ScheduleBroadcast(now);
                 break;
             case MembershipInput.ClaimAddresses { Addresses: var addresses }:
-                claims.Claim(addresses, GetMinEpoch(now), now, outbox);
+                claims.Claim(addresses, now, outbox);
                 break;
             case MembershipInput.TransferAddresses(var addresses, var newOwner):
-                claims.Transfer(addresses, newOwner, GetMinEpoch(now), now, outbox);
+                claims.Transfer(addresses, newOwner, now, outbox);
                 break;
             case MembershipInput.ReleaseAddresses { Addresses: var addresses }:
-                claims.Release(addresses, GetMinEpoch(now), now, outbox);
+                claims.Release(addresses, now, outbox);
                 break;
             case MembershipInput.Leave:
                 isLeaving = true;
                 heartbeats.ScheduleNow(now);
                 break;
             case MembershipInput.MessageReceived { Message: var message, From: var from }:
+                paths.OnDatagram(message, now);
                 OnMessageReceived(message, from, now, outbox);
+                break;
+            case MembershipInput.FrameReceived frame when paths.OnFrame(frame, now) is { } sender:
+                OnMessageReceived(frame.Message, sender.Endpoint, now, outbox);
+                break;
+            case MembershipInput.ServedInterfacesChanged { Interfaces: var interfaces }:
+                paths.SetInterfaces(interfaces);
+                break;
+            case MembershipInput.AddressesInUseChanged { IsInUse: var isInUse }:
+                claims.SetAddressesInUse(isInUse);
+                break;
+            case MembershipInput.KeysChanged:
+                claims.OnKeysChanged(now);
+                paths.OnKeysChanged();
                 break;
         }
     }
+
+    /// <summary>Records a datagram that could not be decrypted or decoded. It does not allocate.</summary>
+    /// <param name="from">The source address, which is not authenticated.</param>
+    /// <param name="cause">The cause to report if no valid datagram arrives from that address either.</param>
+    /// <param name="now">The current time.</param>
+    public void OnDatagramRejected(IpAddress from, GossipReachability cause, Instant now) =>
+        peers.Find(from)?.Paths.OnDatagramRejected(cause, now);
+
+    /// <summary>
+    /// Decides whether a message must also be sent in Ethernet frames on the served networks, because the path between
+    /// the node IPs is failing. Call it for every <see cref="TransmissionKind.Message"/>.
+    /// </summary>
+    /// <returns>The node to address the frames to, or null if the UDP datagram is enough.</returns>
+    public NodeName? SelectFrameRecipient(GossipEndpoint destination, Instant now) =>
+        peers.Find(destination.Address) is { } peer && peer.Paths.OnSending(peer, now) ? peer.Node : null;
 
     /// <summary>Runs the timers that have expired and updates <see cref="State"/>.</summary>
     public void OnDeadline(Instant now, Outbox<Transmission> outbox)
@@ -158,18 +189,13 @@ public sealed class MembershipProtocol
             BeginProbeRound(now, outbox);
         detector.AdvanceSuspicions(now, outbox);
         claims.Retransmit(now, outbox);
+        if (paths.ConsumeDisconnection())
+            heartbeats.ScheduleNow(now);
         if (now >= heartbeats.NextDeadline)
             SendHeartbeat(now, outbox);
 
         UpdateState(now);
     }
-
-    /// <summary>
-    /// Returns the lowest epoch for a new claim: the Unix time in milliseconds. After a stall, returns 0, so that the
-    /// claims that peers made during the stall win.
-    /// </summary>
-    private long GetMinEpoch(Instant now) =>
-        claims.MayHaveMissedClaims(now) ? 0 : unixMillisAtZero + (now.Nanoseconds / 1_000_000);
 
     private bool IsLinkDown(Instant now) => now - carrierLostAt >= CarrierLossDelay;
 
@@ -177,7 +203,7 @@ public sealed class MembershipProtocol
     /// Returns whether peers must take over this node's addresses. A node cannot serve clients while its announcing
     /// interface is down, even if peers still reach the node over another interface.
     /// </summary>
-    private bool HasLostLink(Instant now) => joinedAt is not null && IsLinkDown(now);
+    private bool HasLostLink(Instant now) => joinedAt is not null && (IsLinkDown(now) || paths.IsNodeInterfaceCut);
 
     private void OnMembersChanged(ImmutableArray<Member> members, Instant now, Outbox<Transmission> outbox)
     {
@@ -213,6 +239,7 @@ public sealed class MembershipProtocol
     {
         claims.BeginProbeRound(now);
         interfaces.BeginProbeRound(outbox);
+        paths.BeginProbeRound(now, outbox);
         detector.BeginProbeRound(now, isIsolated: State.Phase == MembershipPhase.Isolated, outbox);
         if (initialSync is not null)
             initialSync.RequestClaims(now, outbox);
@@ -227,15 +254,29 @@ public sealed class MembershipProtocol
     {
         if (State.Phase == MembershipPhase.Isolated)
         {
-            // Peers may have declared this node dead and taken over its addresses. The exception is a two-node cluster
-            // without a gateway: the only peer was isolated too, so it took over nothing.
-            if (peers.All.Length > 1 || hasEverReachedGateway)
+            // Peers may have declared this node dead and taken over its addresses.
+            if (peers.All.Length > 1 || hadGatewayBeforeIsolation || paths.HasGateway == true)
                 BeginInitialSync(now, outbox);
             else
-                State = State with { Phase = MembershipPhase.Connected };
+                ReconnectWithoutSync(now, outbox);
         }
 
         initialSync?.OnResponse(now);
+    }
+
+    /// <summary>
+    /// Ends the isolation in a two-node cluster without a gateway. The peer was isolated too, so it has taken over only
+    /// if the API server marked this node NotReady. This node keeps announcing while it fetches the peer's claims.
+    /// </summary>
+    private void ReconnectWithoutSync(Instant now, Outbox<Transmission> outbox)
+    {
+        State = State with { Phase = MembershipPhase.Connected };
+        foreach (var peer in peers.All)
+        {
+            peer.ClaimSync.ReconnectedAt = now;
+            peer.ClaimSync.Reset();
+            claims.Pull(peer, now, outbox);
+        }
     }
 
     private void BeginInitialSync(Instant now, Outbox<Transmission> outbox)
@@ -298,7 +339,7 @@ public sealed class MembershipProtocol
                 claims.RespondToPull(sender, nonce, from, ShareableClaims, now, outbox);
                 break;
             case GossipMessage.ClaimUpdate update:
-                claims.OnClaimsReceived(update, outbox);
+                claims.OnClaimsReceived(update, now, outbox);
                 if (sender is not null && update.Nonce != 0)
                     OnPullResponse(sender, update, now, outbox);
                 UpdateState(now);
@@ -444,6 +485,9 @@ public sealed class MembershipProtocol
             heartbeats.ScheduleBroadcast(now);
         }
 
+        if (phase == MembershipPhase.Isolated && State.Phase != phase)
+            hadGatewayBeforeIsolation = paths.HasGateway == true;
+
         hasDiscoveredSpeakers |= hasEverReachedSpeaker && IsDiscoveryFinished(now);
         var hasMembershipChanged = detector.ConsumeMembershipChange();
         if (hasMembershipChanged)
@@ -459,12 +503,15 @@ public sealed class MembershipProtocol
             State = statuses.CreateSnapshot(phase, hasDiscoveredSpeakers, isReceivingClaims);
         if (!ReferenceEquals(State.Interfaces, interfaces.Known))
             State = State with { Interfaces = interfaces.Known };
+        State = paths.AddObservations(State, hasMembershipChanged, now);
     }
 
     private MembershipPhase GetNextPhase(Instant now)
     {
         if (initialSync is not null)
             return initialSync.GetNextPhase(hasCarrier: carrierLostAt is null, now);
+        if (peers.All.Length == 0 && State.Phase == MembershipPhase.Isolated)
+            return MembershipPhase.Connected;
         var isIsolated = peers.All.Length > 0 && now - detector.IsolatedSince >= timing.LivenessWindow;
         return isIsolated ? MembershipPhase.Isolated : State.Phase;
     }

@@ -1,4 +1,5 @@
 using Clarion.Membership.Interfaces;
+using Clarion.Membership.Paths;
 
 namespace Clarion.Membership;
 
@@ -23,11 +24,20 @@ public sealed record MembershipState(
     /// </summary>
     public bool IsReceivingClaims { get; init; }
 
+    /// <summary>The reachability of each peer that this node watches, sorted by name.</summary>
+    public ImmutableArray<PeerReachability> Reachability { get; init; } = [];
+
+    /// <summary>The interfaces on which this node exchanges gossip frames.</summary>
+    public ImmutableArray<ServedInterface> ServedInterfaces { get; init; } = [];
+
+    /// <summary>The peers that are no longer received on a served network, sorted by interface and name.</summary>
+    public ImmutableArray<SilentLink> SilentLinks { get; init; } = [];
+
     /// <summary>
-    /// The nodes whose speakers respond but whose kernels do not ack probes, sorted by name. A firewall drops ICMP for
-    /// these nodes, so their failure takes longer to detect.
+    /// Whether an IPv4 default gateway replies to ARP requests, or null if that is not known yet. The value is kept up
+    /// to date only in a two-node cluster, where the gateway is the tiebreaker.
     /// </summary>
-    public ImmutableArray<NodeName> IcmpBlockedNodes { get; init; } = [];
+    public bool? HasGateway { get; init; }
 
     /// <summary>
     /// The usable interfaces of each node that has published them, including this node. The instance is reused while

@@ -1,3 +1,4 @@
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership;
@@ -74,6 +75,9 @@ internal sealed class Peer(Member member)
 
     public bool IsDead => State == PeerState.Dead;
 
+    /// <summary>Whether the peer is dead because a kernel that used to ack probes has stopped doing so.</summary>
+    public bool IsKernelDead { get; private set; }
+
     /// <summary>Whether the speaker has left. This remains true if the node is later declared dead.</summary>
     public bool HasLeft => speakerState is SpeakerState.Left or SpeakerState.LeftAndDead;
 
@@ -88,7 +92,7 @@ internal sealed class Peer(Member member)
     /// </summary>
     public bool IsPassive =>
         State == PeerState.Alive && !IsWatched && !WasProbed && MissedProbes == 0
-        && ReportedStatus == MemberStatus.Unknown && !IsReportedIcmpBlocked;
+        && ReportedStatus == MemberStatus.Unknown;
 
     /// <summary>Whether the peer was probed at the start of the current round.</summary>
     public bool WasProbed => probeState != ProbeState.NotSent;
@@ -124,8 +128,8 @@ internal sealed class Peer(Member member)
     /// <summary>The status that was last published in <see cref="MembershipState.Members"/>.</summary>
     public MemberStatus ReportedStatus { get; private set; }
 
-    /// <summary>Whether the peer was last published as blocking ICMP.</summary>
-    public bool IsReportedIcmpBlocked { get; private set; }
+    /// <summary>The paths on which the peer's messages arrive.</summary>
+    public PeerPaths Paths { get; } = new();
 
     /// <summary>The replay protection for the peer's speaker.</summary>
     public PeerChallenge Challenge { get; } = new();
@@ -290,6 +294,7 @@ internal sealed class Peer(Member member)
         }
 
         State = PeerState.Dead;
+        IsKernelDead = Paths.Icmp == IcmpReachability.Reachable && !BlocksIcmp(timing);
         ClearSpeakerDeath();
         Pings.RecordDeath(GetLastContact() ?? suspicion.StartedAt - timing.LivenessWindow);
     }
@@ -298,6 +303,7 @@ internal sealed class Peer(Member member)
     public void Revive(Instant now)
     {
         State = GetStateOfLiveNode();
+        IsKernelDead = false;
         revivedAt = now;
         ResetMissedProbes();
     }
@@ -341,13 +347,12 @@ internal sealed class Peer(Member member)
         UpdateState();
     }
 
-    /// <summary>Records the values that are published for this peer.</summary>
-    /// <returns>True if they differ from the previous values.</returns>
-    public bool UpdateReportedStatus(MemberStatus status, bool isIcmpBlocked)
+    /// <summary>Records the status that is published for this peer.</summary>
+    /// <returns>True if it differs from the previous status.</returns>
+    public bool UpdateReportedStatus(MemberStatus status)
     {
-        var hasChanged = status != ReportedStatus || isIcmpBlocked != IsReportedIcmpBlocked;
+        var hasChanged = status != ReportedStatus;
         ReportedStatus = status;
-        IsReportedIcmpBlocked = isIcmpBlocked;
         return hasChanged;
     }
 

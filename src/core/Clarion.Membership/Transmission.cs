@@ -27,7 +27,7 @@ public readonly struct Transmission
     public ushort Sequence { get; }
 
     /// <summary>The message to send.</summary>
-    /// <exception cref="InvalidOperationException">The kind is not <see cref="TransmissionKind.Message"/>.</exception>
+    /// <exception cref="InvalidOperationException">The transmission is a ping or an ARP request.</exception>
     public GossipMessage Message =>
         message ?? throw new InvalidOperationException($"A transmission of kind {Kind} has no message.");
 
@@ -39,6 +39,9 @@ public readonly struct Transmission
 
     public static Transmission CreateMessage(GossipEndpoint destination, GossipMessage message) =>
         new Transmission(TransmissionKind.Message, destination, sequence: 0, message);
+
+    public static Transmission CreateBeacon(GossipMessage.Beacon beacon) =>
+        new Transmission(TransmissionKind.Beacon, destination: default, sequence: 0, beacon);
 }
 
 /// <summary>The cases of a <see cref="Transmission"/>.</summary>
@@ -52,6 +55,12 @@ public enum TransmissionKind
     /// </summary>
     GatewayArpRequest,
 
-    /// <summary>A gossip message to a peer's speaker.</summary>
+    /// <summary>
+    /// A gossip message to a peer's speaker. <see cref="MembershipProtocol.SelectFrameRecipient"/> returns whether the
+    /// message must also be sent on the served networks.
+    /// </summary>
     Message,
+
+    /// <summary>A <see cref="GossipMessage.Beacon"/> to broadcast on the interface that it names.</summary>
+    Beacon,
 }

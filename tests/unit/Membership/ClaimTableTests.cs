@@ -30,16 +30,18 @@ public sealed class ClaimTableTests
     }
 
     [Fact]
-    public void Claim_from_2099_can_be_superseded_and_a_claim_with_an_impossible_epoch_is_ignored()
+    public void Full_table_makes_room_by_removing_the_claims_on_unused_addresses()
     {
         var table = new ClaimTable();
         var address = IpAddress.ParseOrThrow("10.0.0.1");
-        var in2099 = new DateTimeOffset(2099, 1, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
+        table.SetAddressesInUse(candidate => candidate == address);
         table.Merge(
-            [new Claim(address, new NodeName("b"), in2099), new Claim(address, new NodeName("c"), long.MaxValue)]);
-        Assert.Equal("b", table.Owners[address].Value);
-        table.Merge(table.CreateClaims([address], new NodeName("a"), minEpoch: -5));
-        Assert.Equal("a", table.Owners[address].Value);
+        [
+            .. Enumerable.Range(0, ClaimTable.MaxAddresses)
+                .Select(i => new Claim(new IpAddress(IpFamily.IPv6, (UInt128)i), new NodeName("b"), 1)),
+        ]);
+        table.Merge(table.CreateClaims([address], new NodeName("a"), minEpoch: 0));
+        Assert.Equal([KeyValuePair.Create(address, new NodeName("a"))], table.Owners);
     }
 
     [Fact]
@@ -62,7 +64,7 @@ public sealed class ClaimTableTests
         var address = IpAddress.ParseOrThrow("10.0.0.1");
         table.Merge([new Claim(address, new NodeName("b"), 5_000)]);
         Assert.Empty(table.CreateTombstones([address], new NodeName("a"), minEpoch: 9_000));
-        var staleClaim = table.All.Single();
+        var staleClaim = table.Shared.Single();
         table.Merge(table.CreateTombstones([address], new NodeName("b"), minEpoch: 9_000));
         table.Merge([staleClaim]);
         Assert.Empty(table.Owners);

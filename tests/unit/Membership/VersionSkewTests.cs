@@ -41,6 +41,23 @@ public sealed class VersionSkewTests
         Assert.Equal(GossipFault.Malformed, GetFault([]));
     }
 
+    [Fact]
+    public void Reader_skips_messages_about_an_unknown_subject()
+    {
+        const SuspicionSubject unknown = (SuspicionSubject)2;
+        Assert.Equal(GossipFault.UnknownKind, GetFault(Write(new GossipMessage.DeadReport(Sender, Sender, unknown))));
+        Assert.Equal(
+            GossipFault.UnknownKind, GetFault(Write(new GossipMessage.SuspectQuery(Sender, 1, Sender, unknown))));
+    }
+
+    [Fact]
+    public void Reader_rejects_a_name_that_is_not_UTF8()
+    {
+        var datagram = Write(new GossipMessage.Digest(Sender, 1));
+        datagram[3] = 0xff;
+        Assert.Equal(GossipFault.Malformed, GetFault(datagram));
+    }
+
     private static GossipFault GetFault(byte[] datagram)
     {
         Assert.False(GossipReader.TryRead(datagram, out _, out var fault));

@@ -30,13 +30,16 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
         }
     }
 
-    /// <summary>Reads all pending ARP frames.</summary>
-    /// <returns>True if any frame came from a gateway. Both ARP requests and ARP replies count.</returns>
-    public bool ReceiveFrames(Instant now)
+    /// <summary>Reads the pending ARP frames, up to and including those of the first interface with a reply.</summary>
+    /// <returns>
+    /// The name of an interface on which a frame came from the gateway, or null if no such frame is left. Both ARP
+    /// requests and ARP replies count.
+    /// </returns>
+    public string? ReceiveFrames(Instant now)
     {
-        var isGatewayAlive = false;
         foreach (var link in links)
         {
+            var isGatewayAlive = false;
             while (link.Socket.TryReceive(buffer, out var length, out _))
             {
                 if (!ArpFrame.TryRead(buffer.AsSpan(0, length), out var frame, out _))
@@ -44,11 +47,15 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
                 if (frame.SenderIp == link.Gateway && frame.SenderMac != link.LocalMac)
                     isGatewayAlive = true;
             }
+
+            if (isGatewayAlive)
+            {
+                refreshAt = now + RefreshTimeout;
+                return link.Interface;
+            }
         }
 
-        if (isGatewayAlive)
-            refreshAt = now + RefreshTimeout;
-        return isGatewayAlive;
+        return null;
     }
 
     public void Dispose() => CloseSockets();
@@ -77,10 +84,10 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
             if (InterfaceIndexes.Find(subnet.Interface) is not { } index)
                 continue;
             if (PacketSocket.TryOpen(index, PacketFilter.Arp, out var socket, out _))
-                links.Add(new Link(socket!, mac, subnet.Address, gateway));
+                links.Add(new Link(subnet.Interface, socket!, mac, subnet.Address, gateway));
         }
     }
 
     private readonly record struct Link(
-        PacketSocket Socket, MacAddress LocalMac, IpAddress LocalAddress, IpAddress Gateway);
+        string Interface, PacketSocket Socket, MacAddress LocalMac, IpAddress LocalAddress, IpAddress Gateway);
 }

@@ -4,14 +4,15 @@ using Clarion.Linux.Datagrams;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Membership;
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>
-/// Performs the I/O for the <see cref="MembershipProtocol"/>: pings, gateway ARP requests and encrypted UDP messages.
-/// The gossip thread owns it. It does not allocate while the cluster is idle.
+/// Performs the I/O for the <see cref="MembershipProtocol"/>: pings, gateway ARP requests, and encrypted messages over
+/// UDP and on the served networks. The gossip thread owns it. In an idle cluster, only received beacons allocate.
 /// </summary>
 internal sealed class GossipLoop : IDisposable
 {
@@ -37,12 +38,15 @@ internal sealed class GossipLoop : IDisposable
     private readonly GossipSockets ipv6Sockets;
     private readonly GossipSockets[] allSockets;
     private readonly GatewayProber gatewayProber;
+    private readonly GossipFrameSockets frameSockets;
     private readonly DigestCache digestCache = new();
     private readonly Outbox<Transmission> outbox = new();
     private readonly byte[] datagramBuffer = new byte[GossipWriter.MaxMessageLength + GossipCipher.OverheadBytes];
     private readonly byte[] plaintextBuffer = new byte[GossipWriter.MaxMessageLength];
     private ImmutableArray<byte[]> currentKeys = [];
     private GossipCipher cipher = new([]);
+    private MembershipInput.ServedInterfacesChanged? servedInterfaces;
+    private LinkSnapshot? appliedLinks;
     private bool hadCarrier = true;
     private Instant? keyMissingSince;
     private bool hasLoggedMissingKey;
@@ -70,6 +74,7 @@ internal sealed class GossipLoop : IDisposable
         ipv4Sockets = new GossipSockets(IpFamily.IPv4, options.GossipPort, logger);
         ipv6Sockets = new GossipSockets(IpFamily.IPv6, options.GossipPort, logger);
         allSockets = [ipv4Sockets, ipv6Sockets];
+        frameSockets = new GossipFrameSockets(options.Node, logger);
 
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var elapsedSinceZero = Instant.Now(time) - Instant.Zero;
@@ -78,6 +83,9 @@ internal sealed class GossipLoop : IDisposable
     }
 
     public MembershipProtocol Protocol { get; }
+
+    /// <summary>Returns this node's current interfaces, or null if they are not known yet.</summary>
+    public Func<LinkSnapshot?> GetLinks { get; init; } = () => null;
 
     /// <summary>How long the thread may sleep if no input arrives, from 0 to 1,000 ms.</summary>
     public int MillisecondsUntilDeadline
@@ -108,8 +116,16 @@ internal sealed class GossipLoop : IDisposable
         }
 
         while (localInputs.TryDequeue(out var input))
+        {
             Protocol.Handle(input, now, outbox);
+            if (input is MembershipInput.ServedInterfacesChanged served)
+            {
+                servedInterfaces = served;
+                appliedLinks = null;
+            }
+        }
 
+        UpdateFrameSockets();
         if (Protocol.NextProbeRoundAt > Instant.Zero && now >= Protocol.NextProbeRoundAt)
             statistics.SchedulingDelay.Add(now - Protocol.NextProbeRoundAt, now);
         Protocol.OnDeadline(now, outbox);
@@ -121,6 +137,7 @@ internal sealed class GossipLoop : IDisposable
     {
         cipher.Dispose();
         gatewayProber.Dispose();
+        frameSockets.Dispose();
         ipv4Sockets.Dispose();
         ipv6Sockets.Dispose();
     }
@@ -129,9 +146,13 @@ internal sealed class GossipLoop : IDisposable
     {
         if (keys != currentKeys)
         {
+            var isKeyRemoved = currentKeys.Any(old => !keys.Any(key => key.AsSpan().SequenceEqual(old)));
+            if (isKeyRemoved)
+                Protocol.Handle(new MembershipInput.KeysChanged(), now, outbox);
             cipher.Dispose();
             cipher = new GossipCipher(keys);
             currentKeys = keys;
+            statistics.HasKey = cipher.HasKey;
         }
 
         if (cipher.HasKey)
@@ -159,10 +180,47 @@ internal sealed class GossipLoop : IDisposable
             ReceiveDatagrams(sockets, now);
         }
 
-        if (gatewayProber.ReceiveFrames(now))
-            Protocol.Handle(new MembershipInput.GatewayReplied(), now, outbox);
+        foreach (var port in frameSockets.Ports)
+            ReceiveFrames(port, now);
+        for (var i = 0; i < MaxPacketsPerIteration && gatewayProber.ReceiveFrames(now) is { } interfaceName; i++)
+            Protocol.Handle(new MembershipInput.GatewayReplied(interfaceName), now, outbox);
         if (hasNewSocket)
-            poller.Watch([.. allSockets.Select(sockets => sockets.Udp).OfType<DatagramSocket>()]);
+            WatchSockets();
+    }
+
+    private void UpdateFrameSockets()
+    {
+        if (servedInterfaces is null || GetLinks() is not { } links || ReferenceEquals(links, appliedLinks))
+            return;
+        appliedLinks = links;
+        frameSockets.Update(servedInterfaces, links.Links);
+        WatchSockets();
+    }
+
+    private void WatchSockets() => poller.Watch(
+    [
+        .. allSockets.Select(sockets => sockets.Udp).OfType<DatagramSocket>(),
+        .. frameSockets.Ports.Select(port => port.Socket),
+    ]);
+
+    /// <summary>
+    /// Reads the frames of one served interface. Invalid frames are not counted as dropped datagrams, because other
+    /// clusters on the same network broadcast beacons too.
+    /// </summary>
+    private void ReceiveFrames(GossipFrameSockets.Port port, Instant now)
+    {
+        for (var i = 0; i < MaxPacketsPerIteration; i++)
+        {
+            if (!frameSockets.TryReceive(port, out var header, out var datagram))
+                return;
+            if (!cipher.TryDecrypt(datagram, plaintextBuffer, out var length))
+                continue;
+            if (!GossipReader.TryRead(plaintextBuffer.AsSpan(0, length), out var message, out _))
+                continue;
+
+            port.LearnMac(message!.Sender, header.Source, now);
+            Protocol.Handle(new MembershipInput.FrameReceived(message, port.Name), now, outbox);
+        }
     }
 
     private void ReceiveEchoReplies(PingSocket socket, Instant now)
@@ -195,7 +253,7 @@ internal sealed class GossipLoop : IDisposable
         if (!cipher.TryDecrypt(datagram, plaintextBuffer, out var length))
         {
             var reason = GossipCipher.IsGossip(datagram) ? DatagramDropReason.WrongKey : DatagramDropReason.NotGossip;
-            statistics.Dropped.Record(reason, sender, now);
+            Drop(reason, sender, now);
             return null;
         }
 
@@ -204,19 +262,28 @@ internal sealed class GossipLoop : IDisposable
             return cached;
         if (!GossipReader.TryRead(plaintext, out var message, out var fault))
         {
-            statistics.Dropped.Record(ToDropReason(fault), sender, now);
+            Drop(ToDropReason(fault), sender, now);
             return null;
         }
 
         if (message!.Sender == options.Node)
         {
-            statistics.Dropped.Record(DatagramDropReason.SameName, sender, now);
+            Drop(DatagramDropReason.SameName, sender, now);
             return null;
         }
 
         var input = new MembershipInput.MessageReceived(message, sender);
         digestCache.AddIfDigest(plaintext, input);
         return input;
+    }
+
+    private void Drop(DatagramDropReason reason, GossipEndpoint sender, Instant now)
+    {
+        statistics.Dropped.Record(reason, sender, now);
+        var cause = reason == DatagramDropReason.WrongKey
+            ? GossipReachability.WrongKey
+            : GossipReachability.Incompatible;
+        Protocol.OnDatagramRejected(sender.Address, cause, now);
     }
 
     private static DatagramDropReason ToDropReason(GossipFault fault) => fault switch
@@ -242,6 +309,9 @@ internal sealed class GossipLoop : IDisposable
                 case TransmissionKind.Message:
                     SendMessage(transmission.Message, transmission.Destination, now);
                     break;
+                case TransmissionKind.Beacon when cipher.HasKey && transmission.Message is GossipMessage.Beacon beacon:
+                    frameSockets.SendBeacon(Encrypt(beacon), beacon.Interface);
+                    break;
             }
         }
 
@@ -253,9 +323,17 @@ internal sealed class GossipLoop : IDisposable
         if (!cipher.HasKey)
             return;
 
+        var datagram = Encrypt(message);
+        GetSockets(destination).Send(datagram, destination, now);
+        if (Protocol.SelectFrameRecipient(destination, now) is { } node)
+            frameSockets.Send(datagram, node, destination.Address, now);
+    }
+
+    private ReadOnlySpan<byte> Encrypt(GossipMessage message)
+    {
         var plaintextLength = GossipWriter.Write(message, plaintextBuffer);
         var datagramLength = cipher.Encrypt(plaintextBuffer.AsSpan(0, plaintextLength), datagramBuffer);
-        GetSockets(destination).Send(datagramBuffer.AsSpan(0, datagramLength), destination, now);
+        return datagramBuffer.AsSpan(0, datagramLength);
     }
 
     private GossipSockets GetSockets(GossipEndpoint destination) =>

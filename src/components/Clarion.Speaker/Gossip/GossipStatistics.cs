@@ -19,6 +19,13 @@ internal sealed class GossipStatistics(NodeName localNode, ILogger logger)
     /// <summary>The longest recent delay of a probe round. High values mean that the speaker lacks CPU time.</summary>
     public RecentPeak SchedulingDelay { get; } = new();
 
+    /// <summary>Whether the speaker has read a gossip key. Without a key, it exchanges no messages.</summary>
+    public bool HasKey
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     public DroppedDatagrams Dropped { get; } = new(localNode, logger);
 
     public Takeovers Takeovers { get; } = new();

@@ -24,9 +24,14 @@ internal sealed class GossipThread(
 {
     private readonly SocketLoop loop = new("gossip", time);
     private readonly ConcurrentQueue<MembershipInput> inputs = new();
-    private MembershipInput? lastMemberList;
+
+    /// <summary>The last input of each type that replaces earlier inputs of that type.</summary>
+    private readonly ConcurrentDictionary<Type, MembershipInput> lastSettings = new();
     private MembershipState state = MembershipState.Initial;
     private ImmutableDictionary<IpAddress, NodeName> owners = ImmutableDictionary<IpAddress, NodeName>.Empty;
+
+    /// <inheritdoc cref="GossipLoop.GetLinks"/>
+    public required Func<LinkSnapshot?> GetLinks { get; init; }
 
     public MembershipState State => Volatile.Read(ref state);
 
@@ -42,8 +47,11 @@ internal sealed class GossipThread(
 
     public void Post(MembershipInput input)
     {
-        if (input is MembershipInput.MembersChanged)
-            Volatile.Write(ref lastMemberList, input);
+        var isSetting = input is MembershipInput.MembersChanged
+            or MembershipInput.ServedInterfacesChanged
+            or MembershipInput.AddressesInUseChanged;
+        if (isSetting)
+            lastSettings[input.GetType()] = input;
         inputs.Enqueue(input);
         loop.Signal();
     }
@@ -52,11 +60,14 @@ internal sealed class GossipThread(
 
     private void Run(SocketPoller poller, CancellationToken cancellationToken)
     {
-        using var gossip = new GossipLoop(options, Statistics, poller, AddressTable.Read, time, logger);
+        using var gossip = new GossipLoop(options, Statistics, poller, AddressTable.Read, time, logger)
+        {
+            GetLinks = GetLinks,
+        };
 
-        // A loop that restarts after a failure has no state, and the member list is posted only when it changes.
-        if (Volatile.Read(ref lastMemberList) is { } memberList)
-            inputs.Enqueue(memberList);
+        // A loop that restarts after a failure has no state, and settings are posted only when they change.
+        foreach (var setting in lastSettings.Values)
+            inputs.Enqueue(setting);
 
         while (!cancellationToken.IsCancellationRequested)
         {

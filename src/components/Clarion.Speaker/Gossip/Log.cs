@@ -3,12 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Gossip;
 
-/// <summary>Log messages about membership and gossip. Event IDs are 1309 to 1314, 1320 to 1329 and 1340.</summary>
+/// <summary>
+/// Log messages about membership and gossip. Event IDs are 1309 to 1314, 1320 to 1329, 1340 and 1350 to 1359.
+/// </summary>
 internal static partial class Log
 {
     [LoggerMessage(1309, LogLevel.Warning,
-        "No other node is reachable. This node keeps announcing its IPs but does not take over any others. If other "
-        + "nodes are running, check this node's network connection")]
+        "No other node or gateway is reachable. This node keeps announcing its IPs, and takes over the IPs of another "
+        + "node only when Kubernetes marks that node NotReady. If other nodes are running, check this node's network "
+        + "connection")]
     public static partial void Isolated(ILogger logger);
 
     [LoggerMessage(1310, LogLevel.Warning,
@@ -29,9 +32,9 @@ internal static partial class Log
     public static partial void SocketOpenFailed(ILogger logger, IpFamily family, LinuxFailure failure);
 
     [LoggerMessage(1320, LogLevel.Warning,
-        "Node {Node} does not reply to pings although its speaker is reachable, so a failover from that node takes 5s "
-        + "instead of 0.5s. Allow ICMP echo between nodes in the firewall")]
-    public static partial void IcmpBlocked(ILogger logger, NodeName node);
+        "ICMP echo from node {LocalNode} to node {Node} gets no reply although the speaker on {Node} is reachable, so "
+        + "a failover from that node takes 5s instead of 0.5s. Allow ICMP echo between nodes in the firewall")]
+    public static partial void IcmpBlocked(ILogger logger, NodeName localNode, NodeName node);
 
     [LoggerMessage(1321, LogLevel.Warning,
         "Node {Node} replies to pings, but its speaker has been unreachable for 15s. If the API server is unreachable "
@@ -83,4 +86,25 @@ internal static partial class Log
         "Transferring {Count} IPs, including {First}, to node {Node} because this node's kube-proxy is unhealthy or "
         + "none of the interfaces in their L2Advertisement is usable")]
     public static partial void Transferring(ILogger logger, int count, IpAddress first, NodeName node);
+
+    [LoggerMessage(1350, LogLevel.Warning,
+        "Gossip from node {Node} to node {LocalNode} does not arrive on UDP port {Port}, although the speaker on "
+        + "{Node} responds on the served network. Allow UDP port {Port} between nodes in the firewall")]
+    public static partial void GossipBlocked(ILogger logger, NodeName node, NodeName localNode, ushort port);
+
+    [LoggerMessage(1351, LogLevel.Warning,
+        "Node {Node} replies to pings, but no gossip from it has reached node {LocalNode} for 15s. If its speaker is "
+        + "running, allow UDP port {Port} between nodes in the firewall")]
+    public static partial void GossipSilent(ILogger logger, NodeName node, NodeName localNode, ushort port);
+
+    [LoggerMessage(1352, LogLevel.Information, "Gossip from node {Node} arrives again")]
+    public static partial void GossipRestored(ILogger logger, NodeName node);
+
+    [LoggerMessage(1353, LogLevel.Warning,
+        "Frames from interface {PeerInterface} of node {Node} no longer arrive on {Interface}, although that node is "
+        + "reachable on the cluster network. Check the switch ports and VLANs of both interfaces")]
+    public static partial void LinkSilent(ILogger logger, string peerInterface, NodeName node, string @interface);
+
+    [LoggerMessage(1354, LogLevel.Warning, "Cannot open a packet socket for gossip on {Interface}: {Failure}")]
+    public static partial void FrameSocketOpenFailed(ILogger logger, string @interface, LinuxFailure failure);
 }

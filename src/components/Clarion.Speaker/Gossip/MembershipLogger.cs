@@ -1,4 +1,5 @@
 using Clarion.Membership;
+using Clarion.Membership.Paths;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Gossip;
@@ -11,7 +12,6 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
     /// <summary>A node that returns within this time did not reboot. It was paused or disconnected.</summary>
     private static readonly TimeSpan ShortOutageThreshold = TimeSpan.FromSeconds(10);
 
-    private readonly HashSet<NodeName> loggedIcmpBlocked = [];
     private MembershipState previous = MembershipState.Initial;
     private bool hasLoggedNoPeers;
 
@@ -51,7 +51,6 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
             Log.NodeRecovered(logger, node);
     }
 
-    /// <summary>Logs each problem only the first time that it occurs.</summary>
     private void LogFirewallProblems(MembershipState state)
     {
         if (!hasLoggedNoPeers && state.Members.ContainsValue(MemberStatus.Unheard))
@@ -60,11 +59,29 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
             Log.NoPeerEverReached(logger, options.GossipPort);
         }
 
-        foreach (var node in state.IcmpBlockedNodes)
+        foreach (var peer in state.Reachability)
+            LogReachabilityChange(previous.Reachability.FirstOrDefault(before => before.Node == peer.Node), peer);
+        foreach (var link in state.SilentLinks)
         {
-            if (loggedIcmpBlocked.Add(node))
-                Log.IcmpBlocked(logger, node);
+            if (!previous.SilentLinks.Any(before => before.Node == link.Node && before.Interface == link.Interface))
+                Log.LinkSilent(logger, link.PeerInterface, link.Node, link.Interface);
         }
+    }
+
+    private void LogReachabilityChange(PeerReachability before, PeerReachability after)
+    {
+        if (after.Icmp == IcmpReachability.Blocked && before.Icmp != after.Icmp)
+            Log.IcmpBlocked(logger, options.Node, after.Node);
+        if (after.Gossip == before.Gossip)
+            return;
+
+        // The other causes are logged when the datagrams are dropped, or when the key is found to be missing.
+        if (after.Gossip == GossipReachability.Blocked)
+            Log.GossipBlocked(logger, after.Node, options.Node, options.GossipPort);
+        else if (after.Gossip == GossipReachability.Silent && statistics.HasKey)
+            Log.GossipSilent(logger, after.Node, options.Node, options.GossipPort);
+        else if (after.Gossip == GossipReachability.Reachable && before.Gossip != GossipReachability.Unknown)
+            Log.GossipRestored(logger, after.Node);
     }
 
     private void LogPhase(MembershipState state)

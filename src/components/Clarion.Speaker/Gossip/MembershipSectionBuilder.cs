@@ -1,10 +1,13 @@
+using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
 using Clarion.Membership;
+using Clarion.Membership.Paths;
+using Clarion.Speaker.Observers;
 
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>Builds the membership section of the speaker's report.</summary>
-internal sealed class MembershipSectionBuilder(IGossip gossip)
+internal sealed class MembershipSectionBuilder(IGossip gossip, ClusterInformers informers, SpeakerOptions options)
 {
     /// <summary>The maximum number of peers in a report. A speaker normally probes far fewer nodes.</summary>
     private const int MaxPeers = 100;
@@ -12,23 +15,65 @@ internal sealed class MembershipSectionBuilder(IGossip gossip)
     public MembershipSection Build()
     {
         var state = gossip.State;
-        var peers = (
-            from pings in gossip.Statistics.Pings
-            where pings.Value.SentCount > 0 && state.Members.ContainsKey(pings.Key)
-            orderby pings.Key
-            select new MembershipPeer
-            {
-                Node = pings.Key.Value,
-                Status = state.Members[pings.Key].ToString(),
-                IsIcmpBlocked = state.IcmpBlockedNodes.Contains(pings.Key),
-                IsKernelDead =
-                    state.Members[pings.Key] == MemberStatus.Gone && !state.IcmpBlockedNodes.Contains(pings.Key),
-            }).ToList();
+        var peers = GetPeers(state);
         return new MembershipSection
         {
             Phase = state.Phase.ToString(),
             Peers = [.. peers.Take(MaxPeers)],
             OmittedPeers = Math.Max(0, peers.Count - MaxPeers),
+            GossipPort = options.GossipPort,
+            IsKeyMissing = !gossip.Statistics.HasKey
+                && state.Reachability.Any(peer => peer.Gossip == GossipReachability.Silent),
+            Tiebreaker = FindTiebreaker(state)?.ToString(),
+            ServedInterfaces = [.. state.ServedInterfaces.Select(served => served.Name)],
+            SilentLinks = [.. state.SilentLinks.Select(ToReport)],
         };
+    }
+
+    private static MembershipSilentLink ToReport(SilentLink link) => new()
+    {
+        Interface = link.Interface,
+        Node = link.Node.Value,
+        PeerInterface = link.PeerInterface,
+        ReceivesOtherNodes = link.ReceivesOtherNodes,
+    };
+
+    /// <summary>
+    /// Returns the watched peers, and the dead peers that this node has probed. After a rack failure, some dead nodes
+    /// have no live watcher.
+    /// </summary>
+    private List<MembershipPeer> GetPeers(MembershipState state)
+    {
+        var watched = state.Reachability.ToDictionary(peer => peer.Node);
+        var peers = new List<MembershipPeer>();
+        foreach (var (node, status) in state.Members)
+        {
+            var wasProbed = gossip.Statistics.Pings.GetValueOrDefault(node)?.SentCount > 0;
+            if (!watched.TryGetValue(node, out var reachability) && !(wasProbed && status == MemberStatus.Gone))
+                continue;
+            peers.Add(new MembershipPeer
+            {
+                Node = node.Value,
+                Status = status.ToString(),
+                Icmp = reachability.Icmp.ToString(),
+                Gossip = reachability.Gossip.ToString(),
+                IsKernelDead = reachability.IsKernelDead,
+            });
+        }
+
+        return peers;
+    }
+
+    private Tiebreaker? FindTiebreaker(MembershipState state)
+    {
+        if (state.Members.Count != 2 || state.HasGateway is not { } hasGateway)
+            return null;
+        if (hasGateway)
+            return Tiebreaker.Gateway;
+
+        informers.EndpointSlices.Store.TryGet(EndpointSlice.ApiServerSliceKey, out var apiServers);
+        return ApiServerLocation.IsIndependent(state.Members.Keys, informers.Nodes.Store.Objects, apiServers)
+            ? Tiebreaker.ApiServer
+            : Tiebreaker.None;
     }
 }

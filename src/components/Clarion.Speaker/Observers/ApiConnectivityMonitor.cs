@@ -23,13 +23,12 @@ internal sealed class ApiConnectivityMonitor(IReadOnlyCollection<IInformer> info
     /// Checks connectivity. Returns a placement input if the API server has become unreachable or has recovered since
     /// the last call. Otherwise returns null.
     /// </summary>
-    /// <param name="isIsolated">Whether no other node responds to this node.</param>
+    /// <param name="probeError">The value of <see cref="ApiServerProbe.Error"/>.</param>
     /// <param name="now">The current time.</param>
-    public PlacementInput? Check(bool isIsolated, Instant now)
+    public PlacementInput? Check(string? probeError, Instant now)
     {
-        Error = isIsolated
-            ? "No other node responds to this node"
-            : informers.Select(informer => informer.ErrorMessage).FirstOrDefault(error => error is not null);
+        Error = probeError
+            ?? informers.Select(informer => informer.ErrorMessage).FirstOrDefault(error => error is not null);
         failingSince = Error is null ? null : failingSince ?? now;
         hasEverConnected |= informers.All(informer => informer.ListCount > 0);
         var wasUnreachable = isUnreachable;

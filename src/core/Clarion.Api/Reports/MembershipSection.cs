@@ -11,6 +11,24 @@ public sealed record MembershipSection
 
     /// <summary>The number of monitored nodes that were left out because of the size limit.</summary>
     public int OmittedPeers { get; init; }
+
+    /// <summary>The UDP port that the speakers use for gossip.</summary>
+    public int GossipPort { get; init; }
+
+    /// <summary>Whether the speaker cannot exchange gossip with its peers because it has no encryption key.</summary>
+    public bool IsKeyMissing { get; init; }
+
+    /// <summary>
+    /// How the node distinguishes a failure of its only peer from a local link failure: Gateway, ApiServer or None. It
+    /// is absent unless the cluster has exactly two speakers.
+    /// </summary>
+    public string? Tiebreaker { get; init; }
+
+    /// <summary>The interfaces on which the speaker exchanges gossip frames, sorted by name.</summary>
+    public IReadOnlyList<string> ServedInterfaces { get; init => field = value ?? []; } = [];
+
+    /// <summary>The peers that are reachable on the cluster network, but no longer on a served network.</summary>
+    public IReadOnlyList<MembershipSilentLink> SilentLinks { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>Another node, as a speaker observes it.</summary>
@@ -26,10 +44,32 @@ public sealed record MembershipPeer
     public string Status { get; init => field = value ?? ""; } = "";
 
     /// <summary>
-    /// Whether the node's speaker is reachable by gossip while the node does not reply to ICMP probes.
+    /// The result of ICMP echo probes to the node: Unknown, Reachable, Blocked (only its speaker responds) or NoReply.
     /// </summary>
-    public bool IsIcmpBlocked { get; init; }
+    public string Icmp { get; init => field = value ?? ""; } = "";
+
+    /// <summary>
+    /// Whether UDP gossip from the node arrives: Unknown, Reachable, Blocked (messages arrive only on a served
+    /// network), Silent (only probes succeed), WrongKey or Incompatible.
+    /// </summary>
+    public string Gossip { get; init => field = value ?? ""; } = "";
 
     /// <summary>Whether the node's kernel has stopped replying to probes, and not only its speaker.</summary>
     public bool IsKernelDead { get; init; }
+}
+
+/// <summary>A peer whose beacons have stopped arriving on a served network.</summary>
+public sealed record MembershipSilentLink
+{
+    /// <summary>The local interface on which the beacons used to arrive.</summary>
+    public string Interface { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The name of the peer.</summary>
+    public string Node { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The peer's interface that sent the beacons.</summary>
+    public string PeerInterface { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Whether beacons of another peer still arrive on the local interface.</summary>
+    public bool ReceivesOtherNodes { get; init; }
 }

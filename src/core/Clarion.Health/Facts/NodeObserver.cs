@@ -71,7 +71,7 @@ public static class NodeObserver
         return node.Pod is null ? node : node with { State = ReportState.SpeakerStopped };
     }
 
-    private static bool IsReady(IReadOnlyList<Condition>? conditions) =>
+    internal static bool IsReady(IReadOnlyList<Condition>? conditions) =>
         conditions?.Any(condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True }) == true;
 
     private static bool IsStopped(Pod pod) => pod.Status.Phase is "Pending" or "Failed" or "Succeeded"

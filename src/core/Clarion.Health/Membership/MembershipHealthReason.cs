@@ -4,6 +4,15 @@ namespace Clarion.Health.Membership;
 public enum MembershipHealthReason
 {
     IcmpBlocked,
+    GossipBlocked,
+    NodeNetworkUnreachable,
+    GossipKeyMismatch,
+    GossipKeyMissing,
+    GossipIncompatible,
+    NodeIsolated,
+    NoTiebreaker,
+    SlowTiebreaker,
+    ServedNetworkUnreachable,
 }
 
 /// <summary>The messages for <see cref="MembershipHealthReason"/>.</summary>
@@ -21,7 +30,34 @@ public static class MembershipHealthReasons
     {
         MembershipHealthReason.IcmpBlocked => (
             "A node does not reply to ICMP probes, so its failure takes longer to detect.",
-            "Allow ICMP echo requests and replies between the nodes."),
+            "Allow ICMP echo requests and replies between the nodes in the firewall."),
+        MembershipHealthReason.GossipBlocked => (
+            "UDP gossip between two running speakers does not arrive.",
+            "Allow the gossip port, which is UDP 7946 by default, between the nodes in the firewall."),
+        MembershipHealthReason.NodeNetworkUnreachable => (
+            "Neither ICMP echo nor UDP gossip passes between the IPs of two running nodes.",
+            "Allow both between the nodes in the firewall, or repair the network or tunnel of the node IPs."),
+        MembershipHealthReason.GossipKeyMismatch => (
+            "Two speakers use different gossip keys, so they cannot exchange claims.",
+            "Check Secrets memberlist and clarion-gossip, and restart any speaker that has read an older version."),
+        MembershipHealthReason.GossipKeyMissing => (
+            "A speaker has no gossip key, so it cannot exchange claims.",
+            "Check that the controller is running, or create the Secret memberlist."),
+        MembershipHealthReason.GossipIncompatible => (
+            "Another program or an incompatible speaker version uses the gossip port of a node.",
+            "Finish the upgrade or the migration, so that all nodes run the same version of Clarion."),
+        MembershipHealthReason.NodeIsolated => (
+            "A node reaches no other node and no gateway, so it takes over IPs only from a node that is NotReady.",
+            "Check the other nodes and this node's network. To move the IPs of a failed node now, run clarion drain."),
+        MembershipHealthReason.NoTiebreaker => (
+            "A two-node cluster has neither a gateway nor a separate API server, so IPs may not fail over.",
+            "Give both nodes an IPv4 default gateway that replies to ARP, or add a third node."),
+        MembershipHealthReason.SlowTiebreaker => (
+            "A two-node cluster has no gateway, so IPs fail over only when Kubernetes marks a node NotReady.",
+            "For sub-second failover, give both nodes an IPv4 default gateway that replies to ARP."),
+        MembershipHealthReason.ServedNetworkUnreachable => (
+            "A node has lost contact with other nodes on a served network, although its interface has a carrier.",
+            "Check the switch port and the VLAN of the interface. To move the node's IPs now, run clarion drain."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

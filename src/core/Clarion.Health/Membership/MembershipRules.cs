@@ -1,19 +1,93 @@
+using Clarion.Api.Reports;
 using Clarion.Health.Facts;
+using Clarion.Membership;
+using Clarion.Membership.Paths;
 
 namespace Clarion.Health.Membership;
 
-/// <summary>Checks that the speakers can detect the failure of a node.</summary>
+/// <summary>Checks that a layer 2 IP can fail over, and that its owner is connected to the served network.</summary>
 internal sealed class MembershipRules : HealthRules
 {
-    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
-        from entry in cluster.Reporting
-        from peer in entry.Report.Membership.Peers
-        where peer.IsIcmpBlocked
-        group entry.Node.Name by peer.Node into reporters
-        select MembershipHealthReason.IcmpBlocked.ToFinding(Impact.Degraded, CauseRank.Membership,
-            $"Node {reporters.Key} does not reply to ICMP probes from {NameList.Format(reporters)}") with
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
+    {
+        if (cluster.Configuration.L2Rules.IsEmpty)
+            return [];
+        return [.. CheckServedNetworks(cluster), .. CheckIsolation(cluster), .. CheckTiebreaker(cluster)];
+    }
+
+    /// <summary>
+    /// Reports an isolated node whose peers still count as running. A peer that has died leaves a report that looks
+    /// current until Kubernetes marks the node NotReady.
+    /// </summary>
+    private static IEnumerable<HealthFinding> CheckIsolation(ObservedCluster cluster)
+    {
+        foreach (var (node, report) in cluster.Reporting)
         {
-            Node = new NodeName(reporters.Key),
-            Affects = address => address.UsesLayer2,
-        };
+            if (report.Membership.Phase != nameof(MembershipPhase.Isolated))
+                continue;
+            var peers = report.Membership.Peers
+                .Select(peer => new NodeName(peer.Node))
+                .Where(peer => FindReport(peer, cluster) is not null)
+                .ToList();
+            if (peers.Count == 0)
+                continue;
+
+            var detail = $"Node {node.Name} reaches neither {NameList.FormatNodes(peers)} nor a gateway, so IPs fail "
+                + "over only when Kubernetes marks a node NotReady";
+            yield return MembershipHealthReason.NodeIsolated.ToFinding(Impact.Degraded, CauseRank.Membership, detail)
+                with { Node = node.Name, Affects = address => address.UsesLayer2 };
+        }
+    }
+
+    private static IEnumerable<HealthFinding> CheckTiebreaker(ObservedCluster cluster)
+    {
+        var nodes = cluster.Reporting.ToLookup(entry => entry.Report.Membership.Tiebreaker, entry => entry.Node.Name);
+        if (nodes[nameof(Tiebreaker.None)].ToList() is [var first, ..] withoutTiebreaker)
+        {
+            var detail = $"No gateway replies to {NameList.FormatNodes(withoutTiebreaker)} and the API server runs on "
+                + "one of the two nodes, so no IP fails over if that node fails";
+            yield return MembershipHealthReason.NoTiebreaker.ToFinding(Impact.Degraded, CauseRank.Membership, detail)
+                with { Subject = $"Node/{first}", Affects = address => address.UsesLayer2 };
+        }
+
+        if (nodes[nameof(Tiebreaker.ApiServer)].ToList() is [var firstSlow, ..] withoutGateway)
+        {
+            var detail = $"No gateway replies to {NameList.FormatNodes(withoutGateway)}, so in this two-node cluster "
+                + "IPs fail over only when Kubernetes marks a node NotReady";
+            yield return MembershipHealthReason.SlowTiebreaker.ToFinding(Impact.Notice, CauseRank.Membership, detail)
+                with { Subject = $"Node/{firstSlow}", Affects = address => address.UsesLayer2 };
+        }
+    }
+
+    /// <summary>
+    /// Reports each interface that seems to be disconnected. If a node still receives other nodes, the silent peer is
+    /// the disconnected one. Otherwise, the node itself is. With only two nodes, both are therefore reported.
+    /// </summary>
+    private static IEnumerable<HealthFinding> CheckServedNetworks(ObservedCluster cluster)
+    {
+        var suspects =
+            from entry in cluster.Reporting
+            from link in entry.Report.Membership.SilentLinks
+            let peer = new NodeName(link.Node)
+            where FindReport(peer, cluster)?.Membership.ServedInterfaces.Contains(link.PeerInterface) == true
+            group link.ReceivesOtherNodes ? entry.Node.Name : peer
+                by link.ReceivesOtherNodes ? (peer, link.PeerInterface) : (entry.Node.Name, link.Interface);
+        foreach (var suspect in suspects)
+        {
+            var (node, interfaceName) = suspect.Key;
+            var detail = $"Interface {interfaceName} of node {node} has a carrier but has lost contact with "
+                + $"{NameList.FormatNodes([.. suspect.Distinct()])}, so clients may not reach the IPs on it";
+            var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
+                Impact.Degraded, CauseRank.Membership, detail);
+            yield return finding with
+            {
+                Node = node,
+                Affects = address => address.Owners.Any(
+                    owner => owner.Node.Name == node && owner.Entry.Interfaces.Contains(interfaceName)),
+            };
+        }
+    }
+
+    private static SpeakerReport? FindReport(NodeName node, ObservedCluster cluster) =>
+        cluster.NodesByName.GetValueOrDefault(node)?.Report;
 }

@@ -16,7 +16,12 @@ namespace Clarion.Membership.Claims;
 /// </list>
 /// </remarks>
 internal sealed class ClaimExchange(
-    NodeName self, Peers peers, FailureDetector detector, MembershipTiming timing, NonceSource nonces)
+    NodeName self,
+    Peers peers,
+    FailureDetector detector,
+    MembershipTiming timing,
+    NonceSource nonces,
+    EpochLimit epochs)
 {
     /// <summary>The time after a pull during which a digest mismatch causes no new pull from the same peer.</summary>
     private static readonly TimeSpan PeerPullInterval = TimeSpan.FromSeconds(1);
@@ -46,8 +51,8 @@ internal sealed class ClaimExchange(
     /// <summary>The owner of each claimed address. Every change produces a new instance.</summary>
     public ImmutableDictionary<IpAddress, NodeName> Owners => table.Owners;
 
-    /// <summary>All claims, including released ones, in no particular order.</summary>
-    public IReadOnlyCollection<Claim> AllClaims => table.All;
+    /// <inheritdoc cref="ClaimTable.Shared"/>
+    public IEnumerable<Claim> SharedClaims => table.Shared;
 
     /// <summary>The digest message for the current table. It is reused until the table changes.</summary>
     public GossipMessage.Digest Digest
@@ -69,35 +74,43 @@ internal sealed class ClaimExchange(
     /// <summary>When <see cref="Retransmit"/> is due, or null if no broadcast is pending.</summary>
     public Instant? NextDeadline { get; private set; }
 
-    /// <summary>
-    /// Returns whether this node has stalled and has not yet caught up on the claims made during the stall.
-    /// </summary>
-    public bool MayHaveMissedClaims(Instant now) => catchUpRoundsLeft > 0 || detector.HasStalled(now);
-
     /// <summary>Claims addresses for this node, regardless of their current owner.</summary>
-    public void Claim(ImmutableArray<IpAddress> addresses, long minEpoch, Instant now, Outbox<Transmission> outbox) =>
-        Publish(table.CreateClaims(addresses, self, minEpoch), now, outbox);
+    public void Claim(ImmutableArray<IpAddress> addresses, Instant now, Outbox<Transmission> outbox) =>
+        Publish(table.CreateClaims(addresses, self, GetMinEpoch(now)), now, outbox);
 
     /// <summary>Releases this node's claims on addresses, so that they are placed from scratch when reused.</summary>
-    public void Release(ImmutableArray<IpAddress> addresses, long minEpoch, Instant now, Outbox<Transmission> outbox) =>
-        Publish(table.CreateTombstones(addresses, self, minEpoch), now, outbox);
+    public void Release(ImmutableArray<IpAddress> addresses, Instant now, Outbox<Transmission> outbox) =>
+        Publish(table.CreateTombstones(addresses, self, GetMinEpoch(now)), now, outbox);
 
     /// <summary>Claims addresses on behalf of another node. Addresses that this node has lost are skipped.</summary>
     public void Transfer(
-        ImmutableArray<IpAddress> addresses, NodeName newOwner, long minEpoch, Instant now, Outbox<Transmission> outbox)
+        ImmutableArray<IpAddress> addresses, NodeName newOwner, Instant now, Outbox<Transmission> outbox)
     {
         var ownedAddresses = addresses.Where(address => Owners.GetValueOrDefault(address) == self);
-        Publish(table.CreateClaims(ownedAddresses, newOwner, minEpoch), now, outbox);
+        Publish(table.CreateClaims(ownedAddresses, newOwner, GetMinEpoch(now)), now, outbox);
+    }
+
+    /// <inheritdoc cref="ClaimTable.SetAddressesInUse"/>
+    public void SetAddressesInUse(Func<IpAddress, bool> isInUse) => table.SetAddressesInUse(isInUse);
+
+    /// <summary>Removes what a holder of a previous key may have left in the table.</summary>
+    public void OnKeysChanged(Instant now)
+    {
+        epochs.OnKeysChanged(now);
+        table.RemoveUnused();
+        table.LimitEpochs(epochs.GetMaxEpoch(now));
     }
 
     /// <summary>Merges claims from another node. This is where a split brain ends.</summary>
-    public void OnClaimsReceived(GossipMessage.ClaimUpdate message, Outbox<Transmission> outbox)
+    public void OnClaimsReceived(GossipMessage.ClaimUpdate message, Instant now, Outbox<Transmission> outbox)
     {
+        var maxEpoch = epochs.GetMaxEpoch(now);
+        ImmutableArray<Claim> claims = [.. message.Claims.Select(claim => claim.Limit(maxEpoch))];
         var previousOwners = table.Owners;
-        var lostClaimsByWinner = message.Claims
+        var lostClaimsByWinner = claims
             .Where(claim => table.TakesAddressFrom(claim, self))
             .ToLookup(claim => claim.Owner, claim => table.Get(claim.Address));
-        table.Merge(message.Claims);
+        table.Merge(claims);
 
         // Send each losing claim to the winner, which then marks the address as disputed.
         foreach (var lostClaims in lostClaimsByWinner)
@@ -108,7 +121,7 @@ internal sealed class ClaimExchange(
 
         if (message.Sender == self)
             return;
-        foreach (var claim in message.Claims)
+        foreach (var claim in claims)
         {
             if (claim.IsReleased || table.Owners.GetValueOrDefault(claim.Address) != self)
                 continue;
@@ -141,7 +154,7 @@ internal sealed class ClaimExchange(
     /// would otherwise allow an amplification attack.
     /// </summary>
     /// <param name="sender">The requesting peer, or null if it is not in the member list yet.</param>
-    /// <param name="claims">The claims to send: either <see cref="AllClaims"/> or none.</param>
+    /// <param name="claims">The claims to send: either <see cref="SharedClaims"/> or none.</param>
     public void RespondToPull(
         Peer? sender,
         ulong nonce,
@@ -223,6 +236,13 @@ internal sealed class ClaimExchange(
 
         UpdateDeadline();
     }
+
+    /// <summary>
+    /// Returns the lowest epoch for a new claim: the Unix time in milliseconds. Until this node has caught up after a
+    /// stall, returns 0, so that the claims that peers made during the stall win.
+    /// </summary>
+    private long GetMinEpoch(Instant now) =>
+        catchUpRoundsLeft > 0 || detector.HasStalled(now) ? 0 : epochs.GetClockEpoch(now);
 
     private void Publish(ImmutableArray<Claim> claims, Instant now, Outbox<Transmission> outbox)
     {

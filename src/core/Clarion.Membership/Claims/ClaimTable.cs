@@ -15,6 +15,9 @@ public readonly record struct Claim(IpAddress Address, NodeName Owner, long Epoc
     /// </summary>
     public bool Supersedes(Claim other) =>
         Epoch != other.Epoch ? Epoch > other.Epoch : Owner.CompareTo(other.Owner) < 0;
+
+    /// <summary>Demotes the claim to epoch 0 if it exceeds the limit. See <see cref="EpochLimit"/>.</summary>
+    internal Claim Limit(long maxEpoch) => Epoch > maxEpoch ? this with { Epoch = 0 } : this;
 }
 
 /// <summary>
@@ -25,31 +28,38 @@ public readonly record struct Claim(IpAddress Address, NodeName Owner, long Epoc
 internal sealed class ClaimTable
 {
     /// <summary>
-    /// The table's capacity, which exceeds what any cluster announces. Claims on further addresses are dropped.
+    /// The table's capacity, which exceeds what any cluster announces. When the table is full, the claims on unused
+    /// addresses are removed. If that frees no space, claims on further addresses are dropped.
     /// </summary>
-    private const int MaxAddresses = 100_000;
-
-    /// <summary>
-    /// The highest accepted epoch. A claim with a higher epoch is dropped, because it might be impossible to supersede.
-    /// Epochs derive from the clock, and even a clock that is wrong by thousands of years stays far below this limit.
-    /// </summary>
-    private const long MaxEpoch = 1L << 62;
+    internal const int MaxAddresses = 100_000;
 
     private const ulong FnvOffsetBasis = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
 
     private readonly Dictionary<IpAddress, Claim> claims = [];
     private long highestEpoch;
+    private Func<IpAddress, bool> isInUse = _ => true;
+    private ulong? cachedDigest;
 
-    /// <summary>The XOR of the hashes of all claims. Equal tables have equal digests.</summary>
-    public ulong Digest { get; private set; }
+    /// <summary>The XOR of the hashes of the <see cref="Shared"/> claims. Equal tables have equal digests.</summary>
+    public ulong Digest => cachedDigest ??= Shared.Aggregate(0UL, (digest, claim) => digest ^ ComputeHash(claim));
 
     /// <summary>The owner of each address whose claim is not released.</summary>
     public ImmutableDictionary<IpAddress, NodeName> Owners { get; private set; } =
         ImmutableDictionary<IpAddress, NodeName>.Empty;
 
-    /// <summary>All claims, including released ones, in no particular order.</summary>
-    public IReadOnlyCollection<Claim> All => claims.Values;
+    /// <summary>
+    /// The claims that peers can pull, including released ones, in no particular order. Claims on unused addresses are
+    /// omitted, so that they end with this process instead of passing from each speaker to its successor.
+    /// </summary>
+    public IEnumerable<Claim> Shared => claims.Values.Where(claim => isInUse(claim.Address));
+
+    /// <summary>Sets the addresses that Services use. Until the first call, every address counts as used.</summary>
+    public void SetAddressesInUse(Func<IpAddress, bool> isAddressInUse)
+    {
+        isInUse = isAddressInUse;
+        cachedDigest = null;
+    }
 
     /// <summary>Returns whether a claim is the current one for its address.</summary>
     public bool Contains(Claim claim) => claims.TryGetValue(claim.Address, out var current) && current == claim;
@@ -64,23 +74,19 @@ internal sealed class ClaimTable
     /// <summary>Adds each claim that is the first for its address or supersedes the current one.</summary>
     public void Merge(ImmutableArray<Claim> incoming)
     {
+        if (claims.Count + incoming.Length > MaxAddresses)
+            RemoveUnused();
+
         var owners = Owners.ToBuilder();
         foreach (var claim in incoming)
         {
-            if (claim.Epoch > MaxEpoch)
+            var isAccepted = claims.TryGetValue(claim.Address, out var current)
+                ? claim.Supersedes(current)
+                : claims.Count < MaxAddresses;
+            if (!isAccepted)
                 continue;
-            if (claims.TryGetValue(claim.Address, out var current))
-            {
-                if (!claim.Supersedes(current))
-                    continue;
-                Digest ^= ComputeHash(current);
-            }
-            else if (claims.Count >= MaxAddresses)
-            {
-                continue;
-            }
 
-            Digest ^= ComputeHash(claim);
+            cachedDigest = null;
             claims[claim.Address] = claim;
             if (claim.IsReleased)
                 owners.Remove(claim.Address);
@@ -90,6 +96,25 @@ internal sealed class ClaimTable
         }
 
         Owners = owners.ToImmutable();
+    }
+
+    /// <summary>Removes the claims on addresses that no Service uses.</summary>
+    public void RemoveUnused()
+    {
+        var unused = claims.Keys.Where(address => !isInUse(address)).ToList();
+        foreach (var address in unused)
+            claims.Remove(address);
+        Owners = Owners.RemoveRange(unused);
+    }
+
+    /// <summary>Applies <see cref="Claim.Limit"/> to every claim. No address changes its owner.</summary>
+    public void LimitEpochs(long maxEpoch)
+    {
+        foreach (var claim in claims.Values.ToList())
+            claims[claim.Address] = claim.Limit(maxEpoch);
+        if (highestEpoch > maxEpoch)
+            highestEpoch = claims.Values.Select(claim => claim.Epoch).DefaultIfEmpty().Max();
+        cachedDigest = null;
     }
 
     /// <summary>Creates claims that supersede every claim in the table, without merging them.</summary>

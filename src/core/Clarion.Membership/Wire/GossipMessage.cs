@@ -164,6 +164,16 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteClaims(Claims);
         }
     }
+
+    /// <summary>Shows that the sender is connected to a served network. It is never sent over UDP.</summary>
+    /// <param name="Sender">The node that broadcasts the beacon.</param>
+    /// <param name="Interface">The name of the sender's interface.</param>
+    public sealed record Beacon(NodeName Sender, string Interface) : GossipMessage(Sender)
+    {
+        internal override GossipKind Kind => GossipKind.Beacon;
+
+        internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
+    }
 }
 
 /// <summary>The part of a node that is suspected or reported dead. The values are part of the wire format.</summary>
@@ -186,6 +196,7 @@ internal enum GossipKind : byte
     Pull = 5,
     ClaimUpdate = 6,
     Leaving = 7,
+    Beacon = 8,
     InterfaceQuery = 16,
     InterfaceReport = 17,
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 using Clarion.Membership.Claims;
 using Clarion.Membership.Interfaces;
 
@@ -12,6 +13,7 @@ public ref struct GossipReader
 
     private WireReader reader;
     private bool isUnknownKind;
+    private bool hasInvalidText;
 
     private GossipReader(ReadOnlySpan<byte> datagram) => reader = new WireReader(datagram);
 
@@ -33,7 +35,7 @@ public ref struct GossipReader
         message = decoder.ReadMessage();
         if (decoder.isUnknownKind)
             fault = GossipFault.UnknownKind;
-        else if (message is null || decoder.reader.IsTruncated)
+        else if (message is null || decoder.reader.IsTruncated || decoder.hasInvalidText)
             fault = GossipFault.Malformed;
         else
             fault = GossipFault.None;
@@ -64,6 +66,8 @@ public ref struct GossipReader
                 return ReadClaims(sender);
             case GossipKind.Leaving:
                 return new GossipMessage.Leaving(sender, reader.ReadUInt64());
+            case GossipKind.Beacon:
+                return new GossipMessage.Beacon(sender, ReadText());
             default:
                 // A truncated header is malformed, whatever its kind.
                 isUnknownKind = !reader.IsTruncated;
@@ -144,7 +148,13 @@ public ref struct GossipReader
         return new GossipMessage.ClaimUpdate(sender, nonce, part, partCount, claims.DrainToImmutable());
     }
 
-    private SuspicionSubject ReadSubject() => (SuspicionSubject)reader.ReadByte();
+    /// <summary>Reads a subject. A message about an unknown subject is skipped like an unknown message kind.</summary>
+    private SuspicionSubject ReadSubject()
+    {
+        var subject = (SuspicionSubject)reader.ReadByte();
+        isUnknownKind |= subject is not (SuspicionSubject.Node or SuspicionSubject.Speaker);
+        return subject;
+    }
 
     private NodeName ReadName() => new(ReadText());
 
@@ -152,6 +162,9 @@ public ref struct GossipReader
     {
         var length = reader.ReadByte();
         var bytes = reader.ReadBytes(length == 0 ? InvalidLength : length);
+
+        // Decoding would replace each invalid byte with three bytes, and the text could not be forwarded.
+        hasInvalidText |= !Utf8.IsValid(bytes);
         return Encoding.UTF8.GetString(bytes);
     }
 
@@ -180,6 +193,6 @@ public enum GossipFault
     /// <summary>The sender uses a different protocol version.</summary>
     OtherVersion,
 
-    /// <summary>The protocol version matches, but the message kind is known only to newer speakers.</summary>
+    /// <summary>The protocol version matches, but only newer speakers know the message kind or its subject.</summary>
     UnknownKind,
 }

@@ -132,7 +132,7 @@ public ref struct GossipWriter
 
     internal void WriteName(NodeName name) => WriteText(name.Value);
 
-    private void WriteText(string text)
+    internal void WriteText(string text)
     {
         var length = Encoding.UTF8.GetBytes(text, destination[(position + 1)..]);
         destination[position] = checked((byte)length);

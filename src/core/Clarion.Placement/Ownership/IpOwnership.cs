@@ -51,6 +51,7 @@ public sealed class IpOwnership
     private readonly RebalancingTimer? rebalancing;
 
     private ImmutableDictionary<IpAddress, NodeName> observedOwners = ImmutableDictionary<IpAddress, NodeName>.Empty;
+    private ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>>? reportedAddresses;
 
     /// <summary>Creates an instance that has no knowledge of the cluster.</summary>
     /// <param name="self">This node.</param>
@@ -129,7 +130,29 @@ public sealed class IpOwnership
                 Rebalance(rebalancing, now, changedPlacements);
         }
 
-        return policy.EndUpdate();
+        return policy.EndUpdate() with { AddressesInUse = GetAddressesInUseChange(), Conceded = GetConcededClaims() };
+    }
+
+    private MembershipInput.AddressesInUseChanged? GetAddressesInUseChange()
+    {
+        if (ReferenceEquals(ClusterState.ServicesByAddress, reportedAddresses))
+            return null;
+        reportedAddresses = ClusterState.ServicesByAddress;
+        return new MembershipInput.AddressesInUseChanged(reportedAddresses.ContainsKey);
+    }
+
+    /// <summary>
+    /// Returns this node's claims if it is isolated and the API server reports only one other node as ready. That node
+    /// takes over, but its claims cannot arrive. Without the transfer, this node would announce the addresses again as
+    /// soon as it became ready.
+    /// </summary>
+    private MembershipInput.TransferAddresses? GetConcededClaims()
+    {
+        if (Membership.Phase != MembershipPhase.Isolated || ClusterState.ReadyNodes is not [var winner])
+            return null;
+        ImmutableArray<IpAddress> addresses =
+            [.. ClusterState.Owners.Where(claim => claim.Value == self).Select(claim => claim.Key)];
+        return winner == self || addresses.IsEmpty ? null : new MembershipInput.TransferAddresses(addresses, winner);
     }
 
     /// <summary>

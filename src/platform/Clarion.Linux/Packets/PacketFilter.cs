@@ -54,6 +54,9 @@ public sealed class PacketFilter
 
     internal ImmutableArray<BpfInstruction> Instructions { get; }
 
+    /// <summary>Creates a filter that accepts all frames of a protocol except those for other hosts.</summary>
+    public static PacketFilter CreateForEtherType(ushort etherType) => new(etherType, Arp.Instructions);
+
     /// <summary>
     /// Creates a filter that accepts unicast ARP frames for this node, and broadcasts whose sender or target is one of
     /// the given addresses. If the addresses need too many ranges, the filter also accepts some other addresses.

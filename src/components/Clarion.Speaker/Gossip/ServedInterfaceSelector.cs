@@ -1,0 +1,69 @@
+using Clarion.Linux.Links;
+using Clarion.Membership.Paths;
+using Clarion.Model.Tracking;
+
+namespace Clarion.Speaker.Gossip;
+
+/// <summary>
+/// Selects the interfaces on which clients reach this node's layer 2 IPs. A response on any other network, such as a
+/// storage network, must not count as a sign of life, because it would prevent a failover that clients need.
+/// </summary>
+/// <param name="usable">The names of the interfaces that the announcer uses.</param>
+/// <param name="subnets">The addresses of all interfaces.</param>
+/// <param name="hasDefaultRoute">Returns whether an interface has a default route.</param>
+internal sealed class ServedInterfaceSelector(
+    ImmutableArray<string> usable, ImmutableArray<InterfaceSubnet> subnets, Func<string, bool> hasDefaultRoute)
+{
+    /// <summary>The limit on served interfaces, each of which needs a socket and a copy of every frame.</summary>
+    private const int MaxInterfaces = 16;
+
+    /// <summary>Returns the served interfaces, sorted by name.</summary>
+    public ImmutableArray<ServedInterface> Select(Configuration configuration, IpAddress nodeAddress)
+    {
+        var names = new SortedSet<string>(StringComparer.Ordinal);
+        var hasRangeWithoutSubnet = false;
+        foreach (var rule in configuration.L2Rules)
+        {
+            if (!rule.Interfaces.IsEmpty)
+            {
+                names.UnionWith(rule.Interfaces.Intersect(usable));
+                continue;
+            }
+
+            var pools = configuration.Pools.Where(pool => rule.SelectsPool(pool.Name, pool.Labels));
+            foreach (var range in pools.SelectMany(pool => pool.Ranges))
+            {
+                var inSubnet = FindInterfacesInSubnet(range);
+                names.UnionWith(inSubnet);
+                hasRangeWithoutSubnet |= inSubnet.Count == 0;
+            }
+        }
+
+        if (hasRangeWithoutSubnet)
+            names.UnionWith(FindInterfacesForOtherSubnets());
+        return [.. names.Take(MaxInterfaces).Select(name => new ServedInterface(name, HasAddress(name, nodeAddress)))];
+    }
+
+    private List<string> FindInterfacesInSubnet(IpRange range) =>
+    [
+        .. subnets.Where(entry => range.Overlaps(IpRange.FromPrefix(entry.Subnet)))
+            .Select(entry => entry.Interface)
+            .Intersect(usable),
+    ];
+
+    /// <summary>
+    /// Returns the interfaces that can serve a pool outside this node's subnets: those without an address, and those
+    /// that lead to a router. If there are none, every usable interface is a candidate.
+    /// </summary>
+    private List<string> FindInterfacesForOtherSubnets()
+    {
+        var candidates = usable.Where(name => !HasGlobalAddress(name) || hasDefaultRoute(name)).ToList();
+        return candidates.Count > 0 ? candidates : [.. usable];
+    }
+
+    private bool HasGlobalAddress(string name) =>
+        subnets.Any(entry => entry.Interface == name && !entry.Address.IsLinkLocal);
+
+    private bool HasAddress(string name, IpAddress address) =>
+        subnets.Any(entry => entry.Interface == name && entry.Address == address);
+}

@@ -1,0 +1,129 @@
+using Clarion.Membership.Wire;
+
+namespace Clarion.Membership.Paths;
+
+/// <summary>
+/// Detects a served network that fails without a loss of carrier while the cluster network keeps working. Each speaker
+/// broadcasts a beacon on the served interfaces that do not have its node IP, because probes do not cover them.
+/// </summary>
+/// <remarks>
+/// Silence is measured in the peer's digests rather than in time. A peer that stalls or restarts sends neither digests
+/// nor beacons, so it does not look disconnected.
+/// </remarks>
+internal sealed class Beacons(NodeName self, Peers peers)
+{
+    /// <summary>The interval grows with the cluster, so that a network carries at most this many per second.</summary>
+    private const int MaxBeaconsPerSecond = 25;
+
+    private const int MinIntervalSeconds = 2;
+
+    /// <summary>The number of beacon intervals without a beacon after which a link is silent.</summary>
+    private const int SilentAfterIntervals = 4;
+
+    /// <summary>The links on which beacons have arrived, at most one per served interface and watched peer.</summary>
+    private readonly List<Link> links = [];
+    private ImmutableArray<Transmission> transmissions = [];
+    private Instant nextBeaconAt;
+
+    /// <summary>The links that have fallen silent. The instance changes only with its content.</summary>
+    public ImmutableArray<SilentLink> SilentLinks { get; private set; } = [];
+
+    private int IntervalSeconds => Math.Max(MinIntervalSeconds, (peers.All.Length / MaxBeaconsPerSecond) + 1);
+
+    public void SetInterfaces(ImmutableArray<ServedInterface> interfaces)
+    {
+        transmissions =
+        [
+            .. interfaces.Where(served => !served.HasNodeAddress)
+                .Select(served => Transmission.CreateBeacon(new GossipMessage.Beacon(self, served.Name))),
+        ];
+        links.RemoveAll(link => !interfaces.Any(served => served.Name == link.Interface));
+        Publish();
+    }
+
+    /// <summary>Forgets all links, which a holder of a previous key may have forged.</summary>
+    public void Reset()
+    {
+        links.Clear();
+        Publish();
+    }
+
+    /// <summary>Sends the beacons if they are due.</summary>
+    public void Send(Instant now, Outbox<Transmission> outbox)
+    {
+        if (now < nextBeaconAt || peers.All.Length == 0)
+            return;
+        nextBeaconAt = now + TimeSpan.FromSeconds(IntervalSeconds);
+        foreach (var transmission in transmissions)
+            outbox.Add(transmission);
+    }
+
+    public void OnBeacon(Peer sender, string localInterface, string peerInterface)
+    {
+        if (!sender.IsWatched)
+            return;
+        var link = links.Find(known => known.Peer == sender && known.Interface == localInterface);
+        if (link is null)
+        {
+            link = new Link(sender, localInterface);
+            links.Add(link);
+        }
+
+        link.PeerInterface = peerInterface;
+        link.DigestsSinceBeacon = 0;
+        link.IsSilent = false;
+        if (!SilentLinks.IsEmpty)
+            Publish();
+    }
+
+    /// <summary>Counts a digest that arrived over UDP. It does not allocate unless a link falls silent.</summary>
+    public void OnDigest(Peer sender)
+    {
+        foreach (var link in links)
+        {
+            if (link.Peer != sender || link.IsSilent)
+                continue;
+            link.DigestsSinceBeacon++;
+            link.IsSilent = link.DigestsSinceBeacon >= SilentAfterIntervals * IntervalSeconds;
+            if (link.IsSilent)
+                Publish();
+        }
+    }
+
+    /// <summary>Forgets the peers that are dead, removed or no longer watched.</summary>
+    public void OnMembershipChanged()
+    {
+        links.RemoveAll(link => link.Peer.IsDead || !link.Peer.IsWatched || peers.Find(link.Peer.Node) != link.Peer);
+        Publish();
+    }
+
+    private void Publish()
+    {
+        ImmutableArray<SilentLink> silentLinks =
+        [
+            .. links.Where(link => link.IsSilent)
+                .OrderBy(link => link.Interface, StringComparer.Ordinal)
+                .ThenBy(link => link.Peer.Node)
+                .Select(link => new SilentLink(
+                    link.Interface,
+                    link.Peer.Node,
+                    link.PeerInterface,
+                    links.Exists(other => other.Interface == link.Interface && !other.IsSilent))),
+        ];
+        if (!silentLinks.SequenceEqual(SilentLinks))
+            SilentLinks = silentLinks;
+    }
+
+    private sealed class Link(Peer peer, string localInterface)
+    {
+        public Peer Peer => peer;
+
+        public string Interface => localInterface;
+
+        public string PeerInterface { get; set; } = "";
+
+        public int DigestsSinceBeacon { get; set; }
+
+        public bool IsSilent { get; set; }
+    }
+}

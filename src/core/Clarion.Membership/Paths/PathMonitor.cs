@@ -1,0 +1,102 @@
+using Clarion.Membership.Wire;
+
+namespace Clarion.Membership.Paths;
+
+/// <summary>
+/// Observes on which network path each packet arrives: between the node IPs, or on a served network. The failure
+/// detector treats a message the same on either path.
+/// </summary>
+internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming timing)
+{
+    private readonly ReachabilityTracker reachability = new(peers, timing);
+    private readonly Beacons beacons = new(self, peers);
+    private readonly NodeInterfaceMonitor nodeInterface = new(timing);
+    private ImmutableArray<ServedInterface> servedInterfaces = [];
+    private bool wasNodeInterfaceCut;
+
+    /// <inheritdoc cref="MembershipState.HasGateway"/>
+    public bool? HasGateway => reachability.HasGateway;
+
+    /// <summary>Whether this node must hand its addresses over. See <see cref="NodeInterfaceMonitor"/>.</summary>
+    public bool IsNodeInterfaceCut => nodeInterface.IsDisconnected;
+
+    /// <summary>Returns whether <see cref="IsNodeInterfaceCut"/> has become true since the last call.</summary>
+    public bool ConsumeDisconnection()
+    {
+        var isNew = IsNodeInterfaceCut && !wasNodeInterfaceCut;
+        wasNodeInterfaceCut = IsNodeInterfaceCut;
+        return isNew;
+    }
+
+    public void SetInterfaces(ImmutableArray<ServedInterface> interfaces)
+    {
+        servedInterfaces = interfaces;
+        beacons.SetInterfaces(interfaces);
+        nodeInterface.SetInterfaces(interfaces);
+    }
+
+    public void OnKeysChanged() => beacons.Reset();
+
+    public void OnProbeAck() => nodeInterface.OnTraffic();
+
+    public void OnGatewayReply(string interfaceName)
+    {
+        reachability.OnGatewayReply();
+        nodeInterface.OnGatewayReply(interfaceName);
+    }
+
+    public void OnDatagram(GossipMessage message, Instant now)
+    {
+        if (peers.Find(message.Sender) is not { } sender)
+            return;
+        sender.Paths.OnDatagram(now);
+        nodeInterface.OnTraffic();
+        if (message is GossipMessage.Digest)
+            beacons.OnDigest(sender);
+    }
+
+    /// <summary>Records a message that arrived on a served network.</summary>
+    /// <returns>The sender, or null if the sender is not a member or the message is only a beacon.</returns>
+    public Peer? OnFrame(MembershipInput.FrameReceived frame, Instant now)
+    {
+        if (peers.Find(frame.Message.Sender) is not { } sender)
+            return null;
+        if (frame.Message is GossipMessage.Beacon beacon)
+        {
+            beacons.OnBeacon(sender, frame.Interface, beacon.Interface);
+            return null;
+        }
+
+        sender.Paths.OnFrame(frame.Message, now);
+        nodeInterface.OnFrame(frame.Message, frame.Interface);
+        return sender;
+    }
+
+    public void BeginProbeRound(Instant now, Outbox<Transmission> outbox)
+    {
+        reachability.OnProbeRound();
+        nodeInterface.OnProbeRound();
+        beacons.Send(now, outbox);
+    }
+
+    /// <summary>Returns the state with the current observations, or the same instance if it has them already.</summary>
+    public MembershipState AddObservations(MembershipState state, bool hasMembershipChanged, Instant now)
+    {
+        if (hasMembershipChanged)
+            beacons.OnMembershipChanged();
+        reachability.Update(state.Phase, now);
+        var isCurrent = state.Reachability == reachability.Published
+            && state.ServedInterfaces == servedInterfaces
+            && state.SilentLinks == beacons.SilentLinks
+            && state.HasGateway == HasGateway;
+        if (isCurrent)
+            return state;
+        return state with
+        {
+            Reachability = reachability.Published,
+            ServedInterfaces = servedInterfaces,
+            SilentLinks = beacons.SilentLinks,
+            HasGateway = HasGateway,
+        };
+    }
+}

@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Clarion.Linux.Links;
+using Clarion.Model.Advertisements;
+using Clarion.Model.Pools;
+using Clarion.Model.Tracking;
+using Clarion.Primitives;
+using Clarion.Speaker.Gossip;
+
+namespace Clarion.Tests.Integration.Speaker.Gossip;
+
+/// <summary>Tests which interfaces of a node with several networks carry gossip frames.</summary>
+public sealed class ServedInterfaceSelectorTests
+{
+    private static readonly ImmutableArray<InterfaceSubnet> Subnets =
+    [
+        CreateSubnet("cluster", "10.0.0.1", 24),
+        CreateSubnet("storage", "10.1.0.1", 24),
+        CreateSubnet("lan", "2001:db8::1", 64),
+        CreateSubnet("bare", "fe80::1", 64),
+    ];
+
+    [Theory]
+    [InlineData("10.0.0.200", null, "cluster:True")]
+    [InlineData("2001:db8::200", null, "lan:False")]
+    [InlineData("203.0.113.1", null, "bare:False cluster:True")]
+    [InlineData("10.0.0.200", "bare", "bare:False")]
+    [InlineData("10.0.0.200", "missing", "")]
+    public void Only_interfaces_that_can_serve_a_pool_are_selected(string pool, string? listed, string expected)
+    {
+        var address = IpAddress.ParseOrThrow(pool);
+        var configuration = new Configuration
+        {
+            Pools = [new AddressPool(new PoolName("main"), [new IpRange(address, address)])],
+            L2Rules = [new L2Rule("all") { Interfaces = listed is null ? [] : [listed] }],
+        };
+        var selector = new ServedInterfaceSelector(
+            [.. Subnets.Select(subnet => subnet.Interface)], Subnets, name => name == "cluster");
+
+        var selected = selector.Select(configuration, Subnets[0].Address);
+        Assert.Equal(expected, string.Join(' ', selected.Select(served => $"{served.Name}:{served.HasNodeAddress}")));
+    }
+
+    private static InterfaceSubnet CreateSubnet(string name, string text, int length)
+    {
+        var address = IpAddress.ParseOrThrow(text);
+        return new InterfaceSubnet(name, address, Prefix.Create(address, length), Mac: null);
+    }
+}
