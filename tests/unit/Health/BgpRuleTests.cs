@@ -143,8 +143,7 @@ public sealed class BgpRuleTests
     {
         var session = TestCluster.Established("tor", $"{Ip}/32");
         var cluster = new TestCluster("a", "b").AddPeer("tor", peer).AddBgpAdvertisement(advertisement)
-            .AddService("web", Ip, "a").AddSession("a", session)
-            .AddSession("b", session with { Routes = [session.Routes[0] with { NextHop = "192.0.2.12" }] });
+            .AddService("web", Ip, "a").AddSession("a", session).AddSession("b", session);
         cluster.Configuration = cluster.Configuration with
         {
             Pools = [TestCluster.Parse(Kinds.IPAddressPool, "routed", """{"addresses":["203.0.113.0/24"]}""")],

@@ -150,8 +150,14 @@ internal sealed class TestCluster
     public TestCluster Own(string node, Layer2Address entry) => ChangeReport(node, report =>
         report with { Layer2 = report.Layer2 with { Addresses = [.. report.Layer2.Addresses, entry] } });
 
-    public TestCluster AddSession(string node, BgpSessionReport session) => ChangeReport(
-        node, report => report with { Bgp = report.Bgp with { Sessions = [.. report.Bgp.Sessions, session] } });
+    /// <summary>Adds a session whose routes have the node's address as their next hop.</summary>
+    public TestCluster AddSession(string node, BgpSessionReport session)
+    {
+        var nextHop = Nodes[node].Status.Addresses![0].Address;
+        var added = session with { Routes = [.. session.Routes.Select(routes => routes with { NextHop = nextHop })] };
+        return ChangeReport(
+            node, report => report with { Bgp = report.Bgp with { Sessions = [.. report.Bgp.Sessions, added] } });
+    }
 
     /// <summary>Sets what a node reports about a peer, such as the status Present or Gone.</summary>
     public TestCluster ReportPeer(string node, MembershipPeer peer) => ChangeReport(node, report => report with
