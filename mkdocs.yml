@@ -127,6 +127,7 @@ nav:
           - Troubleshoot Gateways: guides/gateway-troubleshooting.md
       - Availability:
           - Drain a node for maintenance: guides/node-maintenance.md
+          - Remove dead endpoints: guides/dead-endpoints.md
           - Enable stable flows: guides/stable-flows.md
           - Spread a layer 2 IP across nodes: guides/spread-ip.md
           - Run a standby controller: guides/controller-availability.md

@@ -24,6 +24,10 @@ controller:
   podDisruptionBudget:
     # Create a PodDisruptionBudget that allows the eviction of one controller at a time.
     enabled: false
+  # Mark the pods of a node as not ready as soon as the speakers report the node dead, instead of waiting 40 to 50 s
+  # for Kubernetes. Grants the controller `patch` on `pods/status`, runs at least two replicas on different nodes, and
+  # creates the PodDisruptionBudget if two nodes accept the pods.
+  removeDeadEndpoints: false
   # Whether the admission webhook rejects invalid configuration when it is applied: `enabled` or `disabled`.
   webhookMode: enabled
   # Update strategy of the controller Deployment.

@@ -1,10 +1,10 @@
 {{/*
-Returns a non-empty string if fewer than two nodes accept the gateway controller's pods. Takes the root context.
+Returns a non-empty string if fewer than two nodes accept a component's pods. Takes the component's values.
 Without a cluster, as in "helm template", lookup returns no nodes and the result is empty.
 */}}
-{{- define "clarion.hasTooFewGatewayNodes" -}}
+{{- define "clarion.hasTooFewNodes" -}}
 {{- $nodes := (lookup "v1" "Node" "" "").items }}
-{{- $acceptingNodeCount := include "clarion.countAcceptingNodes" (list $nodes .Values.gateway.controller) | int }}
+{{- $acceptingNodeCount := include "clarion.countAcceptingNodes" (list $nodes .) | int }}
 {{- if and $nodes (lt $acceptingNodeCount 2) }}true{{ end }}
 {{- end }}
 

@@ -1,4 +1,5 @@
 {{- $hasWebhook := eq .Values.controller.webhookMode "enabled" }}
+{{- $removesDeadEndpoints := .Values.controller.removeDeadEndpoints }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -136,7 +137,12 @@ metadata:
     app: metallb
     component: controller
 spec:
+  {{- if and $removesDeadEndpoints (eq (int .Values.controller.replicas) 1) }}
+  # Dead endpoint removal needs a replica that survives the failure of any one node.
+  replicas: 2
+  {{- else }}
   replicas: {{ .Values.controller.replicas }}
+  {{- end }}
   revisionHistoryLimit: 3
   strategy:
     {{- toYaml .Values.controller.strategy | nindent 4 }}
@@ -155,7 +161,15 @@ spec:
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
+          {{- if $removesDeadEndpoints }}
+          # Replicas share a node only if no other node accepts them. Tainted, cordoned and unreachable nodes do not
+          # count, and neither do the old pods of a rolling update.
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
+          {{- else }}
           whenUnsatisfiable: ScheduleAnyway
+          {{- end }}
           labelSelector:
             matchLabels:
               app: metallb
@@ -179,6 +193,9 @@ spec:
           args:
             - controller
             - --webhook-mode={{ .Values.controller.webhookMode }}
+            {{- if $removesDeadEndpoints }}
+            - --remove-dead-endpoints
+            {{- end }}
             {{- include "clarion.options" (list . .Values.controller) | nindent 12 }}
           env:
             - name: METALLB_NAMESPACE
@@ -222,7 +239,9 @@ spec:
         {{- with .Values.controller.extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-{{- if .Values.controller.podDisruptionBudget.enabled }}
+{{- /* If fewer than two nodes accept the pods, a budget for two replicas would block kubectl drain forever. */}}
+{{- $needsBudget := and $removesDeadEndpoints (not (include "clarion.hasTooFewNodes" .Values.controller)) }}
+{{- if or .Values.controller.podDisruptionBudget.enabled $needsBudget }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -234,6 +253,7 @@ metadata:
 spec:
   # With a single replica, this budget has no effect and never blocks a drain.
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app: metallb

@@ -237,7 +237,7 @@ spec:
             capabilities:
               drop: [ALL]
 {{- /* If fewer than two nodes accept the pods, the budget would block kubectl drain forever. NOTES.txt reports this. */}}
-{{- if and .Values.gateway.podDisruptionBudget.enabled (not (include "clarion.hasTooFewGatewayNodes" .)) }}
+{{- if and .Values.gateway.podDisruptionBudget.enabled (not (include "clarion.hasTooFewNodes" .Values.gateway.controller)) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

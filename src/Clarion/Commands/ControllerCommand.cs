@@ -22,6 +22,12 @@ internal sealed class ControllerCommand : ComponentCommand
         HelpName = "PORT",
     };
 
+    private readonly Setting<bool> removeDeadEndpoints = new(
+        "--remove-dead-endpoints", null,
+        "Mark the pods of a node as not ready as soon as the speakers report the node dead. Requires the RBAC "
+        + "permissions that the Helm value controller.removeDeadEndpoints adds.",
+        false, OptionParsers.ParseFlag);
+
     public ControllerCommand()
         : base(
             "controller",
@@ -38,6 +44,7 @@ internal sealed class ControllerCommand : ComponentCommand
         AddServiceOptions();
         Add(webhookMode);
         Add(webhookPort);
+        Add(removeDeadEndpoints);
     }
 
     protected override HostedComponent CreateComponent(
@@ -50,6 +57,7 @@ internal sealed class ControllerCommand : ComponentCommand
             LoadBalancerClass = parsed.GetRequiredValue(LoadBalancerClass),
             OrphanGrace = parsed.GetValue(OrphanGrace),
             WebhookPort = parsed.GetValue(webhookMode) == "enabled" ? parsed.GetValue(webhookPort) : null,
+            ShouldRemoveDeadEndpoints = parsed.GetValue(removeDeadEndpoints),
         };
         var component = new ControllerComponent(options, client, TimeProvider.System, loggers);
         return new HostedComponent(

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Vocabulary;
 using Clarion.Controller.Allocation;
+using Clarion.Controller.DeadEndpoints;
 using Clarion.Controller.Gossip;
 using Clarion.Controller.StatusUpdates;
 using Clarion.Controller.Webhook;
@@ -72,6 +73,7 @@ public sealed class ControllerComponent : IDisposable
         [
             .. informers.All.Select(CreateInformerLoop),
             .. CreateWebhookLoops(client),
+            .. CreateDeadEndpointLoops(client),
             new HostedLoop(
                 "configuration", configurations.RunAsync) { LastIteration = () => configurations.LastIteration },
             new HostedLoop("configuration state", stateWriter.RunAsync),
@@ -157,6 +159,17 @@ public sealed class ControllerComponent : IDisposable
                 "webhook certificate", certificates.RunAsync) { LastIteration = () => certificates.LastIteration },
             new HostedLoop("webhook", server.RunAsync),
         ];
+    }
+
+    /// <summary>Creates the loops that remove dead endpoints. They also run on a standby.</summary>
+    private IEnumerable<HostedLoop> CreateDeadEndpointLoops(KubernetesClient client)
+    {
+        var reporter = new DeadEndpointReporter(informers.Nodes, events, logger);
+        reporter.RegisterMetrics(Meter);
+        if (!options.ShouldRemoveDeadEndpoints)
+            return [];
+        informers.EndpointSlices.SetTransform(Inputs.HostInformers.KeepOnlyPodReferences);
+        return new DeadEndpointRemover(informers, client, reporter, options, time, logger).Loops;
     }
 
     private async Task RunAsLeaderAsync(CancellationToken cancellationToken)

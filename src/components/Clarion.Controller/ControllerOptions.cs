@@ -25,6 +25,11 @@ public sealed record ControllerOptions(string Pod, string Namespace)
     public int? WebhookPort { get; init; }
 
     /// <summary>
+    /// Gets whether to mark the pods of a dead node as not ready (<c>--remove-dead-endpoints</c>).
+    /// </summary>
+    public bool ShouldRemoveDeadEndpoints { get; init; }
+
+    /// <summary>
     /// Gets how long a Service must be Down before the controller reports it. The delay covers short gaps, such
     /// as while the Service's first pods start or a speaker is rescheduled. There is no command-line option for it.
     /// </summary>

@@ -107,10 +107,17 @@ public sealed class ConfigurationInformers
 public sealed record HostInformers(Informer<Node> Nodes, Informer<EndpointSlice> EndpointSlices)
 {
     /// <summary>
-    /// Removes the unused pod addresses and ports from an EndpointSlice to save memory. The API server's slice is
-    /// returned unchanged.
+    /// Removes the unused pod addresses, pod references and ports from an EndpointSlice to save memory. The API
+    /// server's slice is returned unchanged.
     /// </summary>
-    public static EndpointSlice DropPodAddresses(EndpointSlice slice)
+    public static EndpointSlice DropPodAddresses(EndpointSlice slice) =>
+        TrimEndpoints(slice, endpoint => endpoint with { Addresses = null, TargetRef = null });
+
+    /// <summary>Trims an EndpointSlice like <see cref="DropPodAddresses"/>, but keeps the pod references.</summary>
+    public static EndpointSlice KeepOnlyPodReferences(EndpointSlice slice) =>
+        TrimEndpoints(slice, endpoint => endpoint with { Addresses = null });
+
+    private static EndpointSlice TrimEndpoints(EndpointSlice slice, Func<Endpoint, Endpoint> trim)
     {
         if (slice.Metadata.Key == EndpointSlice.ApiServerSliceKey)
             return slice;
@@ -118,8 +125,7 @@ public sealed record HostInformers(Informer<Node> Nodes, Informer<EndpointSlice>
         return slice with
         {
             Ports = null,
-            Endpoints = slice.Endpoints is { } endpoints
-                ? [.. endpoints.Select(endpoint => endpoint with { Addresses = null })] : null,
+            Endpoints = slice.Endpoints is { } endpoints ? [.. endpoints.Select(trim)] : null,
         };
     }
 }

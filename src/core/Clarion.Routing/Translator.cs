@@ -33,7 +33,7 @@ namespace Clarion.Routing;
 public sealed class Translator
 {
     /// <summary>The <c>spec.controllerName</c> of the GatewayClasses that Clarion manages.</summary>
-    public const string ControllerName = "clarion-lb.dev/gateway";
+    public const string ControllerName = Api.Vocabulary.ControllerNames.Gateway;
 
     internal const string Group = "gateway.networking.k8s.io";
 

@@ -10,6 +10,7 @@ internal static class MetricPage
     private static readonly (string Prefix, string[] Labels)[] LabelsByPrefix =
     [
         ("clarion_address_health", ["ip", "service", "state", "reason"]),
+        ("clarion_dead_nodes", ["reason"]),
         ("clarion_gateway_connection_errors_total", ["reason"]),
         ("clarion_gateway_requests_total", ["route", "code"]),
         ("clarion_gossip_dropped_datagrams_total", ["reason"]),

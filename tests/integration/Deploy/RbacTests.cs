@@ -34,6 +34,8 @@ public sealed class RbacTests(InstalledCrdsFixture fixture)
     [InlineData("controller", "watch", "discovery.k8s.io", "endpointslices", null, true)]
     [InlineData("controller", "watch", "", "pods", "metallb-system", true)]
     [InlineData("controller", "watch", "", "pods", null, false)]
+    [InlineData("controller", "patch", "", "pods/status", null, false)]
+    [InlineData("speaker", "patch", "", "pods/status", null, false)]
     [InlineData("speaker", "watch", "", "services", null, true)]
     [InlineData("speaker", "watch", "", "nodes", null, true)]
     [InlineData("speaker", "get", "", "nodes", null, true)]

@@ -28,6 +28,9 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
         : throw new InvalidOperationException(
             "CLARION_IMAGE is not set. Run deploy/image/build --output FILE and set CLARION_IMAGE to FILE.");
 
+    /// <summary>The number of controller replicas that <see cref="WaitUntilReadyAsync"/> expects.</summary>
+    public int ControllerCount { get; init; } = 1;
+
     /// <summary>
     /// Applies the manifests and waits until all pods are ready. A pod whose container has already restarted is
     /// replaced, because the kubelet would delay its next restart (CrashLoopBackOff).
@@ -51,12 +54,12 @@ public sealed partial class Installation(LabCluster cluster, string ns = Install
         $"kubectl delete --ignore-not-found -f {Manifest} && kubectl delete --ignore-not-found -f {NamespaceManifest}",
         cancellation);
 
-    /// <summary>Waits until the only pods are one controller and one speaker per node, and all are Ready.</summary>
+    /// <summary>Waits until the only pods are the controllers and one speaker per node, and all are Ready.</summary>
     public Task<IReadOnlyList<PodSummary>> WaitUntilReadyAsync(CancellationToken cancellation) =>
         Eventually.WaitUntilAsync(
             "a controller and a speaker on every node are Ready", ReadyTimeout, GetPodsAsync,
             pods => pods.All(pod => pod.IsReady)
-                && pods.Count(pod => pod.Component == "controller") == 1
+                && pods.Count(pod => pod.Component == "controller") == ControllerCount
                 && pods.Where(pod => pod.Component == "speaker").Select(pod => pod.Node).Order()
                     .SequenceEqual(cluster.Nodes.Select(node => node.Name)),
             cancellation);

@@ -42,10 +42,15 @@ public sealed class ConnectionGenerator : IAsyncDisposable
         long[] servedStartTimes =
             [.. results.Where(result => result.Outcome == ConnectionOutcome.Served).Select(result => result.Start)];
         long[] times = [results[0].Start, .. servedStartTimes, results[^1].Start];
+        long[] failedStartTimes =
+            [.. results.Where(result => result.Outcome != ConnectionOutcome.Served).Select(result => result.Start)];
+        var outage = failedStartTimes.Length == 0
+            ? TimeSpan.Zero
+            : TimeProvider.System.GetElapsedTime(failedStartTimes[0], failedStartTimes[^1]);
         return new ConnectionResults(
             results.Length, results.Count(result => result.Outcome == ConnectionOutcome.Refused),
             results.Count(result => result.Outcome == ConnectionOutcome.Broken),
-            times.Zip(times.Skip(1), TimeProvider.System.GetElapsedTime).Max());
+            times.Zip(times.Skip(1), TimeProvider.System.GetElapsedTime).Max(), outage);
     }
 
     public async ValueTask DisposeAsync()
@@ -124,4 +129,10 @@ public sealed class ConnectionGenerator : IAsyncDisposable
 /// The longest time between the starts of two consecutive successful connections. The start and the end of the series
 /// also count as boundaries.
 /// </param>
-public readonly record struct ConnectionResults(int Count, int Refused, int Broken, TimeSpan LongestGap);
+/// <param name="Outage">The time from the start of the first failed connection to the start of the last.</param>
+public readonly record struct ConnectionResults(
+    int Count, int Refused, int Broken, TimeSpan LongestGap, TimeSpan Outage)
+{
+    /// <summary>The number of connections that got no successful response.</summary>
+    public int Failed => Refused + Broken;
+}

@@ -4,6 +4,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Microsoft.Extensions.Logging;
@@ -13,8 +14,6 @@ namespace Clarion.Gateway.Controller;
 /// <summary>Holds the informers for all resources that the gateway controller watches.</summary>
 internal sealed class GatewayInformers
 {
-    public const string ProxyPodSelector = "app=metallb,component=gateway-proxy";
-
     /// <summary>
     /// The name of the <see cref="EndpointSlices"/> index that is keyed by the Service's NAMESPACE/NAME.
     /// </summary>
@@ -48,7 +47,7 @@ internal sealed class GatewayInformers
         TrustBundles = new Informer<ClusterTrustBundle>(
             client, Kinds.ClusterTrustBundle, InformerScope.All, time, logger) { IsOptional = true };
         Proxies = new Informer<Pod>(
-            client, Kinds.Pod, new InformerScope(clarionNamespace, ProxyPodSelector), time, logger);
+            client, Kinds.Pod, new InformerScope(clarionNamespace, Labels.GatewayProxyPodSelector), time, logger);
     }
 
     public Informer<GatewayClass> Classes { get; }

@@ -48,6 +48,9 @@ public sealed record ServiceSpec
     /// </summary>
     public bool? AllocateLoadBalancerNodePorts { get; init; }
 
+    /// <summary>Whether endpoints count as ready even if their pods are not. Null means false.</summary>
+    public bool? PublishNotReadyAddresses { get; init; }
+
     public IReadOnlyList<ServicePort>? Ports { get; init; }
 
     public IReadOnlyDictionary<string, string>? Selector { get; init; }

@@ -1,3 +1,4 @@
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 
 namespace Clarion.Api.Discovery;
@@ -32,8 +33,12 @@ public sealed record EndpointPort(string? Name = null, string? Protocol = null, 
 /// The endpoint's addresses. A cache that is used only for choosing the announcing node drops pod addresses, because
 /// the choice depends only on where the endpoints run.
 /// </param>
+/// <param name="TargetRef">The pod that provides the endpoint. Most caches drop it together with the addresses.</param>
 public sealed record Endpoint(
-    string? NodeName = null, IReadOnlyList<string>? Addresses = null, EndpointConditions? Conditions = null);
+    string? NodeName = null,
+    IReadOnlyList<string>? Addresses = null,
+    EndpointConditions? Conditions = null,
+    ObjectReference? TargetRef = null);
 
 /// <summary>discovery.k8s.io/v1 EndpointSlice <c>endpoints[].conditions</c>. A null condition is unknown.</summary>
 /// <param name="Ready">Whether the endpoint is ready. Null is treated as ready.</param>

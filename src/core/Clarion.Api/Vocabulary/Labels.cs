@@ -12,6 +12,8 @@ public static class Labels
 
     public const string ControllerAndSpeakerPodSelector = "app=metallb,component in (controller,speaker)";
 
+    public const string GatewayProxyPodSelector = "app=metallb,component=gateway-proxy";
+
     /// <summary>Selects the gateway controller and proxy pods.</summary>
     public const string GatewayPodSelector = "app=metallb,component in (gateway-controller,gateway-proxy)";
 

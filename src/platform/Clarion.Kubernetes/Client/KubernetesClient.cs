@@ -85,6 +85,18 @@ public sealed class KubernetesClient : IAsyncDisposable
     }
 
     /// <summary>
+    /// Gets an object through its <c>status</c> subresource, which returns the whole object but needs RBAC permissions
+    /// only for the subresource.
+    /// </summary>
+    public Task<ApiResult<T>> GetStatusAsync<T>(
+        ObjectKind<T> kind, ObjectKey key, TimeSpan timeout, CancellationToken cancellationToken)
+        where T : class, IObject
+    {
+        var request = new ApiRequest(ApiOperation.Create("get", kind, key, "status"));
+        return RequestSender.SendAsync(request, kind.Json, timeout, cancellationToken);
+    }
+
+    /// <summary>
     /// Lists all matching objects with pagination. The result is consistent as of the first page's resourceVersion.
     /// </summary>
     public Task<ApiResult<ObjectList<T>>> ListAsync<T>(
