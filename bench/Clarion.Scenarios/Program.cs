@@ -1,3 +1,5 @@
+using Clarion.Scenarios;
+using Clarion.Scenarios.Failover;
 using Clarion.Scenarios.GarbageCollection;
 using Clarion.Scenarios.Gateways;
 using Clarion.Scenarios.Measuring;
@@ -6,10 +8,13 @@ using Clarion.Testing.Sources;
 
 // Runs benchmark scenarios against the real executables and prints one table. Start it with bench/scenarios, which
 // prepares the prerequisites.
+var options = ScenarioOptions.Parse(args);
 var scenarios = new Dictionary<string, Func<CancellationToken, Task<IEnumerable<BenchmarkResult>>>>
 {
     ["cluster"] = async cancellation => await ClusterScenarios.MeasureAsync(cancellation),
     ["helm"] = InstallScenario.MeasureHelmAsync,
+    ["failover"] = cancellation => FailoverScenario.MeasureAsync(options.Rounds, cancellation),
+    ["soak"] = cancellation => SoakScenario.RunAsync(options.Duration, options.Seed, cancellation),
     ["layer2"] = Layer2Scenario.MeasureAsync,
     ["bgp"] = BgpScenario.MeasureAsync,
     ["bgp-memory"] = BgpSpeakerScenarios.MeasureMemoryAsync,
@@ -40,19 +45,21 @@ var scenarios = new Dictionary<string, Func<CancellationToken, Task<IEnumerable<
     ["simulated-size"] = _ => Task.FromResult(SimulationScenario.MeasureLargeClusters()),
     ["simulated-1000"] = _ => Task.FromResult(SimulationScenario.MeasureThousandNodes()),
 };
-if (args.Except(scenarios.Keys).Any())
+if (options.Names.Except(scenarios.Keys).Any())
 {
     await Console.Error.WriteLineAsync(
-        $"usage: bench/scenarios {string.Join(' ', scenarios.Keys.Select(name => $"[{name}]"))}");
+        "usage: bench/scenarios [--rounds=COUNT] [--minutes=COUNT] [--seed=NUMBER] "
+        + string.Join(' ', scenarios.Keys.Select(name => $"[{name}]")));
     return 2;
 }
 
 var results = new List<BenchmarkResult>();
 foreach (var (name, measure) in scenarios)
 {
-    if (args.Length == 0 || args.Contains(name))
+    // The soak run takes an hour, so it runs only on request.
+    if (options.Names.Contains(name) || (options.Names.Count == 0 && name != "soak"))
         results.AddRange(await measure(CancellationToken.None));
 }
 
 ResultTable.Print(results);
-return 0;
+return results.Exists(result => result.IsViolation) ? 1 : 0;

@@ -4,4 +4,8 @@ namespace Clarion.Scenarios.Measuring;
 /// <param name="Name">A description of what was measured.</param>
 /// <param name="Value">The measured value with its unit.</param>
 /// <param name="Target">The target value, if there is one.</param>
-internal sealed record BenchmarkResult(string Name, string Value, string Target);
+internal sealed record BenchmarkResult(string Name, string Value, string Target)
+{
+    /// <summary>Whether the row reports a violated assertion, which makes the run fail.</summary>
+    public bool IsViolation { get; init; }
+}

@@ -11,6 +11,11 @@ from .system import ClusterError
 KUBERNETES_BINARIES = ["etcd", "coredns", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy",
                        "kubelet", "kubectl"]
 
+# Kubernetes marks a silent node as NotReady after the grace period. Tests use a short one, which requires frequent
+# heartbeats.
+SHORT_NODE_TIMEOUTS = {"grace_period": "15s", "status_frequency": "4s", "lease_seconds": 10}
+DEFAULT_NODE_TIMEOUTS = {"grace_period": "50s", "status_frequency": "10s", "lease_seconds": 40}
+
 
 def main():
     # Debian installs ip, nft and sysctl in folders that are not on every user's PATH.
@@ -41,6 +46,7 @@ def up(options):
         "nodes": nodes,
         "proxy_mode": options.proxy,
         "proxy_sync_period": options.proxy_sync,
+        "node_timeouts": DEFAULT_NODE_TIMEOUTS if options.default_node_timeouts else SHORT_NODE_TIMEOUTS,
         "snapshotter": node.choose_snapshotter(),
     }
     system.write_file(layout.SETTINGS, json.dumps(settings))
@@ -49,7 +55,7 @@ def up(options):
     network.create(nodes, options.snooping)
     images.push_pause_image()
     registry.start()
-    control_plane.start(nodes)
+    control_plane.start(nodes, settings["node_timeouts"]["grace_period"])
 
     print(f"cluster: starting {', '.join(nodes)}", file=sys.stderr)
     for name in nodes:
@@ -169,6 +175,8 @@ def _create_parser():
     command.add_argument("--nodes", type=int, choices=range(1, 40), default=3, metavar="COUNT", help="default: 3")
     command.add_argument("--proxy", choices=["nftables", "iptables"], default="nftables", help="the kube-proxy mode")
     command.add_argument("--proxy-sync", default="1s", metavar="DURATION", help="kube-proxy's minSyncPeriod")
+    command.add_argument("--default-node-timeouts", action="store_true",
+                         help="mark an unresponsive node as NotReady after 50 s instead of 15 s")
     command.add_argument("--snooping", action="store_true", help="enable IGMP and MLD snooping on the LAN")
     add_command("down", down, "Stop the cluster and delete its data.")
     add_command("status", status, "Show the nodes and the path of the kubeconfig.")

@@ -12,17 +12,14 @@ PKI = STATE / "pki"
 ADMIN_TOKEN = "admin-token"
 API_PORT = 6443
 
-# Kubernetes marks a silent node as NotReady after this time. Its default is 50s.
-NODE_MONITOR_GRACE_PERIOD = "15s"
 
-
-def start(nodes):
+def start(nodes, node_monitor_grace_period):
     _create_certificates()
     _create_credentials(nodes)
     _start_etcd()
     _start_api_server()
     wait_until("the API server is ready", lambda: _get("/readyz") == "ok", 120)
-    _start_controllers()
+    _start_controllers(node_monitor_grace_period)
     _start_dns()
 
 
@@ -133,7 +130,7 @@ def _start_api_server():
         f"--kubelet-client-certificate={PKI}/api.crt", f"--kubelet-client-key={PKI}/api.key"])
 
 
-def _start_controllers():
+def _start_controllers(node_monitor_grace_period):
     # With the default rate limit, deleting a namespace or starting the controllers takes several seconds longer.
     common = ["--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=1000"]
     start_process("controller-manager", "cp", [
@@ -142,7 +139,7 @@ def _start_controllers():
         f"--root-ca-file={PKI}/ca.crt",
         f"--cluster-signing-cert-file={PKI}/ca.crt", f"--cluster-signing-key-file={PKI}/ca.key",
         "--allocate-node-cidrs=false", "--controllers=*,-nodeipam,-cloud-node-lifecycle",
-        f"--node-monitor-grace-period={NODE_MONITOR_GRACE_PERIOD}", "--node-monitor-period=1s"])
+        f"--node-monitor-grace-period={node_monitor_grace_period}", "--node-monitor-period=1s"])
     start_process("scheduler", "cp", [
         TOOLS / "kube-scheduler", f"--kubeconfig={get_kubeconfig_path('scheduler')}", *common])
 

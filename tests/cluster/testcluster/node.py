@@ -42,6 +42,8 @@ def _write_configuration(node, folder, settings):
         "proxy_kubeconfig": control_plane.get_kubeconfig_path("kube-proxy"),
         "proxy_mode": settings["proxy_mode"],
         "proxy_sync_period": settings["proxy_sync_period"],
+        "node_status_frequency": settings["node_timeouts"]["status_frequency"],
+        "node_lease_seconds": settings["node_timeouts"]["lease_seconds"],
         "pause_image": images.PAUSE_IMAGE,
         "registry_hosts": registry.HOSTS_FOLDER,
         "snapshotter": settings["snapshotter"],

@@ -24,6 +24,6 @@ evictionHard:
   imagefs.available: 0%
   imagefs.inodesFree: 0%
 
-# Frequent heartbeats allow the short node monitor grace period in control_plane.py.
-nodeStatusUpdateFrequency: 4s
-nodeLeaseDurationSeconds: 10
+# The heartbeats must match the node monitor grace period. cli.py sets both.
+nodeStatusUpdateFrequency: $node_status_frequency
+nodeLeaseDurationSeconds: $node_lease_seconds
