@@ -135,8 +135,8 @@ internal sealed class DeadEndpointRemover
     private static KernelLiveness GetLiveness(MembershipPeer peer) => peer switch
     {
         { IsKernelDead: true } => KernelLiveness.Dead,
-        { IsIcmpBlocked: true } or { Status: "Gone" or "Unheard" } => KernelLiveness.Unknown,
-        _ => KernelLiveness.Alive,
+        { Icmp: "Reachable", Status: not "Gone" } => KernelLiveness.Alive,
+        _ => KernelLiveness.Unknown,
     };
 
     private Dictionary<NodeName, MonitoredNode> ReadNodes()

@@ -195,7 +195,7 @@ internal sealed class DeadEndpointCluster : IAsyncDisposable
     {
         var peers = NodeNumbers.Where(peer => peer != reporter).Select(peer =>
             failedPeers.GetValueOrDefault((reporter, peer))
-            ?? new MembershipPeer { Node = GetNodeName(peer), Status = "Present" });
+            ?? new MembershipPeer { Node = GetNodeName(peer), Status = "Present", Icmp = "Reachable" });
         return WriteAsync(Kinds.SpeakerReport, new SpeakerReport
         {
             Metadata = new ObjectMeta { Namespace = Namespace, Name = GetNodeName(reporter) },
