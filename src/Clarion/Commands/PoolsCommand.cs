@@ -24,10 +24,11 @@ internal static class PoolsCommand
             ["clarion pools", "clarion pools -o yaml", "clarion pools -w"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(session, Report, cancellationToken));
 
-    /// <summary>Creates the table of all pools, both active and invalid.</summary>
+    /// <summary>Creates the table of all pools, whether active, on standby or invalid.</summary>
     public static TableSection CreateTable(DryRun dryRun) => new("pools", Columns,
     [
         .. dryRun.Configuration.Pools.Select(pool => CreateRow(dryRun, pool)),
+        .. dryRun.Configuration.StandbyPools.Select(CreateRow),
         .. dryRun.Configuration.FrozenPools.Select(pool => CreateRow(dryRun, pool)),
     ])
     {
@@ -81,6 +82,13 @@ internal static class PoolsCommand
             return ((Cell)"last change rejected").WithTone(Tone.Bad);
         return isFull ? ((Cell)"full").WithTone(Tone.Bad) : ((Cell)"active").WithTone(Tone.Good);
     }
+
+    private static Cell[] CreateRow(StandbyPool pool) =>
+    [
+        pool.Name.Value, pool.Definition.AutoAssign, Cell.None, Cell.None,
+        ((Cell)$"standby for {pool.ActivePool}").WithTone(Tone.Warning),
+        Cell.FromList(pool.Definition.Ranges.Select(FormatRange)),
+    ];
 
     private static Cell[] CreateRow(DryRun dryRun, FrozenPool pool) =>
     [

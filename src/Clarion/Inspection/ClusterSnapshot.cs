@@ -14,6 +14,12 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
 {
     public ListResult<Service> Services { get; init; } = ListResult<Service>.Empty;
 
+    /// <summary>
+    /// The Services that are not of type LoadBalancer. They are listed only if their <c>spec.externalIPs</c> could
+    /// explain why a Service lacks an address.
+    /// </summary>
+    public ListResult<Service> OtherServices { get; init; } = ListResult<Service>.Empty;
+
     public ListResult<EndpointSlice> EndpointSlices { get; init; } = ListResult<EndpointSlice>.Empty;
 
     public ListResult<Node> Nodes { get; init; } = ListResult<Node>.Empty;
@@ -72,7 +78,7 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
         {
             Services.Error, EndpointSlices.Error, Nodes.Error, Namespaces.Error, ClarionPods.Error, Pools.Error,
             L2Advertisements.Error, BgpAdvertisements.Error, BgpPeers.Error, Communities.Error, BfdProfiles.Error,
-            Layer2Statuses.Error, LegacyConfigMaps.Error, Lease.Error,
+            Layer2Statuses.Error, LegacyConfigMaps.Error, Lease.Error, OtherServices.Error,
         }.OfType<ApiError>().Select(error => error.Message),
     ];
 

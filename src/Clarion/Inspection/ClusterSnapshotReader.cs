@@ -11,8 +11,9 @@ namespace Clarion.Inspection;
 
 /// <summary>
 /// Reads a <see cref="ClusterSnapshot"/> with 15 concurrent requests, plus one for the namespaces if a pool selects
-/// them by label. Configuration objects are listed in all namespaces to detect misplaced ones. If the user lacks
-/// permission for a cluster-wide list, only Clarion's namespace is listed.
+/// them by label, and one for the Services of other types if a Service lacks an address. Configuration objects are
+/// listed in all namespaces to detect misplaced ones. If the user lacks permission for a cluster-wide list, only
+/// Clarion's namespace is listed.
 /// </summary>
 internal sealed class ClusterSnapshotReader(ClusterSession session)
 {
@@ -65,6 +66,12 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         };
         if (snapshot.Services.Error is { } error)
             return ApiResult<ClusterSnapshot>.Failure(error);
+        if (snapshot.Services.Items.Any(LacksAddress))
+        {
+            var query = AllNamespaces with { FieldSelector = "spec.type!=LoadBalancer" };
+            snapshot = snapshot with { OtherServices = await ListAsync(Kinds.Service, query, cancellationToken) };
+        }
+
         return ApiResult<ClusterSnapshot>.Success(await AddNamespacesAsync(snapshot, cancellationToken));
     }
 
@@ -77,6 +84,14 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
 
     internal static bool SelectsNamespaces(IPAddressPool pool) =>
         pool.Spec.ServiceAllocation?.NamespaceSelectors is { Count: > 0 };
+
+    /// <summary>Returns whether the controller has processed a Service without fully satisfying its request.</summary>
+    private static bool LacksAddress(Service service)
+    {
+        var condition = service.Status.Conditions?.FirstOrDefault(item => item.Type == ConditionTypes.AddressAllocated);
+        var lacksFamily = service.Status.LoadBalancer.Ingress?.Count < service.Spec.ClusterIPs?.Count;
+        return condition is not null && (condition.Status != ConditionTypes.True || lacksFamily);
+    }
 
     private async Task<ListResult<T>> ListConfigurationAsync<T>(ObjectKind<T> kind, CancellationToken cancellationToken)
         where T : class, IObject

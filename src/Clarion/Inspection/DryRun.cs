@@ -111,6 +111,9 @@ internal sealed class DryRun
     /// <summary>Returns one of <see cref="Services"/> by its name.</summary>
     public ServiceView GetService(ServiceName name) => servicesByName[name];
 
+    /// <summary>Returns the host or subnet that an address belongs to, or null if it may be assigned.</summary>
+    public HostAddress? FindHost(IpAddress address) => Configuration.FindHost(address) ?? Allocator.FindHost(address);
+
     /// <summary>Returns the address counts of an active pool, or null if they cannot be computed.</summary>
     public PoolUsage? FindPoolUsage(string pool) =>
         Allocator.Usage.Cast<PoolUsage?>().FirstOrDefault(usage => usage!.Value.Pool.Value == pool);
@@ -237,8 +240,11 @@ internal sealed class DryRun
         [
             new ConfigurationChanged(Configuration),
             .. Snapshot.Namespaces.Items.Select(ns => AllocatorEvents.FromChange(ToAddedChange(ns))),
+            .. Snapshot.Reports.Items.Select(NodeNetworkReader.Read),
             .. services.Select(
                 service => AllocatorEvents.FromService(service.Object, service.Request, LoadBalancerClass)),
+            .. Snapshot.OtherServices.Items.Where(service => service.Spec.ExternalIPs is not null).Select(
+                service => AllocatorEvents.FromService(service, ServiceParser.Parse(service), LoadBalancerClass)),
             new Synced(),
         ];
         foreach (var input in inputs)

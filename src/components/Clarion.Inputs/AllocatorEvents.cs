@@ -1,5 +1,4 @@
 using Clarion.Api.Core;
-using Clarion.Api.Vocabulary;
 using Clarion.Ipam;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Selectors;
@@ -24,16 +23,18 @@ public static class AllocatorEvents
     /// </param>
     public static AllocatorEvent FromService(Service service, ServiceRequest request, string loadBalancerClass) =>
         service.Metadata.Unreadable is null
-            && (ServiceParser.IsManaged(service, loadBalancerClass) || WasManaged(service))
+            && (ServiceParser.IsManaged(service, loadBalancerClass) || WasManaged(request))
             ? new ServiceChanged(request)
-            : new UnmanagedServiceChanged(request.Name, request.AssignedAddresses);
+            : new UnmanagedServiceChanged(request.Name, request.AssignedAddresses)
+            {
+                ExternalAddresses = request.ExternalAddresses,
+            };
 
     /// <summary>
     /// Returns whether Clarion used to manage a Service. A Service that is no longer of type LoadBalancer loses its
     /// <c>loadBalancerClass</c> but still has Clarion's AddressAllocated condition.
     /// </summary>
-    private static bool WasManaged(Service service) => service.Spec.Type != "LoadBalancer"
-        && service.Status.Conditions?.Any(condition => condition.Type == ConditionTypes.AddressAllocated) == true;
+    private static bool WasManaged(ServiceRequest request) => !request.IsLoadBalancer && request.HasAllocationCondition;
 
     public static AllocatorEvent FromChange(in ObjectChange<Namespace> change) => change.After is { } ns
         ? new NamespaceChanged(change.Key.Name, LabelSet.From(ns.Metadata.Labels))

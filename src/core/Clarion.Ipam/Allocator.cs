@@ -1,11 +1,14 @@
 using Clarion.Ipam.Addresses;
+using Clarion.Ipam.Network;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Pools;
 using Clarion.Ipam.Reasons;
 using Clarion.Ipam.Services;
 using Clarion.Ipam.Waiting;
+using Clarion.Model.Hosts;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
+using Clarion.Model.Tracking;
 
 namespace Clarion.Ipam;
 
@@ -24,39 +27,74 @@ namespace Clarion.Ipam;
 /// those that it may not keep. An address that is no longer in any pool is kept for a grace period.
 /// </item>
 /// <item>
-/// If the request is not satisfied, select addresses (<see cref="AddressSelector"/>). If there are none, register the
-/// Service as waiting (<see cref="WaitRegistrar"/>) and report the reason (<see cref="AllocationFailureExplainer"/>).
+/// If the request is not satisfied, select addresses (<see cref="AddressSelector"/>), preferring those that the Service
+/// had before (<see cref="PreviousAddresses"/>). If there are none, register the Service as waiting
+/// (<see cref="WaitRegistrar"/>) and report the reason (<see cref="AllocationFailureExplainer"/>).
 /// </item>
-/// <item>Offer each released or newly shareable address to the waiting Services, oldest first.</item>
+/// <item>
+/// Offer each released or newly shareable address to the waiting Services: explicit requests first, then records, then
+/// the rest. Within each group, the oldest Service comes first.
+/// </item>
+/// <item>Withdraw addresses that the speakers report to be unusable (<see cref="AddressWithdrawer"/>).</item>
 /// </list>
 /// <para>Invariants:</para>
 /// <list type="bullet">
 /// <item>Two managed Services hold the same address only if <see cref="SharingRules"/> allows it.</item>
 /// <item>A Service holds at most one address per IP family.</item>
-/// <item>Existing addresses are claimed before new ones are assigned, so Service status is the only storage.</item>
+/// <item>Existing addresses are claimed before new ones are assigned, so a record never overrides the status.</item>
 /// <item>A Service keeps its valid addresses until its new request can be satisfied.</item>
-/// <item>An address of a node or of the API server is never assigned.</item>
+/// <item>An address of a node, a gateway or the API server is never assigned.</item>
+/// <item>No address is released for lack of a pool until the allocator has seen at least one pool.</item>
 /// </list>
 /// </remarks>
 public sealed class Allocator
 {
+    /// <summary>The number of withdrawn addresses after which a Service gets no further address automatically.</summary>
+    public const int MaxConflicts = 3;
+
+    /// <summary>
+    /// How long a released address is held for the same namespace and name, and how long a Service waits for a missing
+    /// pool. It covers the time between a deletion and the next sync of a GitOps tool.
+    /// </summary>
+    public static readonly TimeSpan HoldTime = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// How long a conflict must be reported before the address is withdrawn. A speaker may recognize a proxy ARP router
+    /// only in its second probe round, one second later, and then needs time to update its report.
+    /// </summary>
+    public static readonly TimeSpan ConflictConfirmationTime = TimeSpan.FromSeconds(3);
+
+    private readonly EventClock clock = new();
     private readonly PoolTable pools = new();
     private readonly WaitIndex waitIndex = new();
     private readonly Dictionary<ServiceName, ServiceState> services = [];
-    private readonly Queue<(Instant At, ServiceState Service)> graceDeadlines = [];
+    private readonly PriorityQueue<ServiceState, Instant> deadlines = new();
+    private readonly Reservations reservations;
     private readonly AddressTable addresses;
     private readonly Assignments assignments;
+    private readonly AddressSelector selector;
+    private readonly MissingPoolTracker missingPools;
+    private readonly OutcomePublisher publisher;
     private readonly Assigner assigner;
-    private readonly TimeSpan orphanGracePeriod;
+    private readonly NetworkTracker network;
+    private readonly AddressWithdrawer withdrawer;
     private bool isSynced;
 
     /// <param name="orphanGracePeriod">How long a Service keeps an address that is no longer in any pool.</param>
     public Allocator(TimeSpan orphanGracePeriod)
     {
-        this.orphanGracePeriod = orphanGracePeriod;
-        addresses = new AddressTable(pools);
-        assignments = new Assignments(addresses, waitIndex);
-        assigner = new Assigner(pools, addresses, waitIndex, assignments);
+        reservations = new Reservations(pools, clock);
+        addresses = new AddressTable(pools, reservations);
+        assignments = new Assignments(addresses, reservations, waitIndex);
+        var previous = new PreviousAddresses(pools, addresses, reservations);
+        selector = new AddressSelector(pools, addresses, previous, clock);
+        missingPools = new MissingPoolTracker(pools, clock, orphanGracePeriod);
+        publisher = new OutcomePublisher(pools, missingPools);
+        assigner = new Assigner(
+            pools, addresses, waitIndex, assignments, selector, new WaitRegistrar(pools, previous, waitIndex),
+            missingPools, publisher, clock, orphanGracePeriod);
+        network = new NetworkTracker(clock);
+        withdrawer = new AddressWithdrawer(network, addresses, assignments);
     }
 
     /// <summary>
@@ -70,10 +108,10 @@ public sealed class Allocator
     /// </summary>
     public int AddressCount => addresses.Count;
 
-    /// <summary>
-    /// Gets the time at which to call <see cref="OnDeadline"/>, or null if no grace period is pending.
-    /// </summary>
-    public Instant? NextDeadline => graceDeadlines.Count > 0 ? graceDeadlines.Peek().At : null;
+    /// <summary>Gets the time at which to call <see cref="OnDeadline"/>, or null if no timer is running.</summary>
+    public Instant? NextDeadline => Instant.Earliest(
+        deadlines.TryPeek(out _, out var deadline) ? deadline : null,
+        Instant.Earliest(reservations.NextDeadline, network.NextDeadline));
 
     /// <summary>Gets the usage counters of the active pools, in no particular order.</summary>
     public IEnumerable<PoolUsage> Usage => pools.All.Select(pool => new PoolUsage(
@@ -90,37 +128,46 @@ public sealed class Allocator
     /// </summary>
     public void Handle(AllocatorEvent input, Instant now, Outbox<AllocationOutcome> outbox)
     {
-        assigner.Outbox = outbox;
+        Begin(now, outbox);
         switch (input)
         {
             case ServiceChanged changed:
-                OnServiceChanged(changed.Request, now);
+                OnServiceChanged(changed.Request);
                 break;
             case ServiceDeleted deleted:
-                OnServiceDeleted(deleted.Service);
+                RemoveService(deleted.Service);
+                SetOtherUses(deleted.Service, [], []);
                 break;
             case UnmanagedServiceChanged changed:
                 RemoveService(changed.Service);
-                assignments.SetUnmanagedAddresses(changed.Service, changed.Addresses);
+                SetOtherUses(changed.Service, changed.Addresses, changed.ExternalAddresses);
                 break;
             case ConfigurationChanged changed:
-                foreach (var newPool in pools.Update(changed.Configuration))
-                    addresses.MarkExistingAddressesUsed(newPool);
-                ReconcileAll(now);
+                UpdatePools(changed.Configuration);
+                missingPools.OnPoolsChanged();
+                ReconcileInOrder(services.Values);
                 break;
             case NamespaceChanged changed:
-                OnNamespaceChanged(changed.Name, changed.Labels, now);
+                OnNamespaceChanged(changed.Name, changed.Labels);
                 break;
             case NamespaceDeleted deleted:
-                OnNamespaceChanged(deleted.Name, null, now);
+                OnNamespaceChanged(deleted.Name, null);
+                break;
+            case NodeNetworkChanged changed:
+                OnNodeNetworkChanged(changed.Node, changed.Network);
                 break;
             case Synced:
-                OnSynced(now);
+                OnSynced();
                 break;
         }
 
-        assigner.OfferChangedAddresses();
+        Complete();
     }
+
+    /// <summary>
+    /// Returns the node, gateway, API server or subnet that an address belongs to, or null if there is none.
+    /// </summary>
+    public HostAddress? FindHost(IpAddress address) => pools.FindHost(address);
 
     /// <summary>
     /// Explains for each pool why it does or does not provide the Service's address. Returns an empty list for an
@@ -129,18 +176,20 @@ public sealed class Allocator
     public IReadOnlyList<PoolVerdict> Explain(ServiceName name) =>
         services.TryGetValue(name, out var service) ? new PoolExplainer(pools, addresses).Explain(service) : [];
 
-    /// <summary>Releases the addresses that are still outside every pool when their grace period expires.</summary>
+    /// <summary>Ends the grace periods, waits and holds that have expired, and acts on confirmed conflicts.</summary>
     public void OnDeadline(Instant now, Outbox<AllocationOutcome> outbox)
     {
-        assigner.Outbox = outbox;
-        while (graceDeadlines.TryPeek(out var due) && due.At <= now)
+        Begin(now, outbox);
+        var dueServices = new HashSet<ServiceState>();
+        while (deadlines.TryPeek(out var service, out var deadline) && deadline <= now)
         {
-            graceDeadlines.Dequeue();
-            if (due.Service.GraceDeadline == due.At && IsCurrent(due.Service))
-                Reconcile(due.Service, now);
+            deadlines.Dequeue();
+            if (service.Deadline == deadline)
+                dueServices.Add(service);
         }
 
-        assigner.OfferChangedAddresses();
+        ReconcileInOrder(dueServices);
+        Complete();
     }
 
     /// <summary>
@@ -151,19 +200,37 @@ public sealed class Allocator
     private static WaitKey GetExhaustedWaitKey(PoolState pool, IpFamily family) =>
         pool.GetAvailableCount(family) == 0 ? WaitKey.FromPool(pool.Name, family) : WaitKey.None;
 
-    private bool IsCurrent(ServiceState service) =>
-        services.TryGetValue(service.Name, out var current) && ReferenceEquals(current, service);
+    private void Begin(Instant now, Outbox<AllocationOutcome> outbox)
+    {
+        clock.Now = now;
+        publisher.Outbox = outbox;
+        reservations.ExpireHolds();
+    }
 
-    private void OnServiceChanged(ServiceRequest request, Instant now)
+    /// <summary>
+    /// Serves the waiting Services and withdraws conflicting addresses. The loop ends because each withdrawal counts
+    /// toward <see cref="MaxConflicts"/>.
+    /// </summary>
+    private void Complete()
+    {
+        assigner.OfferChangedAddresses();
+        while (network.HasConflicts && withdrawer.WithdrawConflictingAddresses() is { Count: > 0 } affected)
+        {
+            ReconcileInOrder(affected.Distinct());
+            assigner.OfferChangedAddresses();
+        }
+    }
+
+    private void OnServiceChanged(ServiceRequest request)
     {
         if (services.TryGetValue(request.Name, out var service) && service.Request.Uid != request.Uid)
         {
-            OnServiceDeleted(request.Name);
+            RemoveService(request.Name);
             assigner.OfferChangedAddresses();
             service = null;
         }
 
-        assignments.SetUnmanagedAddresses(request.Name, []);
+        SetOtherUses(request.Name, [], request.ExternalAddresses);
         var previous = service?.Request;
         if (service is null)
         {
@@ -172,74 +239,138 @@ public sealed class Allocator
         }
         else
         {
+            // A user removes the conflicts from the record to try again.
+            if (!service.Request.Record.Conflicts.IsEmpty && request.Record.Conflicts.IsEmpty)
+                service.Conflicts = [];
             assignments.UpdateRequest(service, request);
         }
+
+        reservations.Update(service);
         if (!isSynced)
             return;
         if (previous is null)
-            ClaimExistingAddresses(service);
+        {
+            service.IsCreatedAfterPools = pools.All.Count > 0 && request.AssignedAddresses.IsEmpty;
+            AdoptService(service);
+            if (service.Addresses.Count > 0)
+                withdrawer.WithdrawGatewayAddresses(service);
+        }
         else
+        {
             DuplicateCount += assignments.DetectDuplicates(service, previous.AssignedAddresses);
-        Reconcile(service, now);
+        }
+
+        Reconcile(service);
     }
 
-    private void OnServiceDeleted(ServiceName name)
+    private void SetOtherUses(
+        ServiceName name, ImmutableArray<IpAddress> unmanagedAddresses, ImmutableArray<IpAddress> externalAddresses)
     {
-        assignments.SetUnmanagedAddresses(name, []);
-        RemoveService(name);
+        assignments.SetOtherUse(new OtherUse(OtherUseKind.UnmanagedService, name), unmanagedAddresses);
+        assignments.SetOtherUse(new OtherUse(OtherUseKind.ExternalIP, name), externalAddresses);
     }
 
     private void RemoveService(ServiceName name)
     {
         if (!services.Remove(name, out var service))
             return;
+        service.Deadline = null;
         waitIndex.Remove(service);
         assignments.ReleaseAll(service, LossReason.ClaimGone);
+        reservations.Remove(service);
     }
 
-    private void OnNamespaceChanged(string name, LabelSet? labels, Instant now)
+    /// <summary>Updates the pool table. Returns whether a pool was added or its usable addresses changed.</summary>
+    private bool UpdatePools(Configuration configuration)
     {
-        if (!pools.UpdateNamespace(name, labels) || !isSynced)
-            return;
-        ReconcileOldestFirst(services.Values.Where(service => service.Name.Namespace == name), now);
+        var newPools = pools.Update(configuration, network.ExcludedAddresses);
+        foreach (var pool in newPools)
+        {
+            addresses.MarkExistingAddressesUsed(pool);
+            reservations.MarkExistingReservations(pool);
+        }
+
+        return newPools.Count > 0;
     }
 
-    private void OnSynced(Instant now)
+    private void OnNamespaceChanged(string name, LabelSet? labels)
+    {
+        if (pools.UpdateNamespace(name, labels))
+            ReconcileInOrder(services.Values.Where(service => service.Name.Namespace == name));
+    }
+
+    private void OnNodeNetworkChanged(NodeName node, NodeNetwork facts)
+    {
+        // The previous report may have listed an address before it was assigned to its current Service.
+        withdrawer.OnAnnounced(network.Get(node).Announced);
+        if (network.Update(node, facts))
+        {
+            assignments.SetOtherUse(new OtherUse(OtherUseKind.NodeInterface, default), network.SingleAddresses);
+            var hasPoolChanged = UpdatePools(pools.Configuration);
+            var affected = withdrawer.WithdrawExcludedAddresses();
+            ReconcileInOrder(hasPoolChanged ? services.Values : affected.Distinct());
+        }
+
+        withdrawer.OnAnnounced(facts.Announced);
+    }
+
+    private void OnSynced()
     {
         isSynced = true;
         foreach (var service in services.Values.Order())
-            ClaimExistingAddresses(service);
-        ReconcileAll(now);
+            AdoptService(service);
+        withdrawer.WithdrawExcludedAddresses();
+        ReconcileInOrder(services.Values);
     }
 
-    private void ReconcileAll(Instant now)
+    /// <summary>Claims the addresses in the status of a Service that the allocator sees for the first time.</summary>
+    private void AdoptService(ServiceState service)
     {
-        if (isSynced)
-            ReconcileOldestFirst(services.Values, now);
+        var request = service.Request;
+        if (!request.IsLoadBalancer)
+            return;
+        DuplicateCount += assignments.ClaimExistingAddresses(service);
+        // The controller writes the record together with the condition, so only a restore separates the two.
+        if (request.Record.HasAddresses && request.AssignedAddresses.IsEmpty && !request.HasAllocationCondition)
+            selector.OnServiceRestored();
     }
 
     /// <summary>
-    /// Reconciles the Services that hold addresses first, so that any address they release is available to the pending
-    /// Services. Within each group, the oldest Service comes first.
+    /// Releases all invalid addresses first, so that they are available to other Services. Then serves explicit
+    /// requests, then the Services that can keep or regain an address, and then the rest. Within each group, the oldest
+    /// Service comes first.
     /// </summary>
-    private void ReconcileOldestFirst(IEnumerable<ServiceState> affected, Instant now)
+    private void ReconcileInOrder(IEnumerable<ServiceState> affected)
     {
-        var orderedServices = affected.OrderBy(service => service.Addresses.Count == 0).ThenBy(service => service);
-        foreach (var service in orderedServices.ToList())
-            Reconcile(service, now);
+        if (!isSynced)
+            return;
+        var oldestFirst = affected.Order().ToList();
+        foreach (var service in oldestFirst)
+            assigner.ReleaseInvalidAddresses(service);
+        foreach (var service in oldestFirst.Where(service => !service.Request.RequestedAddresses.IsEmpty))
+            Reconcile(service);
+        var remaining = oldestFirst.FindAll(service => service.Request.RequestedAddresses.IsEmpty);
+        foreach (var service in remaining)
+            assigner.RegainPreviousAddresses(service);
+        foreach (var service in remaining.OrderBy(service => service.Addresses.Count == 0).ToList())
+            Reconcile(service);
     }
 
-    private void ClaimExistingAddresses(ServiceState service)
+    private void Reconcile(ServiceState service)
     {
-        if (service.Request.IsLoadBalancer)
-            DuplicateCount += assignments.ClaimExistingAddresses(service);
+        ForgetRemovedConflicts(service);
+        var previousDeadline = service.Deadline;
+        service.Deadline = assigner.Reconcile(service);
+        if (service.Deadline is { } deadline && deadline != previousDeadline)
+            deadlines.Enqueue(service, deadline);
     }
 
-    private void Reconcile(ServiceState service, Instant now)
+    /// <summary>Stops counting the conflicts on addresses that have been removed from the pools.</summary>
+    private void ForgetRemovedConflicts(ServiceState service)
     {
-        var previousDeadline = service.GraceDeadline;
-        var isInGracePeriod = assigner.Reconcile(service, now, now + orphanGracePeriod);
-        if (isInGracePeriod && service.GraceDeadline is { } deadline && deadline != previousDeadline)
-            graceDeadlines.Enqueue((deadline, service));
+        if (service.Conflicts.IsEmpty)
+            return;
+        service.Conflicts = service.Conflicts.RemoveAll(address => pools.Find(address) is null);
+        reservations.Update(service);
     }
 }

@@ -1,3 +1,4 @@
+using Clarion.Ipam.Network;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
@@ -32,4 +33,12 @@ public sealed record Synced : AllocatorEvent;
 /// The addresses of an unmanaged Service changed. A Service is unmanaged if it has a different <c>loadBalancerClass</c>
 /// or cannot be parsed. Its addresses count as in use, regardless of which controller assigned them.
 /// </summary>
-public sealed record UnmanagedServiceChanged(ServiceName Service, ImmutableArray<IpAddress> Addresses) : AllocatorEvent;
+public sealed record UnmanagedServiceChanged(ServiceName Service, ImmutableArray<IpAddress> Addresses) : AllocatorEvent
+{
+    /// <summary>Gets the addresses in the Service's <c>spec.externalIPs</c>.</summary>
+    public ImmutableArray<IpAddress> ExternalAddresses { get; init; } = [];
+}
+
+/// <summary>The report of a node's speaker was created, updated or deleted. Allocation also works without it.</summary>
+/// <param name="Network">The reported facts, or <see cref="NodeNetwork.Unknown"/> if there is no report.</param>
+public sealed record NodeNetworkChanged(NodeName Node, NodeNetwork Network) : AllocatorEvent;

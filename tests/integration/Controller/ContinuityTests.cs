@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using Clarion.Api.Vocabulary;
 using Clarion.Testing.Network;
 using Clarion.Tests.Integration.Kubernetes;
 using Clarion.Tests.Integration.Metrics;
@@ -122,13 +124,67 @@ public abstract class ContinuityTests(ServerFixture api)
         await harness.DeletePoolAsync("first");
         await harness.WaitForReasonAsync("web", "NoPools");
         var cleared = await harness.WaitForIpsAsync("web");
-        Assert.Null(cleared.Metadata.Annotations);
+        Assert.Equal("clarion-lb.dev/address-record", Assert.Single(cleared.Metadata.Annotations!).Key);
         Assert.Contains(
             "10.89.0.0", await harness.WaitForEventAsync("web", "ClearAssignment"), StringComparison.Ordinal);
         await harness.WaitForEventAsync("web", "AllocationFailed", "No IPAddressPool exists.");
 
         await harness.CreatePoolAsync("second", "10.90.0.0/24");
         await harness.WaitForIpsAsync("web", "10.90.0.0");
+    }
+
+    [Fact]
+    public async Task Reinstalled_controller_keeps_the_IPs_until_the_pool_returns()
+    {
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreateServiceAsync("web");
+        await harness.PatchServiceStatusAsync(
+            "web", """{"status": {"loadBalancer": {"ingress": [{"ip": "10.89.0.7"}]}}}""");
+        harness.StartController(orphanGracePeriod: TimeSpan.Zero);
+        Assert.Contains("keeps 10.89.0.7", await harness.WaitForReasonAsync("web", "NoPools"), StringComparison.Ordinal);
+
+        await harness.CreatePoolAsync("first", "10.89.0.0/24");
+        Assert.Equal("Assigned 10.89.0.7 from pool \"first\".", await harness.WaitForReasonAsync("web", "Allocated"));
+    }
+
+    [Fact]
+    public async Task Restored_Service_regains_its_IPs_and_a_copy_of_its_manifest_does_not()
+    {
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreatePoolAsync("first", "10.89.0.0/24", "fd89::/64");
+        var dualStack = new JsonObject { ["ipFamilyPolicy"] = "RequireDualStack" };
+        (string Name, string Value) record;
+        await using (harness.StartController())
+        {
+            await harness.CreateServiceAsync("web", dualStack, ("metallb.io/loadBalancerIPs", "10.89.0.7,fd89::7"));
+            var service = await harness.WaitForIpsAsync("web", "10.89.0.7", "fd89::7");
+            record = (Annotations.AddressRecord, service.Metadata.Annotations![Annotations.AddressRecord]);
+        }
+
+        await harness.DeleteServiceAsync("web");
+        harness.StartController();
+        await harness.CreateServiceAsync("copy", dualStack, record);
+        await harness.WaitForIpsAsync("copy", "10.89.0.0", "fd89::");
+        await harness.CreateServiceAsync("web", dualStack, record);
+        await harness.WaitForIpsAsync("web", "10.89.0.7", "fd89::7");
+    }
+
+    [Fact]
+    public async Task Pool_renamed_by_creating_the_new_one_first_changes_no_IP()
+    {
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreatePoolAsync("first", "10.89.0.0/24");
+        harness.StartController(orphanGracePeriod: TimeSpan.Zero);
+        await harness.CreateServiceAsync("web");
+        await harness.WaitForIpsAsync("web", "10.89.0.0");
+
+        await harness.CreatePoolAsync("renamed", "10.89.0.0/24");
+        await harness.WaitForEventAsync("renamed", "ConfigurationWarning", "IdenticalPool");
+        await harness.Pools.WaitForAsync("renamed", pool => pool.Status?.Conditions is [{ Status: "True" }]);
+        await harness.DeletePoolAsync("first");
+        await harness.Services.WaitForAsync("web", service =>
+            ControllerHarness.FindCondition(service)?.Message == "Assigned 10.89.0.0 from pool \"renamed\".");
+        Assert.DoesNotContain(harness.Events.Objects, item => item.Reason == "ClearAssignment");
     }
 
     [Fact]

@@ -45,8 +45,9 @@ public sealed class DecisionTests
             reasons.UnionWith(expected.Values.OfType<AllocationOutcome>().Select(outcome => outcome.Reason));
         });
         // The random clusters must cover nearly every reason, or the comparison proves too little.
-        Assert.Empty(Enum.GetValues<AllocationReason>()
-            .Except([.. reasons, AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided]));
+        AllocationReason[] uncoveredReasons =
+            [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided, AllocationReason.AddressConflicts];
+        Assert.Empty(Enum.GetValues<AllocationReason>().Except([.. reasons, .. uncoveredReasons]));
     }
 
     [Fact]
@@ -153,6 +154,7 @@ public sealed class DecisionTests
         var script = new InformerScript(random);
         script.Add(informers.Services, cluster.Services, cluster.PastServices);
         script.Add(informers.Namespaces, cluster.Namespaces);
+        script.Add(informers.SpeakerReports, cluster.Reports);
         script.Add(informers.Nodes, cluster.Nodes);
         var hostSlices = informers.Configuration.Hosts.EndpointSlices;
         script.Add(
@@ -164,7 +166,7 @@ public sealed class DecisionTests
         var outbox = new Outbox<AllocationOutcome>();
         void DrainInputs()
         {
-            while (inputSource.TryTake(out var input, out _))
+            while (inputSource.TryTake(Instant.Zero, out var input, out _))
                 allocator.Handle(input, Instant.Zero, outbox);
         }
 

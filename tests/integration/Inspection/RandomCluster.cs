@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Reports;
 using Clarion.Api.Vocabulary;
 using Clarion.Inputs;
 using Clarion.Inspection;
@@ -62,6 +63,7 @@ internal sealed class RandomCluster
         BgpAdvertisements = isConfigured ? CreateSome(2, CreateBgpAdvertisement) : [];
         Peers = isConfigured && !OneIn(3) ? CreateSome(2, CreatePeer) : [];
         LegacyConfigMap = OneIn(3) ? CreateLegacyConfigMap() : null;
+        Reports = OneIn(4) ? [CreateReport()] : [];
     }
 
     public string LoadBalancerClass { get; }
@@ -89,6 +91,8 @@ internal sealed class RandomCluster
 
     public IReadOnlyList<BgpPeer> Peers { get; }
 
+    public IReadOnlyList<SpeakerReport> Reports { get; }
+
     public ConfigMap? LegacyConfigMap { get; }
 
     /// <summary>Earlier states of some Services, and Services that have since been deleted.</summary>
@@ -100,7 +104,9 @@ internal sealed class RandomCluster
     public ClusterSnapshot CreateSnapshot() => new(ClarionNamespace, now)
     {
         Services = ToListResult(Services.Where(service => service.Spec.Type == "LoadBalancer")),
+        OtherServices = ToListResult(Services.Where(service => service.Spec.Type != "LoadBalancer")),
         EndpointSlices = ToListResult(Slices),
+        Reports = ToListResult(Reports),
         Nodes = ToListResult(Nodes),
         Namespaces = ToListResult(Pools.Any(ClusterSnapshotReader.SelectsNamespaces) ? Namespaces : []),
         ClarionPods = ToListResult(Pods),
@@ -116,12 +122,19 @@ internal sealed class RandomCluster
     private static LabelSelector CreateSelector(string key, string value) =>
         new LabelSelector() { MatchLabels = new Dictionary<string, string> { [key] = value } };
 
+    private SpeakerReport CreateReport() => new()
+    {
+        Metadata = CreateLabeledMetadata(ClarionNamespace, "n0"),
+        Host = new HostSection { Gateways = [Pick(Addresses)] },
+    };
+
     private Service CreateService(int index)
     {
         var service = CreateLoadBalancer(index);
+        var nodePortSpec = service.Spec with { Type = "NodePort", ExternalIPs = [Addresses[index % Addresses.Length]] };
         // The API server clears the load balancer status when a Service changes to another type.
         return OneIn(8)
-            ? service with { Spec = service.Spec with { Type = "NodePort" }, Status = new ServiceStatus() }
+            ? service with { Spec = nodePortSpec, Status = new ServiceStatus() }
             : service;
     }
 

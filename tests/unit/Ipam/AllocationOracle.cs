@@ -1,3 +1,5 @@
+using Clarion.Ipam;
+using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 using Clarion.Primitives;
@@ -10,9 +12,14 @@ namespace Clarion.Tests.Unit.Ipam;
 internal sealed class AllocationOracle(Cluster cluster)
 {
     private readonly Dictionary<string, Instant> orphanedSince = [];
+    private readonly Dictionary<string, Instant> waitingSince = [];
 
     /// <summary>Restarts the grace period for addresses that belong to no pool, as a controller restart does.</summary>
-    public void ResetGracePeriods() => orphanedSince.Clear();
+    public void ResetGracePeriods()
+    {
+        orphanedSince.Clear();
+        waitingSince.Clear();
+    }
 
     public void Check()
     {
@@ -21,8 +28,12 @@ internal sealed class AllocationOracle(Cluster cluster)
             CheckConflicts(name);
             CheckPools(name);
             CheckPending(name);
+            CheckWaitForPool(name);
         }
 
+        var uids = cluster.Requests.Values.Select(request => request.Uid);
+        foreach (var deletedUid in waitingSince.Keys.Except(uids).ToList())
+            waitingSince.Remove(deletedUid);
         foreach (var deletedName in orphanedSince.Keys.Where(name => !cluster.Requests.ContainsKey(name)).ToList())
             orphanedSince.Remove(deletedName);
         CheckCounters();
@@ -41,6 +52,12 @@ internal sealed class AllocationOracle(Cluster cluster)
         var request = cluster.Requests[name];
         var assignedAddresses = cluster.GetAddresses(name);
         Assert.DoesNotContain(assignedAddresses, IsHostAddress);
+        if (!cluster.HasSeenPool || cluster.GetReason(name) == AllocationReason.PoolMissing)
+        {
+            orphanedSince[name] = cluster.Now;
+            return;
+        }
+
         if (assignedAddresses.Any(address => FindPool(address) is null && !IsFrozen(address, request)))
         {
             orphanedSince.TryAdd(name, cluster.Now);
@@ -83,9 +100,27 @@ internal sealed class AllocationOracle(Cluster cluster)
         Assert.DoesNotContain(cluster.Configuration.Pools, pool => CanSatisfy(pool, request));
     }
 
-    private static bool IsSatisfied(ServiceRequest request, Clarion.Ipam.Reasons.AllocationReason reason, int count)
+    /// <summary>Checks that a Service waits only for a pool that is missing, and not for too long.</summary>
+    private void CheckWaitForPool(string name)
     {
-        var isAllocated = reason == Clarion.Ipam.Reasons.AllocationReason.Allocated;
+        var request = cluster.Requests[name];
+        if (cluster.GetReason(name) != AllocationReason.PoolMissing)
+        {
+            waitingSince.Remove(request.Uid);
+            return;
+        }
+
+        waitingSince.TryAdd(request.Uid, cluster.Now);
+        Assert.DoesNotContain(cluster.Configuration.Pools, pool => pool.Name == request.Record.Pool);
+        Assert.True(
+            cluster.Now - waitingSince[request.Uid] < Allocator.HoldTime
+                || cluster.Now - cluster.LastReconfiguredAt < Allocator.HoldTime,
+            $"{name} waits too long for its previous pool");
+    }
+
+    private static bool IsSatisfied(ServiceRequest request, AllocationReason reason, int count)
+    {
+        var isAllocated = reason == AllocationReason.Allocated;
         Assert.True(!isAllocated || count > 0, $"{request.Name} is reported as allocated but has no address");
         return isAllocated;
     }
@@ -121,10 +156,15 @@ internal sealed class AllocationOracle(Cluster cluster)
 
     private bool IsAvailable(AddressPool pool, IpAddress address, ServiceRequest request) =>
         !IsAvoided(pool, address) && !IsHostAddress(address) && HasNoConflict(address, request)
-        && (!IsUsedByUnmanagedService(address) || cluster.GetAddresses(request.Name.Name).Contains(address));
+        && (cluster.GetAddresses(request.Name.Name).Contains(address)
+            || !(IsUsedByUnmanagedService(address) || IsSubnetAddress(address)));
 
     private bool IsUsedByUnmanagedService(IpAddress address) =>
-        cluster.UnmanagedServices.Values.Any(addresses => addresses.Contains(address));
+        cluster.UnmanagedServices.Values.Any(addresses => addresses.Contains(address))
+        || cluster.Requests.Values.Any(request => request.ExternalAddresses.Contains(address));
+
+    private bool IsSubnetAddress(IpAddress address) =>
+        cluster.Reports.Values.SelectMany(node => node.SubnetAddresses).Any(host => host.Address == address);
 
     private bool HasNoConflict(IpAddress address, ServiceRequest request) => cluster.Requests.Values
         .Where(otherRequest =>
@@ -151,7 +191,8 @@ internal sealed class AllocationOracle(Cluster cluster)
         cluster.Configuration.FindPool(address, request.RecordedPool) is { IsFrozen: true };
 
     private bool IsHostAddress(IpAddress address) =>
-        cluster.Configuration.HostAddresses.Any(host => host.Address == address);
+        cluster.Configuration.HostAddresses.Concat(cluster.Reports.Values.SelectMany(node => node.Gateways))
+            .Any(host => host.Address == address);
 
     private static bool IsAvoided(AddressPool pool, IpAddress address) =>
         pool.AvoidBuggyIps && address.Family == IpFamily.IPv4 && (address.Value & 255) is var lastOctet
@@ -166,7 +207,8 @@ internal sealed class AllocationOracle(Cluster cluster)
         foreach (var pool in cluster.Configuration.Pools)
         {
             var usage = cluster.GetUsage(pool.Name.Value);
-            var assignable = EnumerateAddresses(pool).Where(address => !IsHostAddress(address)).ToList();
+            var assignable = EnumerateAddresses(pool)
+                .Where(address => !IsHostAddress(address) && !IsSubnetAddress(address)).ToList();
             var used =
                 assignable.Where(address => assignedAddresses.Contains(address) || IsUsedByUnmanagedService(address))
                 .ToList();

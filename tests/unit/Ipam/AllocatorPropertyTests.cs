@@ -1,5 +1,9 @@
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
+using Clarion.Ipam.Reasons;
+using Clarion.Model.Pools;
+using Clarion.Model.Services;
+using Clarion.Model.Tracking;
 using FsCheck;
 using FsCheck.Fluent;
 
@@ -16,8 +20,14 @@ public sealed class AllocatorPropertyTests
     /// was one too low.
     /// </summary>
     [Fact]
-    public void Free_count_is_correct_when_a_pool_starts_avoiding_an_assigned_address() => Run(
-        [1508774632, 1666685970, 1822860451, 683969711, 76044333, 1227378377], (_, oracle) => oracle.Check());
+    public void Free_count_is_correct_when_a_pool_starts_avoiding_an_assigned_address()
+    {
+        var pool = Cluster.CreatePool("p", "10.0.0.0/30");
+        var cluster = Cluster.Create(pool);
+        cluster.PutUnmanaged("other", "10.0.0.0");
+        cluster.SetPools(pool with { AvoidBuggyIps = true });
+        Assert.Equal(3, cluster.GetUsage("p").AvailableIPv4);
+    }
 
     [Fact]
     public void Replaying_the_current_state_changes_no_outcome() => ForAll((cluster, _) =>
@@ -56,6 +66,113 @@ public sealed class AllocatorPropertyTests
             oracle.Check();
         });
     }
+
+    [Fact]
+    public void Reinstallation_changes_no_address_when_the_pools_return_late_and_one_at_a_time() =>
+        ForAllFinalStates((cluster, random) =>
+        {
+            var configuration = cluster.Configuration;
+            var expected = GetSatisfiedServices(cluster);
+            cluster.Reinstall(random);
+            cluster.Advance(TimeSpan.FromHours(1));
+            var pools = configuration.Pools.ToArray();
+            random.Shuffle(pools);
+            for (var count = 1; count <= pools.Length; count++)
+            {
+                cluster.Configure(configuration with { Pools = [.. pools.Take(count)] });
+                cluster.Advance(TimeSpan.FromMinutes(4));
+            }
+
+            AssertAddressesKept(cluster, expected);
+        });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(240)]
+    public void Renaming_a_pool_changes_no_address(int gapSeconds) => ForAllFinalStates((cluster, random) =>
+    {
+        // A pool that was created just before the deletion would count as a replacement.
+        cluster.Advance(Allocator.HoldTime);
+        var configuration = cluster.Configuration;
+        if (configuration.Pools.IsEmpty)
+            return;
+        var pool = configuration.Pools[random.Next(configuration.Pools.Length)];
+        var expected = GetSatisfiedServices(cluster);
+        if (gapSeconds > 0)
+            cluster.Configure(configuration with { Pools = configuration.Pools.Remove(pool) });
+        cluster.Advance(TimeSpan.FromSeconds(gapSeconds));
+        var renamed = pool with { Name = new PoolName("renamed") };
+        foreach (var request in cluster.Requests.Values.Where(request => request.RequestedPool == pool.Name).ToList())
+            cluster.Put(request with { RequestedPool = renamed.Name });
+        cluster.Configure(configuration with { Pools = configuration.Pools.Replace(pool, renamed) });
+
+        AssertAddressesKept(cluster, expected, canBeRequestedByAnother: gapSeconds > 0);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Restore_in_any_order_returns_the_recorded_addresses(bool arePoolsRestoredLast) =>
+        ForAllFinalStates((original, random) =>
+        {
+            var expected = GetSatisfiedServices(original).FindAll(request => MayRegain(request, original.Configuration));
+            var backup = expected.Select(request => request with { ExternalAddresses = [] }).ToArray();
+            random.Shuffle(backup);
+            var cluster = Cluster.Create();
+            foreach (var (name, labels) in original.Namespaces)
+                cluster.SetNamespaceLabels(name, labels);
+            if (!arePoolsRestoredLast)
+                cluster.Configure(original.Configuration);
+            foreach (var request in backup)
+                cluster.Restore(request);
+            cluster.Configure(original.Configuration);
+
+            AssertAddressesKept(cluster, expected);
+        });
+
+    /// <summary>Returns the Services that have all their addresses from an active pool.</summary>
+    private static List<ServiceRequest> GetSatisfiedServices(Cluster cluster) =>
+    [
+        .. cluster.Requests.Values.Where(request =>
+            cluster.GetReason(request.Name.Name) == AllocationReason.Allocated
+            && request.AssignedAddresses.Length == request.Families.Length
+            && request.AssignedAddresses.All(
+                address => cluster.Configuration.FindPool(address, request.RecordedPool) is { IsFrozen: false })),
+    ];
+
+    /// <summary>Returns whether the Service could get an address from its pool without a record.</summary>
+    private static bool MayRegain(ServiceRequest request, Configuration configuration) =>
+        request.RequestedPool is not null || !request.RequestedAddresses.IsEmpty
+        || configuration.Pools.Single(pool => pool.Name == request.RecordedPool).AutoAssign;
+
+    /// <param name="canBeRequestedByAnother">
+    /// Whether the addresses were released for a while, in which case they can be lost to an explicit request, to
+    /// another load balancer or to a node's subnet.
+    /// </param>
+    private static void AssertAddressesKept(
+        Cluster cluster, List<ServiceRequest> expected, bool canBeRequestedByAnother = false)
+    {
+        foreach (var request in expected)
+        {
+            var contested = cluster.Requests.Values.Where(other => other.Name != request.Name)
+                .SelectMany(other => other.RequestedAddresses)
+                .Concat(cluster.UnmanagedServices.Values.SelectMany(addresses => addresses))
+                .Concat(cluster.Reports.Values.SelectMany(node => node.SubnetAddresses, (_, host) => host.Address));
+            if (!canBeRequestedByAnother || !contested.Intersect(request.AssignedAddresses).Any())
+                Assert.Equal(request.AssignedAddresses.Order(), cluster.GetAddresses(request.Name.Name).Order());
+        }
+    }
+
+    /// <summary>Runs a scenario on the state that results from random events.</summary>
+    private static void ForAllFinalStates(Action<Cluster, Random> scenario) => Check.One(
+        Config.QuickThrowOnFailure.WithMaxTest(300),
+        Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue).ArrayOf(40), Shrink), steps =>
+        {
+            var cluster = Cluster.Create();
+            foreach (var step in steps)
+                RandomSteps.Apply(cluster, step);
+            scenario(cluster, new Random(steps.FirstOrDefault()));
+        }));
 
     private static void ForAll(Action<Cluster, AllocationOracle> check) => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(150),

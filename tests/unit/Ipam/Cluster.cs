@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Clarion.Ipam;
+using Clarion.Ipam.Network;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Hosts;
@@ -13,7 +14,7 @@ namespace Clarion.Tests.Unit.Ipam;
 
 /// <summary>
 /// A test harness with an allocator and a set of Services. Like the controller, it writes the allocator's outcomes to
-/// each Service's status.
+/// each Service, and the allocator receives the updated Service.
 /// </summary>
 internal sealed class Cluster
 {
@@ -22,6 +23,7 @@ internal sealed class Cluster
     private readonly Outbox<AllocationOutcome> outbox = new();
     private readonly Dictionary<string, ServiceRequest> requests = [];
     private readonly Dictionary<string, AllocationOutcome> outcomes = [];
+    private readonly Dictionary<string, NodeNetwork> reports = [];
     private int createdCount;
 
     private readonly Dictionary<string, LabelSet> namespaces = [];
@@ -36,6 +38,14 @@ internal sealed class Cluster
     public Dictionary<string, ImmutableArray<IpAddress>> UnmanagedServices { get; } = [];
 
     public Instant Now { get; private set; } = Instant.Zero;
+
+    /// <summary>The time of the last restart or configuration change.</summary>
+    public Instant LastReconfiguredAt { get; private set; }
+
+    /// <summary>Whether the current allocator has received a configuration with a pool.</summary>
+    public bool HasSeenPool { get; private set; }
+
+    public IReadOnlyDictionary<string, NodeNetwork> Reports => reports;
 
     public IReadOnlyDictionary<string, ServiceRequest> Requests => requests;
 
@@ -104,18 +114,43 @@ internal sealed class Cluster
     {
         Allocator = new(GracePeriod);
         outcomes.Clear();
+        HasSeenPool = false;
         AllocatorEvent[] events =
         [
             .. namespaces.Select(pair => new NamespaceChanged(pair.Key, pair.Value)),
             .. requests.Values.Select(request => new ServiceChanged(request)),
             .. UnmanagedServices.Select(
                 pair => new UnmanagedServiceChanged(new ServiceName("other", pair.Key), pair.Value)),
+            .. reports.Select(pair => new NodeNetworkChanged(new NodeName(pair.Key), pair.Value)),
             new ConfigurationChanged(Configuration),
         ];
         random.Shuffle(events);
         foreach (var input in events)
             Send(input);
         Send(new Synced());
+    }
+
+    /// <summary>Simulates a reinstallation, in which a new controller starts before any pool exists.</summary>
+    public void Reinstall(Random random)
+    {
+        Configuration = Configuration.Empty;
+        Restart(random);
+    }
+
+    /// <summary>Creates a Service from a backup, which has the annotations but neither the status nor the UID.</summary>
+    public void Restore(ServiceRequest backup) => Put(backup with
+    {
+        Uid = $"restored-{createdCount}",
+        CreationTimestamp = DateTimeOffset.UnixEpoch.AddSeconds(createdCount++),
+        AssignedAddresses = [],
+        HasAllocationCondition = false,
+    });
+
+    /// <summary>Sets the facts that the speaker on a node reports.</summary>
+    public void Report(string node, NodeNetwork network)
+    {
+        reports[node] = network;
+        Send(new NodeNetworkChanged(new NodeName(node), network));
     }
 
     /// <summary>
@@ -134,6 +169,13 @@ internal sealed class Cluster
     {
         requests[request.Name.Name] = request;
         Send(new ServiceChanged(request));
+        // The controller also corrects a record that differs from an unchanged outcome.
+        var name = request.Name.Name;
+        if (outcomes.TryGetValue(name, out var outcome) && outcome.Record != requests[name].Record)
+        {
+            Write(outcome);
+            Allocator.Handle(new ServiceChanged(requests[name]), Now, outbox);
+        }
     }
 
     /// <summary>Sets the addresses of a Service that another load balancer manages.</summary>
@@ -153,15 +195,27 @@ internal sealed class Cluster
 
     public void Advance(TimeSpan time)
     {
-        Now += time;
-        outbox.Clear();
-        if (Allocator.NextDeadline <= Now)
+        var end = Now + time;
+        LastOutcomeCount = 0;
+        while (Allocator.NextDeadline is { } deadline && deadline <= end)
+        {
+            Now = deadline > Now ? deadline : Now;
+            outbox.Clear();
             Allocator.OnDeadline(Now, outbox);
-        ApplyOutcomes();
+            ApplyOutcomes();
+        }
+
+        Now = end;
     }
 
     public void Send(AllocatorEvent input)
     {
+        if (input is ConfigurationChanged { Configuration: var configuration })
+        {
+            LastReconfiguredAt = Now;
+            HasSeenPool |= !configuration.Pools.IsEmpty || !configuration.FrozenPools.IsEmpty;
+        }
+
         outbox.Clear();
         Allocator.Handle(input, Now, outbox);
         ApplyOutcomes();
@@ -185,15 +239,27 @@ internal sealed class Cluster
     private void ApplyOutcomes()
     {
         LastOutcomeCount = outbox.Count;
-        foreach (var outcome in outbox.Items)
+        while (outbox.Count > 0)
         {
-            var name = outcome.Service.Name;
-            outcomes[name] = outcome;
-            requests[name] = requests[name] with
-            {
-                AssignedAddresses = GetAddresses(name),
-                RecordedPool = outcome.Pool,
-            };
+            var written = outbox.Items.ToArray();
+            outbox.Clear();
+            foreach (var outcome in written)
+                Write(outcome);
+            foreach (var name in written.Select(outcome => outcome.Service.Name).Distinct())
+                Allocator.Handle(new ServiceChanged(requests[name]), Now, outbox);
         }
+    }
+
+    private void Write(AllocationOutcome outcome)
+    {
+        var name = outcome.Service.Name;
+        outcomes[name] = outcome;
+        requests[name] = requests[name] with
+        {
+            AssignedAddresses = GetAddresses(name),
+            RecordedPool = outcome.Pool,
+            Record = AddressRecord.Parse(outcome.Record.Format(outcome.Service), outcome.Service),
+            HasAllocationCondition = outcome.Reason != AllocationReason.NotLoadBalancer,
+        };
     }
 }

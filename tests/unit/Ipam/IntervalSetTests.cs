@@ -18,11 +18,11 @@ public sealed class IntervalSetTests
         Assert.True(set.Remove(0));
         Assert.True(set.Remove(UInt128.MaxValue));
         Assert.False(set.Remove(UInt128.MaxValue));
-        Assert.Equal(UInt128.One, set.First);
+        Assert.Equal(UInt128.One, set.FindAtOrAbove(0));
         Assert.True(set.Add(UInt128.MaxValue));
         Assert.True(set.Add(0));
         Assert.False(set.Add(0));
-        Assert.Equal(UInt128.Zero, set.First);
+        Assert.Equal(UInt128.Zero, set.FindAtOrAbove(0));
     }
 
     private static bool BehavesAsSortedSet(int[] steps)
@@ -36,7 +36,16 @@ public sealed class IntervalSetTests
                 ? set.Remove((UInt128)value) == model.Remove(value)
                 : set.Add((UInt128)value) == model.Add(value);
             if (!hasSameResult || set.IsEmpty != (model.Count == 0)
-                || (model.Count > 0 && set.First != (UInt128)model.Min))
+                || set.FindAtOrAbove(0) != (UInt128?)model.Cast<int?>().FirstOrDefault())
+                return false;
+        }
+
+        foreach (var limit in Enumerable.Range(0, 300))
+        {
+            var above = model.Cast<int?>().FirstOrDefault(value => value >= limit);
+            var below = model.Cast<int?>().LastOrDefault(value => value <= limit);
+            if (set.FindAtOrAbove((UInt128)limit) != (UInt128?)above
+                || set.FindAtOrBelow((UInt128)limit) != (UInt128?)below)
                 return false;
         }
 

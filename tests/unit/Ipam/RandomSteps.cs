@@ -1,3 +1,4 @@
+using Clarion.Ipam.Network;
 using Clarion.Model.Pools;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
@@ -54,12 +55,32 @@ internal static class RandomSteps
 
     private static readonly string[][] UnmanagedAddresses = [[], ["10.0.0.1"], ["10.0.0.2", "fd00::1"], ["10.0.2.0"]];
 
+    /// <summary>The times by which the clock advances, in seconds.</summary>
+    private static readonly int[] Delays = [4, 10, 10, 300];
+
+    /// <summary>Outdated or forged records for a restored Service. Null stands for its own record.</summary>
+    private static readonly AddressRecord?[] Records =
+    [
+        null,
+        null,
+        default(AddressRecord),
+        new AddressRecord(IpAddress.ParseOrThrow("10.0.0.2"), IpAddress.ParseOrThrow("fd03::"), new PoolName("p")),
+        new AddressRecord(IpAddress.ParseOrThrow("10.0.2.1"), null, new PoolName("q")),
+    ];
+
+    private static readonly NodeNetwork[] Reports =
+    [
+        NodeNetwork.Unknown,
+        new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.1") },
+        new NodeNetwork { SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0", "fd00::") },
+    ];
+
     public static void Apply(Cluster cluster, int step)
     {
         var numbers = new NumberSequence(step);
         var index = numbers.Next(ServiceCount);
         var name = $"s{index}";
-        switch (numbers.Next(12))
+        switch (numbers.Next(14))
         {
             case < 7:
                 cluster.Put(CreateRandomRequest(cluster, name, index, ref numbers));
@@ -75,10 +96,17 @@ internal static class RandomSteps
                 cluster.SetNamespaceLabels(index % 2 == 0 ? "a" : "b", labels);
                 break;
             case 10:
-                cluster.Advance(TimeSpan.FromSeconds(numbers.Next(2) == 0 ? 4 : 10));
+                cluster.Advance(TimeSpan.FromSeconds(Delays[numbers.Next(Delays.Length)]));
                 break;
             case 11:
                 cluster.PutUnmanaged($"o{index % 2}", UnmanagedAddresses[numbers.Next(UnmanagedAddresses.Length)]);
+                break;
+            case 12 when cluster.Requests.TryGetValue(name, out var backup):
+                cluster.Delete(name);
+                cluster.Restore(backup with { Record = Records[numbers.Next(Records.Length)] ?? backup.Record });
+                break;
+            case 13:
+                cluster.Report($"n{index % 2}", Reports[numbers.Next(Reports.Length)]);
                 break;
         }
     }
@@ -89,8 +117,8 @@ internal static class RandomSteps
         var previous = cluster.Requests.GetValueOrDefault(name);
         return new ServiceRequest(new ServiceName(index % 2 == 0 ? "a" : "b", name))
         {
-            Uid = name,
-            CreationTimestamp = DateTimeOffset.UnixEpoch.AddSeconds(index / 2),
+            Uid = previous?.Uid ?? name,
+            CreationTimestamp = previous?.CreationTimestamp ?? DateTimeOffset.UnixEpoch.AddSeconds(index / 2),
             IsLoadBalancer = numbers.Next(8) > 0,
             Families = numbers.Next(6) switch
             {
@@ -115,6 +143,8 @@ internal static class RandomSteps
             },
             AssignedAddresses = previous?.AssignedAddresses ?? [],
             RecordedPool = previous?.RecordedPool,
+            Record = previous?.Record ?? default,
+            ExternalAddresses = numbers.Next(10) == 0 ? [IpAddress.ParseOrThrow("10.0.0.3")] : [],
         };
     }
 

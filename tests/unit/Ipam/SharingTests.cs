@@ -38,6 +38,7 @@ public sealed class SharingTests
         Assert.Equal("10.0.0.2", cluster["b"]);
         Assert.Equal("10.0.0.2", Put("c", "k", "", 81));
         cluster.Delete("a");
+        cluster.Advance(Clarion.Ipam.Allocator.HoldTime);
         Assert.Equal("10.0.0.1", Put("d", "k", "", 82));
     }
 

@@ -44,11 +44,12 @@ public sealed class StickinessTests
     public void Grace_period_applies_after_a_restart()
     {
         var cluster = new Cluster();
-        cluster.Put(CreateRequestWithAddress("s", "10.0.0.1", "p"));
+        cluster.Put(CreateRequestWithAddress("s", "192.0.2.1", "p"));
+        cluster.SetPools(Pool);
         cluster.Send(new Synced());
-        Assert.Equal("10.0.0.1", cluster["s"]);
+        Assert.Equal("192.0.2.1", cluster["s"]);
         cluster.Advance(Cluster.GracePeriod);
-        Assert.Equal("NoPools", cluster["s"]);
+        Assert.Equal("10.0.0.1", cluster["s"]);
     }
 
     [Fact]
@@ -135,7 +136,7 @@ public sealed class StickinessTests
         cluster.Put(Cluster.CreateRequest("explicit-request") with { RequestedPool = new PoolName("frozen") });
         cluster.Configure(CreateFrozenConfiguration(false));
         cluster.Send(new Synced());
-        cluster.Advance(Cluster.GracePeriod);
+        cluster.Advance(Allocator.HoldTime);
 
         Assert.Equal(("192.0.2.9", "10.0.0.1"), (cluster["recorded"], cluster["in-range"]));
         Assert.Equal("PoolRefused", cluster["mismatched"]);

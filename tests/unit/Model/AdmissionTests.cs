@@ -25,6 +25,20 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public void Pool_can_be_renamed_by_creating_the_new_one_first()
+    {
+        AddServices("10.0.0.200");
+        var renamed = Objects.CreatePool("a", 3, 1, "10.0.0.0/24");
+        Assert.Equal("warned: a IdenticalPool", DescribeVerdict(null, renamed));
+        storedObjects.Add(renamed);
+        Assert.Equal("", DescribeVerdict(Lan, null));
+    }
+
+    [Fact]
+    public void Older_pool_cannot_take_over_the_addresses_of_a_newer_pool() =>
+        Assert.Equal("refused: dmz IdenticalPool", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.1.0/24")));
+
+    [Fact]
     public void Older_pool_cannot_grow_to_overlap_a_newer_pool() =>
         Assert.Equal("refused: dmz OverlappingAddresses", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.0.0/23")));
 

@@ -38,7 +38,7 @@ internal static class AddressReport
             facts.Add(new Fact("Health", "health", HealthCells.Create(verdict.State)));
         }
 
-        if (dryRun.Configuration.FindHost(address) is { } host)
+        if (dryRun.FindHost(address) is { } host)
             facts.Add(new Fact("Belongs to", "belongsTo", new Cell(host.Host, host.Host) { Tone = Tone.Bad }));
         if (unmanagedServiceNames.Count > 0)
             facts.Add(new Fact("Used by others", "otherServices", Cell.FromList(unmanagedServiceNames)));
@@ -87,7 +87,7 @@ internal static class AddressReport
     {
         if (!dryRun.Snapshot.CanComputeAllocation)
             return "Cannot determine whether the address is free, because some resources could not be read.";
-        if (dryRun.Configuration.FindHost(address) is { } host)
+        if (dryRun.FindHost(address) is { } host)
             return $"{host}, so it is never assigned.";
         if (pool is not null)
         {

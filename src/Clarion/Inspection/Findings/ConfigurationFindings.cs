@@ -54,7 +54,9 @@ internal static class ConfigurationFindings
             snapshot.Nodes.IsLoaded && !dryRun.Nodes.Any(node => entry.Rule.SelectsNode(node.Labels)));
         var unannouncedPools = pools.Where(
             pool => !rules.Exists(entry => entry.Rule.SelectsPool(pool.Name, pool.Labels)));
-        return rules.SelectMany(entry => FindMissingPools(entry.Kind, entry.Rule, pools))
+        var existingPools = pools.Concat(configuration.StandbyPools.Select(pool => (pool.Name, pool.Definition.Labels)))
+            .ToList();
+        return rules.SelectMany(entry => FindMissingPools(entry.Kind, entry.Rule, existingPools))
             .Concat(rulesWithoutNodes.Select(entry => Finding.Create(
                 FindingLevel.Notice, FindingReason.AdvertisementWithoutNode, $"{entry.Kind}/{entry.Rule.Name}", null)))
             .Concat(unannouncedPools.Select(pool => Finding.Create(

@@ -84,14 +84,15 @@ internal sealed class AllocationLoop : IDisposable
         while (true)
         {
             RunIteration(Instant.Now(time));
-            await signal.WaitAsync(Instant.Earliest(allocator.NextDeadline, writer.NextDeadline), cancellationToken);
+            var inputDeadline = Instant.Earliest(allocator.NextDeadline, eventSource.NextDeadline);
+            await signal.WaitAsync(Instant.Earliest(inputDeadline, writer.NextDeadline), cancellationToken);
         }
     }
 
     private void RunIteration(Instant now)
     {
         var hasChanges = false;
-        while (eventSource.TryTake(out var input, out var service))
+        while (eventSource.TryTake(now, out var input, out var service))
         {
             hasChanges = true;
             allocator.Handle(input, now, outbox);

@@ -8,8 +8,9 @@ using Clarion.Model.Tracking;
 namespace Clarion.Controller.Allocation;
 
 /// <summary>
-/// Converts configuration, Namespace and Service changes into allocator events: first the existing objects, then
-/// <see cref="Synced"/>, then later changes. It is not thread-safe: one loop owns it.
+/// Converts configuration, Namespace, SpeakerReport and Service changes into allocator events: first the existing
+/// objects, then <see cref="Synced"/>, then later changes. It does not wait for the reports, which may never sync. It
+/// is not thread-safe: one loop owns it.
 /// </summary>
 internal sealed class AllocatorEventSource : IDisposable
 {
@@ -18,6 +19,7 @@ internal sealed class AllocatorEventSource : IDisposable
     private readonly Action notify;
     private readonly Subscription<Service> services;
     private readonly Subscription<Namespace> namespaces;
+    private readonly NodeNetworkSource networks;
     private Configuration? configuration;
     private bool isSynced;
 
@@ -34,13 +36,17 @@ internal sealed class AllocatorEventSource : IDisposable
         configurations.Changed += notify;
         services = informers.Services.Subscribe(notify);
         namespaces = informers.Namespaces.Subscribe(notify);
+        networks = new NodeNetworkSource(informers.SpeakerReports, notify);
     }
+
+    /// <summary>Gets the time at which an event becomes available without a notification, or null.</summary>
+    public Instant? NextDeadline => networks.NextDeadline;
 
     /// <summary>
     /// Takes the next event, if there is one. For <see cref="ServiceChanged"/>, it also returns the Service that the
     /// event was parsed from.
     /// </summary>
-    public bool TryTake([NotNullWhen(true)] out AllocatorEvent? input, out Service? service)
+    public bool TryTake(Instant now, [NotNullWhen(true)] out AllocatorEvent? input, out Service? service)
     {
         input = null;
         service = null;
@@ -52,6 +58,10 @@ internal sealed class AllocatorEventSource : IDisposable
         else if (namespaces.TryTake(out var namespaceChange))
         {
             input = AllocatorEvents.FromChange(namespaceChange);
+        }
+        else if (networks.Take(now) is { } networkChange)
+        {
+            input = networkChange;
         }
         else if (services.TryTake(out var change))
         {
@@ -72,5 +82,6 @@ internal sealed class AllocatorEventSource : IDisposable
         configurations.Changed -= notify;
         services.Dispose();
         namespaces.Dispose();
+        networks.Dispose();
     }
 }

@@ -98,6 +98,8 @@ internal sealed class PoolStatusWriter(
         var validCondition = CreateValidCondition(name, statistics.Configuration);
         if (!statistics.Pools.TryGetValue(name, out var usage))
         {
+            if (statistics.Configuration.StandbyPools.Any(standby => standby.Name == name))
+                return new IPAddressPoolStatus { Conditions = [validCondition] };
             // A frozen pool has no usage data, so it keeps its last counters and only its Valid condition is updated.
             return statistics.Configuration.FrozenPools.Any(frozen => frozen.Name == name)
                 ? (pool.Status ?? new IPAddressPoolStatus()) with { Conditions = [validCondition] } : null;

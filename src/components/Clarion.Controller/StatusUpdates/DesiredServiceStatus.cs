@@ -7,7 +7,7 @@ using Clarion.Ipam.Reasons;
 
 namespace Clarion.Controller.StatusUpdates;
 
-/// <summary>Describes the desired pool annotation, ingress addresses and conditions of a Service.</summary>
+/// <summary>Describes the desired annotations, ingress addresses and conditions of a Service.</summary>
 /// <param name="Pool">The value of the pool annotation, or null to remove it.</param>
 /// <param name="Ingress">
 /// The addresses for <c>status.loadBalancer.ingress</c>, or null to leave the field unchanged.
@@ -20,25 +20,35 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
     /// <summary>Gets the conditions that show the health of the Service.</summary>
     public HealthConditions Health { get; init; } = HealthConditions.None;
 
+    /// <summary>Gets the value of the address record annotation, or null to remove it.</summary>
+    public string? Record { get; init; }
+
+    /// <summary>Gets whether the controller maintains the address record, as it does for a LoadBalancer.</summary>
+    public bool ManagesRecord => Condition is not null;
+
     /// <summary>
-    /// Creates the desired status for an outcome. If the Service is not of type LoadBalancer, the annotation and the
-    /// condition are removed, and the API server clears the ingress.
+    /// Creates the desired status for an outcome. If the Service is not of type LoadBalancer, the pool annotation and
+    /// the condition are removed, the address record remains, and the API server clears the ingress.
     /// </summary>
     public static DesiredServiceStatus FromOutcome(in AllocationOutcome outcome)
     {
         if (outcome.Reason == AllocationReason.NotLoadBalancer)
             return new DesiredServiceStatus(null, null, null);
         var addresses = outcome.Addresses;
+        string[] ingress = [.. Enumerable.Range(0, addresses.Count).Select(index => addresses[index].ToString())];
         return new DesiredServiceStatus(
             addresses.Count == 0 ? null : outcome.Pool?.Value,
-            [.. Enumerable.Range(0, addresses.Count).Select(index => addresses[index].ToString())],
+            outcome.KeepsIngress ? null : ingress,
             new Condition()
             {
                 Type = ConditionTypes.AddressAllocated,
                 Status = outcome.Reason == AllocationReason.Allocated ? "True" : "False",
                 Reason = AllocationReasons.Catalog[outcome.Reason].Code,
                 Message = Describe(outcome),
-            });
+            })
+        {
+            Record = outcome.Record.Format(outcome.Service),
+        };
     }
 
     /// <summary>
@@ -57,6 +67,7 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
     /// <summary>Returns whether the Service already has this status.</summary>
     public bool Matches(Service service) =>
         service.Metadata.Annotations?.GetValueOrDefault(Annotations.IpAllocatedFromPool) == Pool
+        && (!ManagesRecord || service.Metadata.Annotations?.GetValueOrDefault(Annotations.AddressRecord) == Record)
         && (Ingress is null || Ingress.SequenceEqual(GetIngressAddresses(service)))
         && AreEquivalent(FindAllocatedCondition(service), Condition)
         && HealthConditions.Read(service) == Health;

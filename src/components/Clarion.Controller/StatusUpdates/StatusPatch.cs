@@ -15,7 +15,7 @@ namespace Clarion.Controller.StatusUpdates;
 internal static class StatusPatch
 {
     /// <summary>
-    /// Creates one patch that sets the pool annotation, the ingress addresses and the conditions together. It applies
+    /// Creates one patch that sets the annotations, the ingress addresses and the conditions together. It applies
     /// only if the Service's resourceVersion is unchanged.
     /// </summary>
     public static Patch Create(Service service, DesiredServiceStatus desired, DateTimeOffset now)
@@ -29,12 +29,15 @@ internal static class StatusPatch
             status["loadBalancer"] = new JsonObject { ["ingress"] = addresses };
         }
 
+        var annotations = new JsonObject { [Annotations.IpAllocatedFromPool] = desired.Pool };
+        if (desired.ManagesRecord)
+            annotations[Annotations.AddressRecord] = desired.Record;
         var patch = Patch.Strategic(new JsonObject
         {
             ["metadata"] = new JsonObject
             {
                 ["resourceVersion"] = service.Metadata.ResourceVersion,
-                ["annotations"] = new JsonObject { [Annotations.IpAllocatedFromPool] = desired.Pool },
+                ["annotations"] = annotations,
             },
             ["status"] = status,
         });

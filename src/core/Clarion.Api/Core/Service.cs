@@ -32,6 +32,10 @@ public sealed record ServiceSpec
     [JsonPropertyName("loadBalancerIP")]
     public string? LoadBalancerIP { get; init; }
 
+    /// <summary>The additional IPs for which kube-proxy forwards traffic to the Service, whatever its type.</summary>
+    [JsonPropertyName("externalIPs")]
+    public IReadOnlyList<string>? ExternalIPs { get; init; }
+
     public string? LoadBalancerClass { get; init; }
 
     public IReadOnlyList<string>? LoadBalancerSourceRanges { get; init; }

@@ -153,6 +153,18 @@ public static class Annotations
     public const string IpAllocatedFromPool = MetalLbPrefix + "ip-allocated-from-pool";
 
     /// <summary>
+    /// Records the load balancer IPs that the Service had last, so that it regains them after a restore from a backup
+    /// or a reinstallation. The controller writes this annotation. Do not set it, and do not commit it to Git. It is
+    /// ignored on a Service with another namespace or name, and it never changes the IPs in the Service's status.
+    /// </summary>
+    /// <value>
+    /// <c>service=NAMESPACE/NAME ips=IP[,IP] pool=NAME</c>. The optional field <c>conflicts</c> lists the IPs that were
+    /// withdrawn because another host uses them.
+    /// </value>
+    /// <remarks>Applies to: Service.</remarks>
+    public const string AddressRecord = ClarionPrefix + "address-record";
+
+    /// <summary>
     /// Sets the MULTI_EXIT_DISC (MED) attribute of the advertised routes. Among otherwise equal routes from the same
     /// AS, routers prefer the route with the lowest MED.
     /// </summary>
@@ -245,7 +257,7 @@ public static class Annotations
     /// <summary>Returns whether Clarion reads or writes the annotation on Services.</summary>
     public static bool IsKnownServiceAnnotation(string name) =>
         name is Weight or GatewayAnnotations or IpAllocatedFromPool or DeprecatedPrefix + "ip-allocated-from-pool"
-            or StableFlows or Spread
+            or StableFlows or Spread or AddressRecord
             || MetalLbAnnotations.Any(annotation => name == annotation.Name || name == annotation.DeprecatedName);
 
     /// <summary>

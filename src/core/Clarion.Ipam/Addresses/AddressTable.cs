@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Clarion.Ipam.Pools;
 using Clarion.Ipam.Services;
-using Clarion.Model.Services;
 
 namespace Clarion.Ipam.Addresses;
 
@@ -10,18 +9,22 @@ namespace Clarion.Ipam.Addresses;
 /// Service's sharing key, backend key and ports must not change while it is in this table: remove the Service, change
 /// its request, and add it again.
 /// </summary>
-internal sealed class AddressTable(PoolTable pools)
+internal sealed class AddressTable(PoolTable pools, Reservations reservations)
 {
     private readonly Dictionary<IpAddress, AddressUse> uses = [];
-    private readonly Dictionary<IpAddress, List<ServiceName>> unmanagedHolders = [];
+    private readonly Dictionary<IpAddress, List<OtherUse>> otherUses = [];
     private readonly Dictionary<string, List<IpAddress>> bySharingKey = new(StringComparer.Ordinal);
     private readonly Stack<AddressUse> spareEntries = [];
 
     /// <summary>Gets the number of distinct addresses that managed Services hold.</summary>
     public int Count => uses.Count;
 
-    /// <summary>Returns whether any Service, managed or unmanaged, holds the address.</summary>
-    public bool IsUsed(IpAddress address) => uses.ContainsKey(address) || unmanagedHolders.ContainsKey(address);
+    /// <summary>Returns whether a Service holds the address or it has an <see cref="OtherUse"/>.</summary>
+    public bool IsUsed(IpAddress address) => uses.ContainsKey(address) || otherUses.ContainsKey(address);
+
+    /// <summary>Returns the managed Services that hold the address.</summary>
+    public IReadOnlyList<ServiceState> GetHolders(IpAddress address) =>
+        uses.TryGetValue(address, out var use) ? use.Holders : Array.Empty<ServiceState>();
 
     /// <summary>Returns the addresses that are held under a sharing key.</summary>
     public ReadOnlySpan<IpAddress> GetSharedAddresses(string key) =>
@@ -34,13 +37,22 @@ internal sealed class AddressTable(PoolTable pools)
     /// Finds a managed Service that holds the address and cannot share it with the given Service. Returns null if there
     /// is none.
     /// </summary>
-    public ServiceState? FindConflictingHolder(IpAddress address, ServiceState service) =>
-        uses.GetValueOrDefault(address)?.Holders.Find(other =>
-            !ReferenceEquals(other, service) && !SharingRules.CanShare(other.Request, service.Request));
+    public ServiceState? FindConflictingHolder(IpAddress address, ServiceState service)
+    {
+        if (!uses.TryGetValue(address, out var use))
+            return null;
+        foreach (var other in use.Holders)
+        {
+            if (!ReferenceEquals(other, service) && !SharingRules.CanShare(other.Request, service.Request))
+                return other;
+        }
+
+        return null;
+    }
 
     /// <summary>Returns whether the address can be assigned to the Service, either exclusively or shared.</summary>
     public bool IsAvailableTo(IpAddress address, ServiceState service) =>
-        FindConflictingHolder(address, service) is null && FindUnmanagedHolder(address, service) is null;
+        FindConflictingHolder(address, service) is null && FindBlockingUse(address, service) is null;
 
     /// <summary>
     /// Describes the Service that prevents this Service from using the address. Returns null if there is no conflict.
@@ -49,9 +61,11 @@ internal sealed class AddressTable(PoolTable pools)
     {
         if (FindConflictingHolder(address, service) is { } holder)
             return SharingRules.DescribeConflict(address, holder.Request, service.Request);
-        return FindUnmanagedHolder(address, service) is { } unmanaged
-            ? $"{address} is in use by Service {unmanaged}, which this controller does not manage"
-            : null;
+        if (FindBlockingUse(address, service) is not { } use)
+            return null;
+        return use.Kind == OtherUseKind.ExternalIP
+            ? $"{address} is in spec.externalIPs of Service {use.Service}"
+            : $"{address} is in use by Service {use.Service}, which this controller does not manage";
     }
 
     public void Add(IpAddress address, ServiceState service)
@@ -78,52 +92,66 @@ internal sealed class AddressTable(PoolTable pools)
             RemoveFromSharingIndex(key, address);
         uses.Remove(address);
         spareEntries.Push(use);
-        if (!unmanagedHolders.ContainsKey(address))
-            pools.Find(address)?.MarkFree(address);
+        MarkFreeIfUnused(address);
     }
 
-    /// <summary>
-    /// Records that an unmanaged Service holds the address. See <see cref="UnmanagedServiceChanged"/>.
-    /// </summary>
-    public void AddUnmanaged(IpAddress address, ServiceName service)
+    public void AddOtherUse(IpAddress address, OtherUse use)
     {
         if (!IsUsed(address))
             pools.Find(address)?.MarkUsed(address);
-        if (unmanagedHolders.TryGetValue(address, out var holders))
-            holders.Add(service);
+        if (otherUses.TryGetValue(address, out var existing))
+            existing.Add(use);
         else
-            unmanagedHolders.Add(address, [service]);
+            otherUses.Add(address, [use]);
     }
 
-    public void RemoveUnmanaged(IpAddress address, ServiceName service)
+    public void RemoveOtherUse(IpAddress address, OtherUse use)
     {
-        var holders = unmanagedHolders[address];
-        holders.Remove(service);
-        if (holders.Count > 0)
-            return;
-        unmanagedHolders.Remove(address);
-        if (!uses.ContainsKey(address))
-            pools.Find(address)?.MarkFree(address);
+        var existing = otherUses[address];
+        existing.Remove(use);
+        if (existing.Count == 0)
+            otherUses.Remove(address);
+        MarkFreeIfUnused(address);
     }
 
     /// <summary>Initializes a newly created pool by marking the addresses that Services already hold.</summary>
     public void MarkExistingAddressesUsed(PoolState pool)
     {
-        foreach (var address in uses.Keys.Union(unmanagedHolders.Keys))
+        foreach (var address in uses.Keys.Union(otherUses.Keys))
         {
             if (ReferenceEquals(pools.Find(address), pool))
                 pool.MarkUsed(address);
         }
     }
 
+    private void MarkFreeIfUnused(IpAddress address)
+    {
+        if (IsUsed(address) || pools.Find(address) is not { } pool)
+            return;
+        pool.MarkFree(address);
+        pool.SetReserved(address, reservations.IsReserved(address));
+    }
+
     /// <summary>
-    /// Finds an unmanaged Service that holds the address, or returns null. A managed Service keeps an address that it
-    /// already holds, even if the address also appears in the status of an unmanaged Service.
+    /// Finds another use that prevents the Service from getting the address, or returns null. A Service keeps an
+    /// address that it already holds, regardless of other uses.
     /// </summary>
-    private ServiceName? FindUnmanagedHolder(IpAddress address, ServiceState service) =>
-        unmanagedHolders.TryGetValue(address, out var holders) && !service.Addresses.Contains(address)
-            ? holders[0]
-            : null;
+    private OtherUse? FindBlockingUse(IpAddress address, ServiceState service)
+    {
+        if (!otherUses.TryGetValue(address, out var existing) || service.Addresses.Contains(address))
+            return null;
+        // Any tenant can set spec.externalIPs, so the field must not keep a Service from an address that it released.
+        var ignoresExternalIPs = service.Request.ExternalAddresses.Contains(address)
+            || service.OrphanedAddresses.Contains(address) || reservations.IsHeldFor(address, service.Name);
+        foreach (var use in existing)
+        {
+            var isBlockingExternalIP = use.Kind == OtherUseKind.ExternalIP && !ignoresExternalIPs;
+            if (isBlockingExternalIP || use.Kind == OtherUseKind.UnmanagedService)
+                return use;
+        }
+
+        return null;
+    }
 
     private void AddToSharingIndex(string key, IpAddress address)
     {

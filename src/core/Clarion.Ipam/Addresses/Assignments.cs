@@ -9,7 +9,7 @@ namespace Clarion.Ipam.Addresses;
 /// <summary>
 /// Assigns and releases addresses. If a change may unblock a waiting Service, the address is queued for an offer.
 /// </summary>
-internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
+internal sealed class Assignments(AddressTable addresses, Reservations reservations, WaitIndex waitIndex)
 {
     /// <summary>
     /// The addresses to offer to waiting Services. An address is queued when it is released. It is also queued when its
@@ -17,8 +17,13 @@ internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
     /// </summary>
     private readonly Queue<IpAddress> changedAddresses = [];
 
-    /// <summary>The addresses in the status of each unmanaged Service.</summary>
-    private readonly Dictionary<ServiceName, ImmutableArray<IpAddress>> unmanagedAddresses = [];
+    private readonly Dictionary<OtherUse, ImmutableArray<IpAddress>> addressesByOtherUse = [];
+
+    /// <summary>
+    /// Gets the addresses that this allocator chose automatically and that no node has announced yet. No client can
+    /// depend on them, so they may be withdrawn. A requested, recorded or adopted address is never in this set.
+    /// </summary>
+    public HashSet<IpAddress> ProvisionalAddresses { get; } = [];
 
     /// <summary>Dequeues the next address to offer to waiting Services.</summary>
     public bool TryDequeueChangedAddress(out IpAddress address) => changedAddresses.TryDequeue(out address);
@@ -66,6 +71,7 @@ internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
             }
             else if (addresses.FindConflictingHolder(address, service) is null)
             {
+                ProvisionalAddresses.Remove(address);
                 AddAddress(service, address);
             }
             else
@@ -102,24 +108,22 @@ internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
         return duplicateCount;
     }
 
-    /// <summary>
-    /// Records the addresses in the status of an unmanaged Service. An empty array removes the record.
-    /// </summary>
-    public void SetUnmanagedAddresses(ServiceName service, ImmutableArray<IpAddress> current)
+    /// <summary>Replaces the addresses of another use. An empty array removes the use.</summary>
+    public void SetOtherUse(OtherUse use, ImmutableArray<IpAddress> current)
     {
-        var previous = unmanagedAddresses.GetValueOrDefault(service, []);
+        var previous = addressesByOtherUse.GetValueOrDefault(use, []);
         if (previous.AsSpan().SequenceEqual(current.AsSpan()))
             return;
         foreach (var address in previous)
-            addresses.RemoveUnmanaged(address, service);
+            addresses.RemoveOtherUse(address, use);
         foreach (var address in current)
-            addresses.AddUnmanaged(address, service);
+            addresses.AddOtherUse(address, use);
         foreach (var address in previous.Union(current))
             changedAddresses.Enqueue(address);
         if (current.IsEmpty)
-            unmanagedAddresses.Remove(service);
+            addressesByOtherUse.Remove(use);
         else
-            unmanagedAddresses[service] = current;
+            addressesByOtherUse[use] = current;
     }
 
     /// <summary>Releases all addresses of the Service.</summary>
@@ -144,8 +148,14 @@ internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
 
         for (var i = 0; i < selection.Addresses.Count; i++)
         {
-            if (!previous.Contains(selection.Addresses[i]))
-                AddAddress(service, selection.Addresses[i]);
+            var address = selection.Addresses[i];
+            if (previous.Contains(address))
+                continue;
+            if (IsRequestedOrPrevious(service, address))
+                ProvisionalAddresses.Remove(address);
+            else if (!addresses.IsUsed(address))
+                ProvisionalAddresses.Add(address);
+            AddAddress(service, address);
         }
 
         service.Addresses = selection.Addresses;
@@ -159,7 +169,23 @@ internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
         addresses.Remove(address, service);
         service.Addresses = service.Addresses.Without(address);
         changedAddresses.Enqueue(address);
+        if (addresses.GetHolders(address).Count == 0)
+            ProvisionalAddresses.Remove(address);
+        if (reason == LossReason.UsedByAnotherHost)
+        {
+            service.Conflicts = service.Conflicts.Add(address);
+            reservations.Update(service);
+            return;
+        }
+
+        reservations.AddHold(address, service.Name);
+        if (reason == LossReason.PoolGone && !service.OrphanedAddresses.TryGet(address.Family, out _))
+            service.OrphanedAddresses = service.OrphanedAddresses.With(address);
     }
+
+    private bool IsRequestedOrPrevious(ServiceState service, IpAddress address) =>
+        service.Request.RequestedAddresses.Contains(address) || service.Record.Contains(address)
+        || service.OrphanedAddresses.Contains(address) || reservations.IsHeldFor(address, service.Name);
 
     private static bool HasSameSharingProperties(ServiceRequest left, ServiceRequest right) =>
         left.SharingKey == right.SharingKey && left.BackendKey == right.BackendKey
@@ -169,6 +195,10 @@ internal sealed class Assignments(AddressTable addresses, WaitIndex waitIndex)
     {
         addresses.Add(address, service);
         service.Addresses = service.Addresses.With(address);
+        service.Conflicts = service.Conflicts.Remove(address);
+        if (service.OrphanedAddresses.TryGet(address.Family, out var orphaned))
+            service.OrphanedAddresses = service.OrphanedAddresses.Without(orphaned);
+        reservations.RemoveHold(address, service.Name);
         // Other Services may be waiting to share this address, and Services that request it need an updated message
         // that names the new holder.
         if (service.Request.SharingKey is not null || waitIndex.CountWaiting(WaitKey.FromAddress(address)) > 0)

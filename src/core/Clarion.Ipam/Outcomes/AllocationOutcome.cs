@@ -19,6 +19,14 @@ public readonly record struct AllocationOutcome(
     /// <summary>Gets the address that the Service lost most recently, or null if it has never lost one.</summary>
     public AddressLoss? LastLoss { get; init; }
 
+    /// <summary>Gets the record to store in the Service's annotation.</summary>
+    public AddressRecord Record { get; init; }
+
+    /// <summary>
+    /// Gets whether <c>status.loadBalancer.ingress</c> must stay as it is, because no pool has been seen yet.
+    /// </summary>
+    public bool KeepsIngress { get; init; }
+
     /// <summary>Gets whether <see cref="Detail"/> has a specific fix, which replaces the catalog's remedy.</summary>
     public bool HasSpecificFix => Reason == AllocationReason.InvalidRequest;
 }

@@ -11,8 +11,25 @@ internal sealed class IntervalSet(UInt128 first, UInt128 last)
 
     public bool IsEmpty => intervals.Count == 0;
 
-    /// <summary>Gets the lowest value. The set must not be empty.</summary>
-    public UInt128 First => intervals[0].First;
+    public bool Contains(UInt128 value) => Find(value) >= 0;
+
+    /// <summary>Returns the lowest value that is not below the limit, or null if there is none.</summary>
+    public UInt128? FindAtOrAbove(UInt128 limit)
+    {
+        var index = Find(limit);
+        if (index >= 0)
+            return limit;
+        return ~index < intervals.Count ? intervals[~index].First : null;
+    }
+
+    /// <summary>Returns the highest value that is not above the limit, or null if there is none.</summary>
+    public UInt128? FindAtOrBelow(UInt128 limit)
+    {
+        var index = Find(limit);
+        if (index >= 0)
+            return limit;
+        return ~index > 0 ? intervals[~index - 1].Last : null;
+    }
 
     /// <summary>Removes a value. Returns false if the value is not in the set.</summary>
     public bool Remove(UInt128 value)

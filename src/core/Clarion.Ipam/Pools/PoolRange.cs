@@ -1,9 +1,18 @@
 namespace Clarion.Ipam.Pools;
 
-/// <summary>Tracks the free addresses in one range of a pool.</summary>
+/// <summary>Tracks the free addresses in one range of a pool, and which of them are reserved.</summary>
 internal sealed class PoolRange(IpRange range, bool avoidBuggyIps)
 {
+    /// <summary>
+    /// The highest offset at which a descending search starts. The limit keeps IPv6 addresses short and away from the
+    /// anycast addresses at the end of a subnet (RFC 2526).
+    /// </summary>
+    private const uint MaxDescendingOffset = 0xfffe;
+
     private readonly IntervalSet free = new(range.First.Value, range.Last.Value);
+    private readonly IntervalSet unreserved = new(range.First.Value, range.Last.Value);
+
+    public bool IsFull => free.IsEmpty;
 
     public IpRange Range => range;
 
@@ -12,31 +21,80 @@ internal sealed class PoolRange(IpRange range, bool avoidBuggyIps)
     /// </summary>
     public long Capacity { get; } = CalculateCapacity(range, avoidBuggyIps);
 
-    public bool TryFindFree(out IpAddress address)
+    /// <summary>Returns the lowest free address that is not skipped, even if it is reserved, or null.</summary>
+    public IpAddress? FindFree(ImmutableArray<IpAddress> skipped)
     {
-        address = default;
-        while (!free.IsEmpty)
+        var candidate = FindLowest(free, range.First.Value);
+        while (candidate is { } address && skipped.Contains(address))
+            candidate = address == range.Last ? null : FindLowest(free, address.Value + 1);
+        return candidate;
+    }
+
+    /// <summary>Returns the lowest free address that is not reserved, or null.</summary>
+    public IpAddress? FindLowestUnreserved() => FindLowest(unreserved, range.First.Value);
+
+    /// <summary>
+    /// Returns a free and unreserved address from the end of the range, or null. It skips IPv4 addresses that end in .0
+    /// or .255, because the last address of a range is often a broadcast address.
+    /// </summary>
+    public IpAddress? FindHighestUnreserved()
+    {
+        var limit = range.First.Value + UInt128.Min(range.Count - 1, MaxDescendingOffset);
+        while (unreserved.FindAtOrBelow(limit) is { } value)
         {
-            address = range.First with { Value = free.First };
-            if (!IsAvoided(address))
-                return true;
-            // An avoided address is never assigned, so remove it once instead of skipping it in every search.
-            free.Remove(address.Value);
+            var address = range.First with { Value = value };
+            if (!IsBuggy(address))
+                return address;
+            if (address == range.First)
+                break;
+            limit = value - 1;
         }
 
-        return false;
+        return FindLowestUnreserved();
     }
 
     /// <summary>
     /// Returns whether <c>avoidBuggyIPs</c> excludes the address. The option excludes IPv4 addresses that end in .0 or
     /// .255.
     /// </summary>
-    public bool IsAvoided(IpAddress address) =>
-        avoidBuggyIps && address.Family == IpFamily.IPv4 && (byte)address.Value is 0 or 255;
+    public bool IsAvoided(IpAddress address) => avoidBuggyIps && IsBuggy(address);
 
-    public void MarkUsed(IpAddress address) => free.Remove(address.Value);
+    public void MarkUsed(IpAddress address)
+    {
+        free.Remove(address.Value);
+        unreserved.Remove(address.Value);
+    }
 
-    public void MarkFree(IpAddress address) => free.Add(address.Value);
+    public void MarkFree(IpAddress address)
+    {
+        free.Add(address.Value);
+        unreserved.Add(address.Value);
+    }
+
+    public void SetReserved(IpAddress address, bool isReserved)
+    {
+        if (isReserved)
+            unreserved.Remove(address.Value);
+        else if (free.Contains(address.Value))
+            unreserved.Add(address.Value);
+    }
+
+    private static bool IsBuggy(IpAddress address) =>
+        address.Family == IpFamily.IPv4 && (byte)address.Value is 0 or 255;
+
+    private IpAddress? FindLowest(IntervalSet candidates, UInt128 start)
+    {
+        while (candidates.FindAtOrAbove(start) is { } value)
+        {
+            var address = range.First with { Value = value };
+            if (!IsAvoided(address))
+                return address;
+            // An avoided address is never assigned, so remove it once instead of skipping it in every search.
+            MarkUsed(address);
+        }
+
+        return null;
+    }
 
     private static long CalculateCapacity(IpRange range, bool avoidBuggyIps)
     {

@@ -27,7 +27,7 @@ internal sealed class PoolState
     private readonly int[] searchStart = new int[2];
 
     /// <param name="hosts">
-    /// The addresses in the pool that belong to nodes or the API server, sorted by address. They are never free.
+    /// The addresses in the pool that belong to hosts or to the network, sorted by address. They are never free.
     /// </param>
     public PoolState(AddressPool definition, ImmutableArray<HostAddress> hosts)
     {
@@ -51,7 +51,7 @@ internal sealed class PoolState
     public AddressPool Definition { get; }
 
     /// <summary>
-    /// Gets the addresses in the pool that belong to nodes or the API server and are therefore never assigned.
+    /// Gets the addresses in the pool that belong to hosts or to the network and are therefore never assigned.
     /// </summary>
     public ImmutableArray<HostAddress> Hosts { get; }
 
@@ -88,19 +88,48 @@ internal sealed class PoolState
         return Math.Max(0, capacity[index] - hostAddressCounts[index] - usedAssignable);
     }
 
-    /// <summary>Finds the first free address, searching the ranges in the order of <c>spec.addresses</c>.</summary>
-    public bool TryFindFree(IpFamily family, out IpAddress address)
+    /// <summary>
+    /// Returns the first free address that is not skipped, even if it is reserved, or null. The ranges are searched in
+    /// the order of <c>spec.addresses</c>.
+    /// </summary>
+    public IpAddress? FindFree(IpFamily family, ImmutableArray<IpAddress> skipped)
     {
-        ref var start = ref searchStart[GetFamilyIndex(family)];
-        for (; start < ranges.Length; start++)
+        for (var i = SkipFullRanges(family); i < ranges.Length; i++)
         {
-            if (ranges[start].Range.Family == family && ranges[start].TryFindFree(out address))
-                return true;
+            if (ranges[i].Range.Family == family && ranges[i].FindFree(skipped) is { } address)
+                return address;
         }
 
-        address = default;
-        return false;
+        return null;
     }
+
+    /// <summary>Returns the first free address that is not reserved, or null.</summary>
+    public IpAddress? FindFirstUnreserved(IpFamily family)
+    {
+        for (var i = SkipFullRanges(family); i < ranges.Length; i++)
+        {
+            if (ranges[i].Range.Family == family && ranges[i].FindLowestUnreserved() is { } address)
+                return address;
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns a free and unreserved address from the end of the pool, or null.</summary>
+    public IpAddress? FindLastUnreserved(IpFamily family)
+    {
+        for (var i = ranges.Length - 1; i >= 0; i--)
+        {
+            if (ranges[i].Range.Family == family && ranges[i].FindHighestUnreserved() is { } address)
+                return address;
+        }
+
+        return null;
+    }
+
+    /// <summary>Sets whether a free address is reserved. The call has no effect on an address that is in use.</summary>
+    public void SetReserved(IpAddress address, bool isReserved) =>
+        ranges[GetRangeIndex(address)].SetReserved(address, isReserved);
 
     /// <summary>
     /// Returns the index of the range that contains the address. Addresses are assigned by range index first and then
@@ -171,6 +200,15 @@ internal sealed class PoolState
             return true;
         return allocation.Namespaces.Contains(name)
             || (labels is not null && MatchesAny(allocation.NamespaceSelectors, labels));
+    }
+
+    /// <summary>Returns the index of the first range that may have a free address of the family.</summary>
+    private int SkipFullRanges(IpFamily family)
+    {
+        ref var start = ref searchStart[GetFamilyIndex(family)];
+        while (start < ranges.Length && (ranges[start].Range.Family != family || ranges[start].IsFull))
+            start++;
+        return start;
     }
 
     private static bool MatchesAny(ImmutableArray<Selector> selectors, LabelSet labels) =>

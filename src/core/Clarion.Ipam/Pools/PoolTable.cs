@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
@@ -20,6 +21,7 @@ internal sealed class PoolTable
     /// </summary>
     private readonly Dictionary<string, List<PoolState>> candidatesByNamespace = new(StringComparer.Ordinal);
 
+    private ImmutableArray<HostAddress> networkAddresses = [];
     private bool hasNamespaceSelectors;
 
     public Configuration Configuration { get; private set; } = Configuration.Empty;
@@ -27,9 +29,13 @@ internal sealed class PoolTable
     public IReadOnlyCollection<PoolState> All => byName.Values;
 
     /// <summary>Applies a new configuration. Unchanged pools keep their usage state.</summary>
+    /// <param name="reportedAddresses">
+    /// The sorted addresses that the speakers' reports exclude, in addition to those of the configuration's hosts.
+    /// </param>
     /// <returns>The new and changed pools, in which no address is marked as used yet.</returns>
-    public List<PoolState> Update(Configuration configuration)
+    public List<PoolState> Update(Configuration configuration, ImmutableArray<HostAddress> reportedAddresses)
     {
+        networkAddresses = reportedAddresses;
         var newPools = new List<PoolState>();
         var previous = new Dictionary<PoolName, PoolState>(byName);
         Configuration = configuration;
@@ -38,7 +44,7 @@ internal sealed class PoolTable
         candidatesByNamespace.Clear();
         foreach (var definition in configuration.Pools)
         {
-            var hosts = configuration.GetHostAddresses(definition);
+            var hosts = GetExcludedAddresses(definition);
             if (!previous.TryGetValue(definition.Name, out var pool) || !pool.IsCreatedFrom(definition, hosts))
             {
                 pool = new PoolState(definition, hosts);
@@ -75,6 +81,12 @@ internal sealed class PoolTable
             isChanged |= pool.AllowsNamespace(name, previous) != pool.AllowsNamespace(name, labels);
         return isChanged;
     }
+
+    /// <summary>
+    /// Returns the host or subnet that an address belongs to, or null if the address may be assigned to Services.
+    /// </summary>
+    public HostAddress? FindHost(IpAddress address) =>
+        Configuration.FindHost(address) ?? HostAddress.Find(networkAddresses, address);
 
     public PoolState? Find(PoolName name) => byName.GetValueOrDefault(name);
 
@@ -136,6 +148,12 @@ internal sealed class PoolTable
     /// </summary>
     public bool IsWaitingForNamespaceLabels(string namespaceName) =>
         hasNamespaceSelectors && !namespaces.ContainsKey(namespaceName);
+
+    private ImmutableArray<HostAddress> GetExcludedAddresses(AddressPool pool) =>
+    [
+        .. Configuration.GetHostAddresses(pool).Concat(networkAddresses.Where(host => pool.Contains(host.Address)))
+            .DistinctBy(host => host.Address).OrderBy(host => host.Address),
+    ];
 
     private List<PoolState> FindCandidates(string namespaceName)
     {

@@ -13,9 +13,11 @@ public enum AllocationReason
     InvalidRequest,
     WrongFamily,
     NoPools,
+    PoolMissing,
     NoMatchingPool,
     NoFreeAddress,
     UnknownPool,
+    PoolOnStandby,
     PoolRefused,
     PoolNotAllowed,
     PoolLacksFamily,
@@ -24,7 +26,9 @@ public enum AllocationReason
     AddressInOtherPool,
     AddressAvoided,
     AddressOfHost,
+    AddressOfNetwork,
     AddressInUse,
+    AddressConflicts,
 }
 
 /// <summary>Provides the message and the fix for each <see cref="AllocationReason"/>.</summary>
@@ -77,11 +81,26 @@ public static class AllocationReasons
         AllocationReason.PoolExhausted => (
             "The requested pool is full.",
             "Add addresses to the pool or delete unused Services. An address is assigned as soon as one is free."),
-        _ => GetRequestedAddressText(reason),
+        _ => GetRemainingText(reason),
     };
 
-    private static (string Sentence, string Remedy) GetRequestedAddressText(AllocationReason reason) => reason switch
+    private static (string Sentence, string Remedy) GetRemainingText(AllocationReason reason) => reason switch
     {
+        AllocationReason.PoolMissing => (
+            "The pool of the Service's previous IP is missing or invalid. The Service waits up to five minutes for "
+            + "that pool before it gets another IP.",
+            "Create a pool that contains the previous IP, or request another pool with the metallb.io/address-pool "
+            + "annotation to get a new IP without waiting."),
+        AllocationReason.PoolOnStandby => (
+            "The requested pool is on standby, because an older pool has the same addresses.",
+            "Delete the older pool to complete the rename."),
+        AllocationReason.AddressConflicts => (
+            "Other hosts on the network use the IPs that were chosen for the Service.",
+            "Remove the addresses of other hosts from the pool, or remove the Service's clarion-lb.dev/address-record "
+            + "annotation to try again."),
+        AllocationReason.AddressOfNetwork => (
+            "The requested address belongs to a node's gateway or interface, or is reserved in a node's subnet.",
+            "Request another address."),
         AllocationReason.AddressNotInPool => (
             "The requested address is not in any pool.",
             "Request an address from an existing pool, or add the address to a pool."),

@@ -13,6 +13,8 @@ public enum LossReason
     PoolAvoidsAddress,
     PoolsDiffer,
     AddressOfHost,
+    AddressOfNetwork,
+    UsedByAnotherHost,
     HeldByAnother,
     Replaced,
 }
@@ -32,7 +34,8 @@ public static class LossReasons
             "To use both families, set spec.ipFamilyPolicy to PreferDualStack or RequireDualStack."),
         LossReason.PoolGone => (
             "The address is no longer in any pool.",
-            "To restore the address, add it to a pool and request it with the metallb.io/loadBalancerIPs annotation."),
+            "Add the address to a pool. If the Service has received another address since, request the previous one "
+            + "with the metallb.io/loadBalancerIPs annotation."),
         LossReason.PoolClosed => (
             "The pool that contains the address is now reserved for other Services.",
             "Change the pool's serviceAllocation if this Service should use the pool."),
@@ -45,6 +48,12 @@ public static class LossReasons
         LossReason.AddressOfHost => (
             "The address belongs to a node or the API server.",
             "No action needed for the Service. Keep node and API server addresses out of the pools."),
+        LossReason.AddressOfNetwork => (
+            "The address belongs to a node's gateway or interface, or is reserved in a node's subnet.",
+            "No action needed for the Service. Keep such addresses out of the pools."),
+        LossReason.UsedByAnotherHost => (
+            "Another host on the network uses the address, so the address was withdrawn before it was announced.",
+            "Remove the address from the pool."),
         LossReason.HeldByAnother => (
             "The address is in use by another Service that cannot share it with this Service.",
             "To share the address, give both Services the same metallb.io/allow-shared-ip annotation and different "

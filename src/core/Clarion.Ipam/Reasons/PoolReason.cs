@@ -9,6 +9,7 @@ public enum PoolReason
     Serves,
     ComesLater,
     HasMistake,
+    OnStandby,
     ImpossibleRequest,
     OtherPoolRequested,
     LacksRequestedAddress,
@@ -39,6 +40,9 @@ public static class PoolReasons
         PoolReason.HasMistake => (
             "The pool is invalid and assigns no new addresses.",
             "Run \"clarion warnings\" to see the validation error, and fix the pool."),
+        PoolReason.OnStandby => (
+            "The pool is on standby, because an older pool has the same addresses.",
+            "Delete the older pool to complete the rename."),
         PoolReason.ImpossibleRequest => (
             "No pool can satisfy the Service's request.",
             "Correct the Service's spec or annotations."),
@@ -61,8 +65,8 @@ public static class PoolReasons
             "The requested address ends in .0 or .255, and the pool sets avoidBuggyIPs.",
             "Request another address, or set the pool's avoidBuggyIPs to false."),
         PoolReason.RequestedAddressOfHost => (
-            "The requested address belongs to a node or the API server.",
-            "Request another address. Node and API server addresses are never assigned."),
+            "The requested address belongs to a node, a gateway or the API server, or is reserved in a node's subnet.",
+            "Request another address. Such addresses are never assigned."),
         PoolReason.RequestedAddressInUse => (
             "The requested address is in use by another Service.",
             "Request another address, or share it with the metallb.io/allow-shared-ip annotation."),

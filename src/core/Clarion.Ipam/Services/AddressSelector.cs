@@ -12,17 +12,49 @@ namespace Clarion.Ipam.Services;
 /// available to it. If the selection fails, <see cref="AllocationFailureExplainer"/> reports the reason and
 /// <see cref="WaitRegistrar"/> registers what the Service waits for.
 /// </summary>
-internal sealed class AddressSelector(PoolTable pools, AddressTable addresses)
+internal sealed class AddressSelector(
+    PoolTable pools, AddressTable addresses, PreviousAddresses previous, EventClock clock)
 {
     private static readonly IpFamily[] FamilyOrder = [IpFamily.IPv4, IpFamily.IPv6];
 
+    /// <summary>The values of <c>canTakeReserved</c> to try: reserved addresses are the last resort.</summary>
+    private static readonly bool[] ReservedLast = [false, true];
+
+    private Instant? restoreEndsAt;
+
     /// <summary>
-    /// Selects the addresses that the Service requests or, if it requests none, addresses from its candidate pools.
+    /// Records that a Service was restored from a backup, so more Services may follow. Their records are still unknown
+    /// but are probably at the start of a pool, so new addresses are taken from the end for a while. Otherwise, one
+    /// Service without a usable record would displace a second one, which would displace a third.
+    /// </summary>
+    public void OnServiceRestored() => restoreEndsAt = clock.Now + Allocator.HoldTime;
+
+    /// <summary>
+    /// Selects the addresses that the Service requests. If it requests none, selects its previous addresses or else
+    /// addresses from its candidate pools.
     /// </summary>
     public bool TrySelect(ServiceState service, out AddressSelection selection) =>
         service.Request.RequestedAddresses.IsEmpty
-        ? TrySelectFromCandidates(service, out selection)
+        ? TrySelectPrevious(service, out selection) || TrySelectFromCandidates(service, out selection)
         : TrySelectRequested(service, out selection);
+
+    /// <summary>
+    /// Selects only the addresses that the Service had before, provided that its request can currently be satisfied
+    /// with them.
+    /// </summary>
+    public bool TrySelectOnlyPrevious(ServiceState service, out AddressSelection selection)
+    {
+        if (!TrySelectPrevious(service, out selection))
+            return false;
+        var selected = selection.Addresses;
+        for (var i = 0; i < selected.Count; i++)
+        {
+            if (previous.Find(service, selected[i].Family, pools.Find(selection.Pool)) is null)
+                selection = selection with { Addresses = selection.Addresses.Without(selected[i]) };
+        }
+
+        return true;
+    }
 
     /// <summary>
     /// Selects an address of the missing IP family from the same pool as the Service's current address. The current
@@ -35,11 +67,14 @@ internal sealed class AddressSelector(PoolTable pools, AddressTable addresses)
         if (pools.Find(heldAddresses.First) is not { } pool)
             return false;
         var missingFamily = heldAddresses.First.Family == IpFamily.IPv4 ? IpFamily.IPv6 : IpFamily.IPv4;
-        if (!TrySelectAddress(service, pool, missingFamily, out var address))
+        if (SelectAddress(service, pool, missingFamily, canTakeReserved: true) is not { } address)
             return false;
         selection = new AddressSelection(heldAddresses.With(address), pool.Name);
         return true;
     }
+
+    /// <summary>Returns whether the Service gets no more new addresses, because too many had a conflict.</summary>
+    public static bool HasTooManyConflicts(ServiceState service) => service.Conflicts.Length >= Allocator.MaxConflicts;
 
     /// <summary>
     /// Returns whether the Service requests exactly one address for each IP family of its ClusterIPs.
@@ -47,6 +82,27 @@ internal sealed class AddressSelector(PoolTable pools, AddressTable addresses)
     public static bool MatchesFamilies(ServiceRequest request) =>
         request.RequestedAddresses.Length == request.Families.Length
         && request.RequestedAddresses.All(address => request.Families.Contains(address.Family));
+
+    /// <summary>
+    /// Selects at least one address that the Service has or had before, and completes the pair from the same pool.
+    /// </summary>
+    private bool TrySelectPrevious(ServiceState service, out AddressSelection selection)
+    {
+        selection = default;
+        AddressSelection? singleAddress = null;
+        foreach (var family in service.Request.Families)
+        {
+            if (previous.Find(service, family, requiredPool: null) is not { } address)
+                continue;
+            var pool = pools.Find(address)!;
+            if (TrySelectAllFamilies(service, pool, canTakeReserved: true, out selection))
+                return true;
+            singleAddress ??= new AddressSelection(AddressPair.None.With(address), pool.Name);
+        }
+
+        selection = singleAddress.GetValueOrDefault();
+        return singleAddress is not null && service.Request.FamilyPolicy == FamilyPolicy.PreferDualStack;
+    }
 
     private bool TrySelectRequested(ServiceState service, out AddressSelection selection)
     {
@@ -90,32 +146,45 @@ internal sealed class AddressSelector(PoolTable pools, AddressTable addresses)
     private bool TrySelectFromPools(
         ServiceState service, ReadOnlySpan<PoolState> candidates, out AddressSelection selection)
     {
-        foreach (var pool in candidates)
+        foreach (var canTakeReserved in ReservedLast)
         {
-            if (pool.MatchesServiceSelectors(service.Request) && TrySelectAllFamilies(service, pool, out selection))
-                return true;
+            foreach (var pool in candidates)
+            {
+                if (pool.MatchesServiceSelectors(service.Request)
+                    && TrySelectAllFamilies(service, pool, canTakeReserved, out selection))
+                    return true;
+            }
         }
 
         selection = default;
         if (service.Request.FamilyPolicy != FamilyPolicy.PreferDualStack || service.Request.Families.Length < 2)
             return false;
+        return TrySelectOneFamily(service, candidates, canTakeReserved: false, out selection)
+            || TrySelectOneFamily(service, candidates, canTakeReserved: true, out selection);
+    }
+
+    private bool TrySelectOneFamily(
+        ServiceState service, ReadOnlySpan<PoolState> candidates, bool canTakeReserved, out AddressSelection selection)
+    {
         foreach (var family in service.Request.Families)
         {
             foreach (var pool in candidates)
             {
                 if (!pool.MatchesServiceSelectors(service.Request)
-                    || !TrySelectAddress(service, pool, family, out var address))
+                    || SelectAddress(service, pool, family, canTakeReserved) is not { } address)
                     continue;
                 selection = new AddressSelection(AddressPair.None.With(address), pool.Name);
                 return true;
             }
         }
 
+        selection = default;
         return false;
     }
 
     /// <summary>Selects one address for each ClusterIP family from the pool. IPv4 comes first, as in MetalLB.</summary>
-    private bool TrySelectAllFamilies(ServiceState service, PoolState pool, out AddressSelection selection)
+    private bool TrySelectAllFamilies(
+        ServiceState service, PoolState pool, bool canTakeReserved, out AddressSelection selection)
     {
         selection = default;
         var pair = AddressPair.None;
@@ -123,7 +192,7 @@ internal sealed class AddressSelector(PoolTable pools, AddressTable addresses)
         {
             if (!service.Request.Families.Contains(family))
                 continue;
-            if (!TrySelectAddress(service, pool, family, out var address))
+            if (SelectAddress(service, pool, family, canTakeReserved) is not { } address)
                 return false;
             pair = pair.With(address);
         }
@@ -133,29 +202,38 @@ internal sealed class AddressSelector(PoolTable pools, AddressTable addresses)
     }
 
     /// <summary>
-    /// Selects the Service's current address if it is in the pool, otherwise the first free or shareable address in the
-    /// order of the pool's ranges.
+    /// Selects the Service's current or previous address if it is in the pool, otherwise the first free or shareable
+    /// address in the order of the pool's ranges. Returns null if there is none.
     /// </summary>
-    private bool TrySelectAddress(ServiceState service, PoolState pool, IpFamily family, out IpAddress address)
+    /// <param name="canTakeReserved">Whether a reserved address may be selected if the pool is otherwise full.</param>
+    private IpAddress? SelectAddress(ServiceState service, PoolState pool, IpFamily family, bool canTakeReserved)
     {
-        if (service.Addresses.TryGet(family, out address) && ReferenceEquals(pools.Find(address), pool))
-            return true;
-        var isFound = pool.TryFindFree(family, out address);
+        if (previous.Find(service, family, pool) is { } previousAddress)
+            return previousAddress;
+        if (HasTooManyConflicts(service))
+            return null;
+        var unreserved = clock.Now < restoreEndsAt ? pool.FindLastUnreserved(family) : pool.FindFirstUnreserved(family);
+        var selected = PreferEarlierSharedAddress(service, pool, family, unreserved);
+        return selected is null && canTakeReserved ? pool.FindFree(family, service.Conflicts) : selected;
+    }
+
+    /// <summary>Returns the first address that the Service can share, unless the free address precedes it.</summary>
+    private IpAddress? PreferEarlierSharedAddress(
+        ServiceState service, PoolState pool, IpFamily family, IpAddress? freeAddress)
+    {
         if (service.Request.SharingKey is not { } key)
-            return isFound;
+            return freeAddress;
+        var selected = freeAddress;
         foreach (var shared in addresses.GetSharedAddresses(key))
         {
-            var isAssignable =
-                shared.Family == family && ReferenceEquals(pools.Find(shared), pool) && pool.IsAssignable(shared);
-            if (isAssignable && (!isFound || IsEarlier(pool, shared, address))
-                && addresses.IsAvailableTo(shared, service))
-            {
-                isFound = true;
-                address = shared;
-            }
+            var isAssignable = shared.Family == family && ReferenceEquals(pools.Find(shared), pool)
+                && pool.IsAssignable(shared) && !service.Conflicts.Contains(shared);
+            var isEarlier = isAssignable && (selected is not { } other || IsEarlier(pool, shared, other));
+            if (isEarlier && addresses.IsAvailableTo(shared, service))
+                selected = shared;
         }
 
-        return isFound;
+        return selected;
     }
 
     private static bool IsEarlier(PoolState pool, IpAddress left, IpAddress right)

@@ -23,12 +23,25 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
             return (AllocationReason.NoPools, null);
         if (!request.RequestedAddresses.IsEmpty)
             return ExplainRequestedAddresses(service);
+        if (IsBlockedByConflicts(service))
+        {
+            return (AllocationReason.AddressConflicts,
+                $"Clarion withdrew {string.Join(", ", service.Conflicts)} because another host on the network replied "
+                + "for each address");
+        }
+
         return request.RequestedPool is { } name ? ExplainRequestedPool(request, name) : ExplainAutoAssignment(request);
     }
 
     /// <summary>Describes a mismatch between the requested addresses and the Service's IP families.</summary>
     public static string DescribeFamilyMismatch(ServiceRequest request) =>
         $"The Service requests {Join(request.RequestedAddresses)}, but its ClusterIPs are {Join(request.Families)}";
+
+    /// <summary>Returns whether the Service has reached the conflict limit or would get a withdrawn address.</summary>
+    private bool IsBlockedByConflicts(ServiceState service) => AddressSelector.HasTooManyConflicts(service)
+        || service.Conflicts.Any(address =>
+            pools.Find(address) is { } pool && pool.IsAssignable(address) && !addresses.IsUsed(address)
+            && pools.GetCandidates(service.Request).Contains(pool));
 
     private (AllocationReason Reason, string? Detail) ExplainRequestedAddresses(ServiceState service)
     {
@@ -64,8 +77,12 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
                 : (AllocationReason.AddressNotInPool, $"Requested address {address} is not in any pool");
         }
 
+        if (pools.FindHost(address) is { } owner)
+            return (AllocationReason.AddressOfNetwork, $"Requested address {owner}");
         if (request.RequestedPool is { } name && name != pool.Name)
         {
+            if (ExplainStandby(name) is { } standby)
+                return standby;
             return (AllocationReason.AddressInOtherPool,
                 $"Requested address {address} is in pool \"{pool.Name}\", but the Service requests pool \"{name}\"");
         }
@@ -95,6 +112,8 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
 
     private (AllocationReason Reason, string? Detail) ExplainRequestedPool(ServiceRequest request, PoolName name)
     {
+        if (ExplainStandby(name) is { } standby)
+            return standby;
         if (pools.Find(name) is not { } pool)
         {
             return pools.IsFrozen(name)
@@ -108,6 +127,15 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
             return (AllocationReason.PoolLacksFamily, $"Requested pool \"{name}\" has no {missing} addresses");
         return (AllocationReason.PoolExhausted,
             $"Requested pool \"{name}\" has no free {Join(request.Families)} address{DescribeHostAddresses(pool)}");
+    }
+
+    private (AllocationReason Reason, string? Detail)? ExplainStandby(PoolName name)
+    {
+        if (pools.Configuration.StandbyPools.FirstOrDefault(pool => pool.Name == name) is not { } standby)
+            return null;
+        return (AllocationReason.PoolOnStandby,
+            $"Requested pool \"{name}\" is on standby, because the older pool \"{standby.ActivePool}\" has the same "
+            + "addresses");
     }
 
     private (AllocationReason Reason, string? Detail) ExplainAutoAssignment(ServiceRequest request)

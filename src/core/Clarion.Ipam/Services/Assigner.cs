@@ -1,5 +1,4 @@
 using Clarion.Ipam.Addresses;
-using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Pools;
 using Clarion.Ipam.Reasons;
 using Clarion.Ipam.Waiting;
@@ -10,60 +9,95 @@ namespace Clarion.Ipam.Services;
 /// <summary>
 /// Reconciles the addresses of one Service at a time, and offers released addresses to waiting Services.
 /// </summary>
-internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitIndex waitIndex, Assignments assignments)
+internal sealed class Assigner(
+    PoolTable pools,
+    AddressTable addresses,
+    WaitIndex waitIndex,
+    Assignments assignments,
+    AddressSelector selector,
+    WaitRegistrar registrar,
+    MissingPoolTracker missingPools,
+    OutcomePublisher publisher,
+    EventClock clock,
+    TimeSpan orphanGracePeriod)
 {
     private readonly AssignmentChecker checker = new(pools);
-    private readonly AddressSelector selector = new(pools, addresses);
     private readonly AllocationFailureExplainer explainer = new(pools, addresses);
-    private readonly WaitRegistrar registrar = new(pools, waitIndex);
-
-    /// <summary>Gets or sets the outbox that receives outcomes. The allocator sets it for each event.</summary>
-    public Outbox<AllocationOutcome> Outbox { get; set; } = new();
 
     /// <summary>Gets a cached delegate, to avoid allocating one for each offer.</summary>
     private Func<ServiceState, bool> TryAssignWaitingCallback => field ??= TryAssignWaiting;
 
     /// <summary>
-    /// Reconciles the Service's addresses with its request and the pools. Returns true while the addresses are in their
-    /// grace period.
+    /// Reconciles the Service's addresses with its request and the pools. Returns the time at which the Service must be
+    /// reconciled again, or null if only another event can change the outcome.
     /// </summary>
-    /// <param name="graceDeadline">
-    /// The time at which the grace period ends if this call starts one, because an address is no longer in any pool.
-    /// </param>
-    public bool Reconcile(ServiceState service, Instant now, Instant graceDeadline)
+    public Instant? Reconcile(ServiceState service)
     {
         waitIndex.Remove(service);
+        var state = ReleaseInvalidAddresses(service);
         if (FindIneligibilityReason(service.Request) is { } reason)
         {
+            publisher.Publish(service, reason);
+            return null;
+        }
+
+        if (state == AssignmentState.Orphaned)
+            return PublishOrphan(service);
+        if (state == AssignmentState.None && UpdateWaitForPool(service) is { } waitEnd)
+        {
+            PublishMissingPool(service);
+            return waitEnd;
+        }
+
+        SatisfyRequest(service, state);
+        return null;
+    }
+
+    /// <summary>
+    /// Releases the addresses that the Service may not keep, and returns the state of the remaining ones. The state is
+    /// never <see cref="AssignmentState.Forbidden"/>.
+    /// </summary>
+    public AssignmentState ReleaseInvalidAddresses(ServiceState service)
+    {
+        if (FindIneligibilityReason(service.Request) is not null)
+        {
             assignments.ReleaseAll(service, LossReason.ClaimGone);
-            EmitOutcome(service, reason, null);
-            return false;
+            return AssignmentState.None;
         }
 
         ReleaseUnusableAddresses(service);
         var state = checker.GetState(service, out var pool);
         if (state == AssignmentState.Orphaned)
         {
-            service.GraceDeadline ??= graceDeadline;
-            if (now < service.GraceDeadline)
-            {
-                EmitOutcome(service, AllocationReason.Allocated, null);
-                return true;
-            }
-
+            if (!missingPools.HasSeenPool || clock.Now < UpdateOrphanDeadline(service))
+                return state;
             ReleaseOrphanedAddresses(service);
             state = checker.GetState(service, out pool);
-            if (state is AssignmentState.Orphaned or AssignmentState.None)
-                state = AssignmentState.Forbidden;
         }
 
         service.GraceDeadline = null;
-        if (state == AssignmentState.Forbidden)
+        if (state is AssignmentState.Forbidden or AssignmentState.Orphaned or AssignmentState.None)
+        {
             assignments.ReleaseAll(service, checker.FindLossReason(service) ?? LossReason.PoolClosed);
-        else
-            service.Pool = pool;
-        SatisfyRequest(service, state);
-        return false;
+            return AssignmentState.None;
+        }
+
+        service.Pool = pool;
+        missingPools.OnPoolFound(service, isNewAssignment: false);
+        return state;
+    }
+
+    /// <summary>
+    /// Gives a Service without addresses those that it had before, and no others. A dual-stack Service gets any missing
+    /// address in <see cref="Reconcile"/>, after the other Services have regained theirs.
+    /// </summary>
+    public void RegainPreviousAddresses(ServiceState service)
+    {
+        var isPending = service.Addresses.Count == 0 && service.Request.Error is null
+            && FindIneligibilityReason(service.Request) is null;
+        if (isPending && UpdateWaitForPool(service) is null
+            && selector.TrySelectOnlyPrevious(service, out var selection))
+            Assign(service, selection);
     }
 
     /// <summary>
@@ -92,31 +126,79 @@ internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitInde
             : null;
     }
 
+    /// <summary>
+    /// Returns the time until which the Service keeps addresses that are in no pool. If this allocator has never seen
+    /// their pool, as after a reinstallation, the Service keeps them for as long as it waits for that pool.
+    /// </summary>
+    private Instant UpdateOrphanDeadline(ServiceState service)
+    {
+        var graceDeadline = service.GraceDeadline ??= clock.Now + orphanGracePeriod;
+        var waitEnd = missingPools.UpdateWait(service);
+        return service.NewPoolCountAtAssignment is null && waitEnd > graceDeadline ? waitEnd.Value : graceDeadline;
+    }
+
+    /// <summary>
+    /// Returns the time until which a Service without addresses must not take one from another pool, or null. A Service
+    /// with an explicit request does not need to wait, because it cannot get an address from another pool.
+    /// </summary>
+    private Instant? UpdateWaitForPool(ServiceState service)
+    {
+        var isAutomatic = service.Request is { RequestedAddresses.IsEmpty: true, RequestedPool: null, Error: null };
+        return isAutomatic && pools.All.Count > 0 ? missingPools.UpdateWait(service) : null;
+    }
+
+    private Instant? PublishOrphan(ServiceState service)
+    {
+        if (!missingPools.HasSeenPool)
+        {
+            publisher.Publish(service, AllocationReason.NoPools);
+            return null;
+        }
+
+        var deadline = UpdateOrphanDeadline(service);
+        if (deadline > service.GraceDeadline)
+            PublishMissingPool(service);
+        else
+            publisher.Publish(service, AllocationReason.Allocated);
+        return deadline;
+    }
+
+    private void PublishMissingPool(ServiceState service) => publisher.Publish(
+        service, AllocationReason.PoolMissing,
+        $"The Service is waiting for its previous pool \"{MissingPoolTracker.GetPreviousPool(service)}\", which is "
+            + "missing or invalid");
+
+    private void Assign(ServiceState service, AddressSelection selection)
+    {
+        assignments.Assign(service, selection);
+        missingPools.OnPoolFound(service, isNewAssignment: true);
+    }
+
     private void SatisfyRequest(ServiceState service, AssignmentState state)
     {
         if (service.Request.Error is { } error)
         {
-            EmitOutcome(service, AllocationReason.InvalidRequest, $"{error.Field}: {error.Detail}");
+            publisher.Publish(service, AllocationReason.InvalidRequest, $"{error.Field}: {error.Detail}");
         }
         else if (state == AssignmentState.Extendable)
         {
             if (selector.TrySelectSecondFamily(service, out var extension))
-                assignments.Assign(service, extension);
+                Assign(service, extension);
             CompleteAssignment(service);
         }
         else if (state == AssignmentState.Satisfied)
         {
-            EmitOutcome(service, AllocationReason.Allocated, null);
+            publisher.Publish(service, AllocationReason.Allocated);
         }
         else if (selector.TrySelect(service, out var selection))
         {
-            assignments.Assign(service, selection);
+            Assign(service, selection);
             CompleteAssignment(service);
         }
         else
         {
             registrar.Register(service);
-            EmitFailure(service);
+            PublishFailure(service);
         }
     }
 
@@ -128,7 +210,7 @@ internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitInde
     {
         if (service.Addresses.Count < service.Request.Families.Length)
             registrar.RegisterForSecondFamily(service);
-        EmitOutcome(service, AllocationReason.Allocated, null);
+        publisher.Publish(service, AllocationReason.Allocated);
     }
 
     private bool TryAssignWaiting(ServiceState service)
@@ -140,7 +222,7 @@ internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitInde
         if (isSelected)
         {
             waitIndex.Remove(service);
-            assignments.Assign(service, selection);
+            Assign(service, selection);
             CompleteAssignment(service);
             return true;
         }
@@ -148,15 +230,14 @@ internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitInde
         // The holder of a requested address may have changed, so update the message. A Service that requests no
         // specific address needs no update, because its pools are still full.
         if (!service.Request.RequestedAddresses.IsEmpty)
-            EmitFailure(service);
+            PublishFailure(service);
         return false;
     }
 
     private void OfferFreeAddress(IpAddress address, PoolState pool)
     {
-        var addressWaitKey = WaitKey.FromAddress(address);
         var poolWaitKey = WaitKey.FromPool(pool.Name, address.Family);
-        while (!addresses.IsUsed(address) && waitIndex.Offer(addressWaitKey, poolWaitKey, TryAssignWaitingCallback))
+        while (!addresses.IsUsed(address) && waitIndex.Offer(address, poolWaitKey, TryAssignWaitingCallback))
         {
             // The Service that was served may have taken a different address, so offer this one again.
         }
@@ -169,7 +250,7 @@ internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitInde
     private void OfferUsedAddress(IpAddress address)
     {
         var sharingWaitKey = addresses.GetSharingKey(address) is { } key ? WaitKey.FromSharingKey(key) : WaitKey.None;
-        while (waitIndex.Offer(WaitKey.FromAddress(address), sharingWaitKey, TryAssignWaitingCallback))
+        while (waitIndex.Offer(address, sharingWaitKey, TryAssignWaitingCallback))
         {
             // Several Services may be able to share the address.
         }
@@ -208,23 +289,9 @@ internal sealed class Assigner(PoolTable pools, AddressTable addresses, WaitInde
         }
     }
 
-    private void EmitFailure(ServiceState service)
+    private void PublishFailure(ServiceState service)
     {
         var (reason, detail) = explainer.Explain(service);
-        EmitOutcome(service, reason, detail);
-    }
-
-    /// <summary>Adds the Service's outcome to the outbox if it has changed.</summary>
-    private void EmitOutcome(ServiceState service, AllocationReason reason, string? detail)
-    {
-        var pool = service.Addresses.Count > 0 ? service.Pool : null;
-        var outcome = new AllocationOutcome(service.Name, service.Addresses, pool, reason, detail)
-        {
-            LastLoss = service.LastLoss,
-        };
-        if (outcome == service.Outcome)
-            return;
-        service.Outcome = outcome;
-        Outbox.Add(outcome);
+        publisher.Publish(service, reason, detail);
     }
 }

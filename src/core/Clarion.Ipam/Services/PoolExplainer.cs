@@ -15,11 +15,13 @@ namespace Clarion.Ipam.Services;
 internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
 {
     /// <summary>
-    /// Returns a verdict for each active pool, sorted by name, followed by one for each frozen (invalid) pool.
+    /// Returns a verdict for each active pool, sorted by name, followed by one for each standby or frozen pool.
     /// </summary>
     public IReadOnlyList<PoolVerdict> Explain(ServiceState service) =>
     [
         .. pools.All.OrderBy(pool => pool.Name).Select(pool => Explain(service, pool)),
+        .. pools.Configuration.StandbyPools.Select(pool => new PoolVerdict(
+            pool.Name, PoolReason.OnStandby, $"The pool is on standby until pool \"{pool.ActivePool}\" is deleted")),
         .. pools.Configuration.FrozenPools.Select(pool => new PoolVerdict(
             pool.Name, service.Pool == pool.Name ? PoolReason.Serves : PoolReason.HasMistake, null)),
     ];
@@ -85,7 +87,7 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
     {
         foreach (var address in service.Request.RequestedAddresses)
         {
-            if (pools.Configuration.FindHost(address) is { } host)
+            if (pools.FindHost(address) is { } host)
                 return (PoolReason.RequestedAddressOfHost, $"Requested address {host}");
             if (pool.IsAvoided(address))
                 return (PoolReason.AvoidsRequestedAddress, $"Requested address {address} is excluded by avoidBuggyIPs");

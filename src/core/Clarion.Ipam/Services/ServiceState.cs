@@ -32,6 +32,48 @@ internal sealed class ServiceState(ServiceRequest request) : IComparable<Service
     /// </summary>
     public AddressLoss? LastLoss { get; set; }
 
+    /// <summary>Gets or sets the time at which the Service must be reconciled again, or null.</summary>
+    public Instant? Deadline { get; set; }
+
+    /// <summary>
+    /// Gets or sets the addresses that the Service lost because no pool contained them, until it gets others. Unlike
+    /// the record, they cannot be forged.
+    /// </summary>
+    public AddressPair OrphanedAddresses { get; set; }
+
+    /// <summary>Gets or sets the addresses that were withdrawn because another host uses them.</summary>
+    public ImmutableArray<IpAddress> Conflicts { get; set; } = request.Record.Conflicts;
+
+    /// <summary>
+    /// Gets the Service's record with the current <see cref="Conflicts"/>. The annotation lags behind a withdrawal, so
+    /// it may still list a withdrawn address as assigned.
+    /// </summary>
+    public AddressRecord Record
+    {
+        get
+        {
+            var record = Request.Record with { Conflicts = Conflicts };
+            foreach (var address in Conflicts)
+                record = record.Without(address);
+            return record;
+        }
+    }
+
+    /// <summary>Gets or sets the time at which the Service's previous pool was found missing, or null.</summary>
+    public Instant? PoolMissingSince { get; set; }
+
+    /// <summary>
+    /// Gets or sets the number of new pools that had been created when the Service got its addresses. It is null if
+    /// this allocator has never seen the Service's addresses in a pool. See <see cref="MissingPoolTracker"/>.
+    /// </summary>
+    public int? NewPoolCountAtAssignment { get; set; }
+
+    /// <summary>Gets or sets whether the Service was created without a status while pools already existed.</summary>
+    public bool IsCreatedAfterPools { get; set; }
+
+    /// <summary>Gets the addresses that are reserved because of this Service's request or record.</summary>
+    public List<IpAddress> ReservedAddresses { get; } = new(0);
+
     /// <summary>Gets or sets the outcome that was emitted last.</summary>
     public AllocationOutcome Outcome { get; set; }
 

@@ -8,7 +8,7 @@ namespace Clarion.Ipam.Services;
 /// that could satisfy the request. A registration does not depend on which addresses are free, so it stays valid until
 /// the request or the pool configuration changes.
 /// </summary>
-internal sealed class WaitRegistrar(PoolTable pools, WaitIndex waits)
+internal sealed class WaitRegistrar(PoolTable pools, PreviousAddresses previous, WaitIndex waits)
 {
     public void Register(ServiceState service)
     {
@@ -22,6 +22,16 @@ internal sealed class WaitRegistrar(PoolTable pools, WaitIndex waits)
         foreach (var pool in pools.GetCandidates(request))
         {
             if (pool.MatchesServiceSelectors(request) && pool.FindMissingFamily(request) is null)
+                Register(service, pool);
+        }
+
+        // The Service may also regain an address from a pool that is not a candidate.
+        foreach (var family in request.Families)
+        {
+            var address = service.OrphanedAddresses.TryGet(family, out var orphaned)
+                ? orphaned
+                : service.Record.Find(family);
+            if (address is not null && pools.Find(address.Value) is { } pool && previous.MayUse(service, pool))
                 Register(service, pool);
         }
     }
@@ -41,8 +51,11 @@ internal sealed class WaitRegistrar(PoolTable pools, WaitIndex waits)
         {
             var hasAddressFromPool = service.Addresses.TryGet(family, out var currentAddress)
                 && ReferenceEquals(pools.Find(currentAddress), pool);
-            if (pool.HasFamily(family) && !hasAddressFromPool)
-                waits.Add(service, WaitKey.FromPool(pool.Name, family));
+            if (!pool.HasFamily(family) || hasAddressFromPool)
+                continue;
+            waits.Add(service, WaitKey.FromPool(pool.Name, family));
+            if (service.Record.Find(family) is { } recorded)
+                waits.Add(service, WaitKey.FromRecord(recorded));
         }
     }
 }

@@ -46,50 +46,26 @@ internal sealed class WaitIndex
     }
 
     /// <summary>
-    /// Offers a resource to the Services that wait for either key, oldest first, until one accepts it. Returns whether
-    /// a Service accepted.
+    /// Offers an address to the waiting Services until one accepts it: first to those that request it, then to those
+    /// that have it in their record, and then to the rest. Returns whether a Service accepted.
     /// </summary>
-    /// <param name="first">A key that identifies the resource, such as its address.</param>
-    /// <param name="second">Another key for the same resource, such as its pool or sharing key.</param>
+    /// <param name="otherKey">The key under which the remaining Services wait: a pool or a sharing key.</param>
     /// <param name="tryAccept">
     /// Returns true if the Service accepts the offer. The callback may modify this index only if it returns true.
     /// </param>
-    public bool Offer(WaitKey first, WaitKey second, Func<ServiceState, bool> tryAccept)
-    {
-        if (!byKey.TryGetValue(first, out var firstWaiters))
-            return byKey.TryGetValue(second, out firstWaiters) && OfferAll(firstWaiters, tryAccept);
-        if (!byKey.TryGetValue(second, out var secondWaiters))
-            return OfferAll(firstWaiters, tryAccept);
-        return OfferMerged(firstWaiters, secondWaiters, tryAccept);
-    }
+    public bool Offer(IpAddress address, WaitKey otherKey, Func<ServiceState, bool> tryAccept) =>
+        OfferOldestFirst(WaitKey.FromAddress(address), tryAccept)
+        || OfferOldestFirst(WaitKey.FromRecord(address), tryAccept)
+        || OfferOldestFirst(otherKey, tryAccept);
 
-    private static bool OfferAll(SortedSet<ServiceState> waiting, Func<ServiceState, bool> tryAccept)
+    private bool OfferOldestFirst(WaitKey key, Func<ServiceState, bool> tryAccept)
     {
+        if (!byKey.TryGetValue(key, out var waiting))
+            return false;
         foreach (var service in waiting)
         {
             if (tryAccept(service))
                 return true;
-        }
-
-        return false;
-    }
-
-    private static bool OfferMerged(
-        SortedSet<ServiceState> left, SortedSet<ServiceState> right, Func<ServiceState, bool> tryAccept)
-    {
-        using var leftServices = left.GetEnumerator();
-        using var rightServices = right.GetEnumerator();
-        var hasLeft = leftServices.MoveNext();
-        var hasRight = rightServices.MoveNext();
-        while (hasLeft || hasRight)
-        {
-            var isLeftOlder = hasLeft && (!hasRight || leftServices.Current.CompareTo(rightServices.Current) <= 0);
-            if (tryAccept(isLeftOlder ? leftServices.Current : rightServices.Current))
-                return true;
-            if (isLeftOlder)
-                hasLeft = leftServices.MoveNext();
-            else
-                hasRight = rightServices.MoveNext();
         }
 
         return false;
@@ -99,7 +75,8 @@ internal sealed class WaitIndex
 /// <summary>
 /// Identifies a resource that a Service can wait for: a pool's IP family, a specific address or a sharing key.
 /// </summary>
-internal readonly record struct WaitKey(PoolName Pool, IpFamily Family, IpAddress Address, string? SharingKey)
+internal readonly record struct WaitKey(
+    PoolName Pool, IpFamily Family, IpAddress Address, string? SharingKey, bool IsRecorded = false)
 {
     /// <summary>A key that no Service waits for.</summary>
     public static readonly WaitKey None;
@@ -107,8 +84,11 @@ internal readonly record struct WaitKey(PoolName Pool, IpFamily Family, IpAddres
     /// <summary>Creates a key for any address of an IP family in a pool.</summary>
     public static WaitKey FromPool(PoolName pool, IpFamily family) => new(pool, family, default, null);
 
-    /// <summary>Creates a key for a specific address.</summary>
+    /// <summary>Creates a key for an explicitly requested address.</summary>
     public static WaitKey FromAddress(IpAddress address) => new(default, default, address, null);
+
+    /// <summary>Creates a key for an address in a Service's record.</summary>
+    public static WaitKey FromRecord(IpAddress address) => new(default, default, address, null, IsRecorded: true);
 
     /// <summary>Creates a key for any address that is shared under a sharing key.</summary>
     public static WaitKey FromSharingKey(string sharingKey) => new(default, default, default, sharingKey);

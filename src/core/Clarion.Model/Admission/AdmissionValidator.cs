@@ -58,6 +58,8 @@ public static class AdmissionValidator
             ValidationReason.UnknownReference => false,
             ValidationReason.AddressesInUse =>
                 write.Metadata.Annotations?.GetValueOrDefault(Annotations.AllowShrinking) != "true",
+            // A new pool may duplicate an older one for a rename, but a write must not put another pool on standby.
+            ValidationReason.IdenticalPool => error.Source != write.Source && IsCausedByWrite(write, error, before),
             // The tracker only warns about a duplicate peer. Reject it here, because one of the two peers would be
             // ignored.
             ValidationReason.Duplicate when error.Source.Kind == "BGPPeer" => IsCausedByWrite(write, error, before),

@@ -1,10 +1,10 @@
 namespace Clarion.Model.Hosts;
 
 /// <summary>
-/// The IP address of a node or the API server. If this address were assigned to a Service, the speaker would reply to
-/// ARP requests for the address and make the host unreachable.
+/// The IP address of a node, a gateway or the API server, or one that a subnet reserves. If a host's address were
+/// assigned to a Service, the speaker would reply to ARP requests for the address and make the host unreachable.
 /// </summary>
-/// <param name="Host">The owner as it appears in messages: <c>node "a"</c> or <c>the API server</c>.</param>
+/// <param name="Host">The owner as it appears in messages, such as <c>node "a"</c> or <c>the API server</c>.</param>
 public readonly record struct HostAddress(IpAddress Address, string Host)
 {
     /// <summary>

@@ -69,6 +69,16 @@ public sealed record PoolAllocation
 public sealed record FrozenPool(
     PoolName Name, ImmutableArray<IpRange> Ranges, LabelSet Labels, bool MatchesAnyAddress = false);
 
+/// <summary>
+/// A valid pool that has the same addresses as an older pool, as during a rename. It becomes active when the older pool
+/// is deleted.
+/// </summary>
+/// <param name="ActivePool">The older pool, which applies until then.</param>
+public sealed record StandbyPool(AddressPool Definition, PoolName ActivePool)
+{
+    public PoolName Name => Definition.Name;
+}
+
 /// <summary>The active or frozen pool that an assigned address belongs to.</summary>
 /// <param name="Name">The name that an advertisement's <c>ipAddressPools</c> matches against.</param>
 /// <param name="Labels">The labels that an advertisement's <c>ipAddressPoolSelectors</c> match against.</param>

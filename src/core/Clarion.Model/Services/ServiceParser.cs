@@ -19,6 +19,9 @@ public static class ServiceParser
     /// </summary>
     public const int MaxWeight = 1_000;
 
+    /// <summary>Limits the entries that are read from <c>spec.externalIPs</c>, which has no size limit.</summary>
+    private const int MaxExternalAddresses = 256;
+
     private const string LoadBalancer = "LoadBalancer";
 
     /// <summary>
@@ -42,7 +45,8 @@ public static class ServiceParser
         var isLocal = spec.ExternalTrafficPolicy == nameof(TrafficPolicy.Local);
         var requestedAddresses = ReadRequestedAddresses(service, out var error);
         var weight = ReadWeight(service, out var warning);
-        return new ServiceRequest(new ServiceName(metadata.Namespace ?? "", metadata.Name))
+        var name = new ServiceName(metadata.Namespace ?? "", metadata.Name);
+        return new ServiceRequest(name)
         {
             Uid = metadata.Uid ?? "",
             CreationTimestamp = metadata.CreationTimestamp ?? DateTimeOffset.MaxValue,
@@ -62,6 +66,12 @@ public static class ServiceParser
             Ports = [.. (spec.Ports ?? []).Select(port => new PortKey(ReadProtocol(port.Protocol), port.Port))],
             AssignedAddresses = ReadAssignedAddresses(service),
             RecordedPool = ToPoolName(annotations?.GetValueOrDefault(Annotations.IpAllocatedFromPool)),
+            Record = AddressRecord.Parse(annotations?.GetValueOrDefault(Annotations.AddressRecord), name),
+            HasAllocationCondition =
+                service.Status.Conditions?.Any(condition => condition.Type == ConditionTypes.AddressAllocated) == true,
+            ExternalAddresses = spec.ExternalIPs is { } externalIPs
+                ? IpAddress.ParseDistinct(externalIPs.Take(MaxExternalAddresses))
+                : [],
             Weight = weight,
             Error = error,
             Warning = warning,

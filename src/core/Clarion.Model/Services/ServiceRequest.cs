@@ -54,6 +54,15 @@ public sealed record ServiceRequest(ServiceName Name)
     /// </summary>
     public PoolName? RecordedPool { get; init; }
 
+    /// <summary>Gets the addresses that the Service had last, which it prefers when it needs an address.</summary>
+    public AddressRecord Record { get; init; }
+
+    /// <summary>Gets whether the status has the AddressAllocated condition, which a restored Service lacks.</summary>
+    public bool HasAllocationCondition { get; init; }
+
+    /// <summary>Gets the addresses in <c>spec.externalIPs</c>.</summary>
+    public ImmutableArray<IpAddress> ExternalAddresses { get; init; } = [];
+
     /// <summary>
     /// Gets the Service's weight when addresses are balanced across nodes, from 0 to
     /// <see cref="ServiceParser.MaxWeight"/>.

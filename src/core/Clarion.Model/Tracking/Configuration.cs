@@ -20,6 +20,9 @@ public sealed record Configuration
     /// <summary>Gets the invalid pools that have no usable valid version, sorted by name.</summary>
     public ImmutableArray<FrozenPool> FrozenPools { get; init; } = [];
 
+    /// <summary>Gets the pools that have the same addresses as an older active pool, sorted by name.</summary>
+    public ImmutableArray<StandbyPool> StandbyPools { get; init; } = [];
+
     /// <summary>
     /// Gets the layer 2 advertisements, sorted by name. They include frozen ones
     /// (<see cref="AdvertisementRule.IsFrozen"/>).

@@ -21,6 +21,7 @@ namespace Clarion.Model.Tracking;
 /// An invalid pool or advertisement without a valid version is frozen: existing addresses stay assigned and announced,
 /// but no new addresses are assigned or announced.
 /// </item>
+/// <item>A pool that has the same addresses as an older pool is on standby until the older pool is deleted.</item>
 /// <item>The legacy ConfigMap applies only while no pool, advertisement or BGPPeer exists.</item>
 /// </list>
 /// </remarks>
@@ -69,8 +70,16 @@ public sealed class ConfigurationTracker
     {
         legacy.Reset();
         var selection = new PoolSelection();
+        var standbyPools = new List<StandbyPool>();
         foreach (var pool in pools.OldestFirst)
         {
+            if (pool.Parsed.IsValid && IdenticalPools.FindStandby(pool.Parsed.Value, selection.Admitted) is { } standby)
+            {
+                standbyPools.Add(standby);
+                pool.LastValid = null;
+                continue;
+            }
+
             var source = new ConfigurationSource("IPAddressPool", pool.Current.Metadata.Name);
             pool.LastValid =
                 selection.Admit(pool.Parsed, pool.LastValid, source, "spec.addresses") ?? pool.LastValid;
@@ -82,7 +91,7 @@ public sealed class ConfigurationTracker
             activeRules.Add(rule.UpdateActiveValue(errors) ?? rule.Parsed.Value with { IsFrozen = true });
 
         activeRules.Sort((left, right) => string.CompareOrdinal(left.Name, right.Name));
-        return bgp.ApplyTo(new Configuration()
+        var configuration = bgp.ApplyTo(new Configuration()
         {
             Pools = [.. selection.Admitted.OrderBy(pool => pool.Name)],
             FrozenPools = [.. selection.Frozen.OrderBy(pool => pool.Name)],
@@ -94,6 +103,7 @@ public sealed class ConfigurationTracker
                 .. GetIgnoredLegacyWarnings(),
             ],
         });
+        return IdenticalPools.Apply(configuration, standbyPools);
     }
 
     private ImmutableArray<ValidationError> GetIgnoredLegacyWarnings()

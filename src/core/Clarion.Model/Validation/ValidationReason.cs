@@ -13,6 +13,7 @@ public enum ValidationReason
     MixedFamilies,
     EmptyPool,
     OverlappingAddresses,
+    IdenticalPool,
     Duplicate,
     InvalidSelector,
     OutOfRange,
@@ -94,6 +95,9 @@ public static class ValidationReasons
             "No advertisement selects the pool, so its addresses are assigned but not announced.",
             "Create an L2Advertisement or a BGPAdvertisement that lists the pool. An advertisement that lists no "
             + "pools applies to all pools."),
+        ValidationReason.IdenticalPool => (
+            "The pool has the same addresses as an older pool, which applies until it is deleted.",
+            "Delete the older pool to complete the rename. No Service changes its IP."),
         ValidationReason.HoldsHostAddress => (
             "The pool contains an address of a node or the API server. Assigning it would make that host unreachable.",
             "Remove the address from the pool. Until then, Clarion skips it and assigns the other addresses normally."),

@@ -101,7 +101,9 @@ public static class GatewayService
 
     private static Dictionary<string, string>? BuildAnnotations(Gateway gateway, IReadOnlyList<string> loadBalancerIPs)
     {
+        // The controller owns the address record. If it were copied, the two controllers would overwrite each other.
         var copiedAnnotations = (gateway.Spec.Infrastructure?.Annotations ?? ImmutableDictionary<string, string>.Empty)
+            .Where(entry => entry.Key != Annotations.AddressRecord)
             .OrderBy(entry => entry.Key, StringComparer.Ordinal).ToList();
         var annotations = copiedAnnotations.ToDictionary(
             entry => entry.Key, entry => entry.Value, StringComparer.Ordinal);

@@ -1,0 +1,106 @@
+using Clarion.Ipam.Pools;
+using Clarion.Model.Pools;
+
+namespace Clarion.Ipam.Services;
+
+/// <summary>
+/// Decides how long a Service waits for its previous pool before it accepts an address from another pool. A missing
+/// pool may be about to return, because it is being renamed or Clarion is being reinstalled.
+/// </summary>
+/// <remarks>
+/// A Service waits for <see cref="Allocator.HoldTime"/>. It waits only for the orphan grace period if a pool with new
+/// addresses has been created as a replacement, or if the Service was restored into a cluster that has other pools.
+/// Each added pool restarts the wait, because pools may be restored one at a time.
+/// </remarks>
+internal sealed class MissingPoolTracker(PoolTable pools, EventClock clock, TimeSpan orphanGracePeriod)
+{
+    /// <summary>Limits the memory for deleted pools. A forgotten pool counts as new if it returns.</summary>
+    private const int MaxDeletedPools = 1_000;
+
+    private readonly Queue<AddressPool> deletedPools = [];
+    private ImmutableArray<AddressPool> activePools = [];
+    private Instant lastPoolAddedAt;
+    private Instant lastNewPoolAt;
+    private int newPoolCount;
+
+    /// <summary>Gets whether any configuration so far had a pool, whether valid or not.</summary>
+    public bool HasSeenPool { get; private set; }
+
+    /// <summary>Records the pools that were added and deleted. Call this after the pool table is updated.</summary>
+    public void OnPoolsChanged()
+    {
+        var current = pools.Configuration.Pools;
+        HasSeenPool |= !current.IsEmpty || !pools.Configuration.FrozenPools.IsEmpty;
+        foreach (var pool in activePools.Where(pool => pools.Find(pool.Name) is null))
+            deletedPools.Enqueue(pool);
+        while (deletedPools.Count > MaxDeletedPools)
+            deletedPools.Dequeue();
+        foreach (var pool in current.ExceptBy(activePools.Select(pool => pool.Name), pool => pool.Name))
+        {
+            lastPoolAddedAt = clock.Now;
+            if (deletedPools.Any(deleted => deleted.Contains(pool.Ranges[0].First)))
+                continue;
+            lastNewPoolAt = clock.Now;
+            newPoolCount++;
+        }
+
+        activePools = current;
+    }
+
+    /// <summary>Records that the Service has addresses from an active pool.</summary>
+    /// <param name="isNewAssignment">Whether the Service has only just received the addresses.</param>
+    public void OnPoolFound(ServiceState service, bool isNewAssignment)
+    {
+        service.PoolMissingSince = null;
+        service.IsCreatedAfterPools = false;
+        if (isNewAssignment || service.NewPoolCountAtAssignment is null)
+            service.NewPoolCountAtAssignment = newPoolCount;
+    }
+
+    /// <summary>Returns the end of the Service's wait for its previous pool, or null if it is not waiting.</summary>
+    public Instant? UpdateWait(ServiceState service)
+    {
+        if (!IsPoolMissing(service) || RequestsExistingPool(service))
+        {
+            service.PoolMissingSince = null;
+            return null;
+        }
+
+        var missingSince = service.PoolMissingSince ??= clock.Now;
+        var isReplaced = newPoolCount > service.NewPoolCountAtAssignment
+            && missingSince < lastNewPoolAt + Allocator.HoldTime;
+        var isShort = isReplaced || service.IsCreatedAfterPools || orphanGracePeriod > Allocator.HoldTime;
+        var start = missingSince > lastPoolAddedAt ? missingSince : lastPoolAddedAt;
+        var end = start + (isShort ? orphanGracePeriod : Allocator.HoldTime);
+        return clock.Now < end ? end : null;
+    }
+
+    /// <summary>Returns the pool of the Service's current addresses or, if it has none, of its record.</summary>
+    public static PoolName? GetPreviousPool(ServiceState service) =>
+        service.Addresses.Count > 0 ? service.Pool : service.Record.Pool;
+
+    private bool IsPoolMissing(ServiceState service)
+    {
+        if (GetPreviousPool(service) is not { } name || pools.Find(name) is not null)
+            return false;
+        var hasAddress = false;
+        foreach (var family in service.Request.Families)
+        {
+            var previous = service.Addresses.TryGet(family, out var current) ? current : service.Record.Find(family);
+            if (previous is not { } address)
+                continue;
+            if (pools.Find(address) is not null)
+                return false;
+            hasAddress = true;
+        }
+
+        return hasAddress;
+    }
+
+    private bool RequestsExistingPool(ServiceState service)
+    {
+        var request = service.Request;
+        return (request.RequestedPool is { } name && pools.Find(name) is not null)
+            || (request.RequestedAddresses is [var address, ..] && pools.Find(address) is not null);
+    }
+}

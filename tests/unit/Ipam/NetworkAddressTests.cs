@@ -1,0 +1,214 @@
+using Clarion.Ipam;
+using Clarion.Ipam.Network;
+using Clarion.Ipam.Reasons;
+using Clarion.Model.Pools;
+using Clarion.Model.Services;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Unit.Ipam;
+
+/// <summary>Tests addresses that the network, another host or <c>spec.externalIPs</c> already uses.</summary>
+public sealed class NetworkAddressTests
+{
+    private static readonly AddressPool Pool = Cluster.CreatePool("p", "10.0.0.0-10.0.0.9", "fd00::-fd00::9");
+    private static readonly IpAddress First = IpAddress.ParseOrThrow("10.0.0.0");
+
+    private readonly Cluster cluster = Cluster.Create(Pool);
+
+    [Fact]
+    public void Subnet_and_gateway_addresses_are_not_assigned_by_choice_request_or_record()
+    {
+        cluster.Report("n1", new NodeNetwork
+        {
+            SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0"),
+            Gateways = Cluster.CreateHostAddresses("10.0.0.1"),
+        });
+        Assert.Equal("10.0.0.2", cluster.Put("automatic"));
+        Assert.Equal(
+            "AddressOfNetwork", cluster.Put("explicit", request => request with { RequestedAddresses = [First] }));
+        Assert.Equal(
+            "10.0.0.9",
+            cluster.Put("recorded", request => request with { Record = new AddressRecord(First, null, null) }));
+
+        cluster.Report("n1", NodeNetwork.Unknown);
+        Assert.Equal("10.0.0.0", cluster["explicit"]);
+    }
+
+    [Theory]
+    [InlineData(false, "10.0.0.1")]
+    [InlineData(true, "10.0.0.0")]
+    public void Network_address_chosen_before_the_first_report_is_withdrawn_unless_it_was_announced(
+        bool wasAnnounced, string expected)
+    {
+        cluster.Put("a");
+        cluster.Report("n1", new NodeNetwork { Announced = wasAnnounced ? [new IpRange(First, First)] : [] });
+        cluster.Report("n2", new NodeNetwork { SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0") });
+        Assert.Equal(expected, cluster["a"]);
+    }
+
+    [Fact]
+    public void Gateway_address_is_withdrawn_even_if_it_was_adopted()
+    {
+        cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        Assert.Equal("10.0.0.1", cluster.Put("a", request => request with { AssignedAddresses = [First] }));
+        Assert.Equal(LossReason.AddressOfNetwork, cluster.Outcomes["a"].LastLoss?.Reason);
+    }
+
+    [Fact]
+    public void Single_address_on_a_node_is_not_chosen_but_can_be_requested()
+    {
+        cluster.Report("n1", new NodeNetwork { SingleAddresses = [First] });
+        Assert.Equal("10.0.0.1", cluster.Put("automatic"));
+        Assert.Equal("10.0.0.0", cluster.Put("explicit", request => request with { RequestedAddresses = [First] }));
+    }
+
+    [Fact]
+    public void External_IP_of_any_Service_is_not_assigned_until_it_is_removed()
+    {
+        cluster.Put("internal", request => request with { IsLoadBalancer = false, ExternalAddresses = [First] });
+        cluster.Send(new UnmanagedServiceChanged(new ServiceName("other", "lb"), [])
+        {
+            ExternalAddresses = [IpAddress.ParseOrThrow("10.0.0.1")],
+        });
+        Assert.Equal("10.0.0.2", cluster.Put("automatic"));
+        cluster.Put("explicit", request => request with { RequestedAddresses = [First] });
+        Assert.Equal("10.0.0.0 is in spec.externalIPs of Service shop/internal", cluster.Outcomes["explicit"].Detail);
+
+        cluster.Put("internal", request => request with { ExternalAddresses = [] });
+        Assert.Equal("10.0.0.0", cluster["explicit"]);
+    }
+
+    [Fact]
+    public void External_IP_of_a_tenant_never_takes_an_assigned_address_away()
+    {
+        cluster.Put("victim");
+        cluster.Put("tenant", request => request with { IsLoadBalancer = false, ExternalAddresses = [First] });
+        cluster.Restart(new Random(1));
+        Assert.Equal("10.0.0.0", cluster.Put("victim", request => request with { SharingKey = "changed" }));
+
+        cluster.SetPools();
+        cluster.Advance(TimeSpan.FromHours(1));
+        cluster.SetPools(Pool);
+        Assert.Equal("10.0.0.0", cluster["victim"]);
+    }
+
+    [Fact]
+    public void Service_can_request_its_own_external_IP() => Assert.Equal(
+        "10.0.0.0",
+        cluster.Put("a", request => request with { ExternalAddresses = [First], RequestedAddresses = [First] }));
+
+    [Fact]
+    public void Chosen_address_of_a_foreign_host_is_replaced_and_avoided_for_other_Services()
+    {
+        cluster.Put("a");
+        ReportConflict("10.0.0.0");
+        Assert.Equal("10.0.0.1", cluster["a"]);
+        Assert.Equal(LossReason.UsedByAnotherHost, cluster.Outcomes["a"].LastLoss?.Reason);
+
+        cluster.Report("n1", NodeNetwork.Unknown);
+        cluster.Restart(new Random(1));
+        Assert.Equal("10.0.0.2", cluster.Put("b"));
+    }
+
+    [Fact]
+    public void Conflict_replaces_only_the_affected_family_for_all_Services_that_share_the_address()
+    {
+        foreach (var port in new[] { 80, 81 })
+        {
+            cluster.Put($"s{port}", request => request with
+            {
+                Families = [IpFamily.IPv4, IpFamily.IPv6],
+                FamilyPolicy = FamilyPolicy.RequireDualStack,
+                SharingKey = "k",
+                Ports = [new PortKey(TransportProtocol.Tcp, port)],
+            });
+        }
+
+        ReportConflict("fd00::");
+        Assert.Equal(("10.0.0.0, fd00::1", "10.0.0.0, fd00::1"), (cluster["s80"], cluster["s81"]));
+    }
+
+    [Theory]
+    [InlineData("requested")]
+    [InlineData("requested afterward")]
+    [InlineData("recorded")]
+    [InlineData("adopted")]
+    [InlineData("announced")]
+    [InlineData("aggregated")]
+    public void Conflict_never_moves_an_address_that_clients_may_depend_on(string origin)
+    {
+        if (origin == "requested afterward")
+            cluster.Put("a");
+        cluster.Put("a", request => origin switch
+        {
+            "requested" or "requested afterward" => request with { RequestedAddresses = [First] },
+            "recorded" => request with { Record = new AddressRecord(First, null, null) },
+            "adopted" => request with { AssignedAddresses = [First] },
+            _ => request,
+        });
+        var announced = Cluster.ParseRange(origin == "aggregated" ? "10.0.0.0/24" : "10.0.0.0/32");
+        if (origin is "announced" or "aggregated")
+            cluster.Report("n2", new NodeNetwork { Announced = [announced] });
+        cluster.Report("n2", NodeNetwork.Unknown);
+
+        ReportConflict("10.0.0.0");
+        Assert.Equal("10.0.0.0", cluster["a"]);
+        Assert.Null(cluster.Outcomes["a"].LastLoss);
+    }
+
+    [Fact]
+    public void Brief_conflict_with_a_proxy_ARP_router_moves_nothing()
+    {
+        cluster.Put("a");
+        cluster.Report("n1", new NodeNetwork { Conflicts = [First] });
+        cluster.Advance(TimeSpan.FromSeconds(2));
+        cluster.Report("n1", new NodeNetwork());
+        cluster.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal("10.0.0.0", cluster["a"]);
+    }
+
+    [Fact]
+    public void Service_stays_pending_after_three_conflicts_until_its_record_is_removed()
+    {
+        FailThreeTimes();
+        Assert.StartsWith("Clarion withdrew 10.0.0.0, 10.0.0.1, 10.0.0.2 ", cluster.Outcomes["a"].Detail);
+        cluster.Restart(new Random(1));
+        cluster.Advance(TimeSpan.FromDays(1));
+        Assert.Equal("AddressConflicts", cluster["a"]);
+
+        Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { Record = default }));
+    }
+
+    [Fact]
+    public void Service_gets_an_address_when_the_conflicting_ones_are_removed_from_the_pool()
+    {
+        FailThreeTimes();
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.3-10.0.0.9"));
+        Assert.Equal("10.0.0.3", cluster["a"]);
+    }
+
+    [Fact]
+    public void Service_does_not_return_to_a_conflicting_address_when_the_pool_has_no_other()
+    {
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"));
+        cluster.Put("a");
+        ReportConflict("10.0.0.0");
+        cluster.Restart(new Random(1));
+        Assert.Equal("AddressConflicts", cluster["a"]);
+    }
+
+    private void FailThreeTimes()
+    {
+        cluster.Put("a");
+        for (var i = 0; i < 3; i++)
+            ReportConflict($"10.0.0.{i}");
+        cluster.Report("n1", new NodeNetwork());
+        Assert.Equal("AddressConflicts", cluster["a"]);
+    }
+
+    private void ReportConflict(string address)
+    {
+        cluster.Report("n1", new NodeNetwork { Conflicts = [IpAddress.ParseOrThrow(address)] });
+        cluster.Advance(Allocator.ConflictConfirmationTime);
+    }
+}
