@@ -17,8 +17,12 @@ internal sealed class ObservedCluster
         var runningNodes = Nodes.Where(node => node.Report is not null || node.IsUnobserved);
         State = input.Cluster.WithReadyNodes([.. runningNodes.Select(node => node.Name)], []);
         PeersByName = Configuration.Peers.DistinctBy(peer => peer.Name).ToDictionary(peer => peer.Name);
-        Services =
-            [.. input.Services.Select(service => new ObservedService(service, State)).OrderBy(service => service.Name)];
+        UnobservedNodes = Nodes.RemoveAll(node => !node.IsUnobserved);
+        Sessions =
+            [.. Reporting.SelectMany(entry => entry.Report.Bgp.Sessions, (entry, session) => (entry.Node, session))];
+        ImmutableArray<NodeFacts> nodeFacts = [.. State.Nodes.Values];
+        var services = input.Services.Select(service => new ObservedService(service, State, nodeFacts));
+        Services = [.. services.OrderBy(service => service.Name)];
     }
 
     public HealthInput Input { get; }
@@ -39,6 +43,12 @@ internal sealed class ObservedCluster
     /// <summary>The nodes that have a current report, each with that report, sorted by name.</summary>
     public ImmutableArray<(ObservedNode Node, SpeakerReport Report)> Reporting { get; }
 
+    /// <summary>The nodes on which a speaker may be announcing IPs without a current report.</summary>
+    public ImmutableArray<ObservedNode> UnobservedNodes { get; }
+
+    /// <summary>The BGP sessions in the current reports, sorted by node.</summary>
+    public ImmutableArray<(ObservedNode Node, BgpSessionReport Session)> Sessions { get; }
+
     /// <summary>The managed LoadBalancer Services, sorted by name.</summary>
     public ImmutableArray<ObservedService> Services { get; }
 
@@ -46,11 +56,8 @@ internal sealed class ObservedCluster
     public IEnumerable<AddressFacts> GetAddresses()
     {
         var owners = GetOwners().ToLookup(entry => entry.Address, entry => entry.Owner);
-        var sessions = (
-            from entry in Reporting
-            from session in entry.Report.Bgp.Sessions
-            where session.State == BgpSessionReport.Established
-            select new SessionRoutes(entry.Node, session)).ToList();
+        var sessions = Sessions.Where(entry => entry.Session.State == BgpSessionReport.Established)
+            .Select(entry => new SessionRoutes(entry.Node, entry.Session)).ToList();
         var servicesByAddress =
             from service in Services
             from address in service.Request.AssignedAddresses

@@ -6,7 +6,7 @@ using Clarion.Placement.Cluster;
 namespace Clarion.Health.Facts;
 
 /// <summary>A managed LoadBalancer Service, as the health rules see it.</summary>
-public sealed class ObservedService(ManagedService service, ClusterState cluster)
+public sealed class ObservedService(ManagedService service, ClusterState cluster, ImmutableArray<NodeFacts> nodes)
 {
     public ServiceName Name => service.Request.Name;
 
@@ -18,7 +18,7 @@ public sealed class ObservedService(ManagedService service, ClusterState cluster
     public bool IsLocal => Resource.Spec.ExternalTrafficPolicy == nameof(TrafficPolicy.Local);
 
     /// <summary>The advertisements and nodes that may announce the Service. It requires a Service with an IP.</summary>
-    public ServiceEligibility Eligibility => field ??= new ServiceEligibility(cluster, Name);
+    public ServiceEligibility Eligibility => field ??= new ServiceEligibility(cluster, Name, nodes);
 
     /// <summary>Returns the endpoints that can receive traffic for an IP of the given family, ready or not.</summary>
     public IEnumerable<Endpoint> GetEndpoints(IpFamily family) => service.Slices

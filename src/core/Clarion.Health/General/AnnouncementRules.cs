@@ -82,9 +82,9 @@ internal sealed class AnnouncementRules : HealthRules
             return finding with { Node = owner.Node.Name };
         }
 
-        var eligible = address.Services.SelectMany(service => service.Eligibility.Layer2Nodes).Distinct()
-            .Select(name => cluster.NodesByName[name]).ToList();
-        var unobserved = eligible.Find(node => node.IsUnobserved || node.Report?.Layer2.OmittedAddresses > 0);
+        var eligible = address.Services.SelectMany(service => service.Eligibility.Layer2Nodes).ToList();
+        var unobserved = cluster.Nodes.FirstOrDefault(
+            node => (node.IsUnobserved || node.Report?.Layer2.OmittedAddresses > 0) && eligible.Contains(node.Name));
         if (unobserved is not null)
             return SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
         if (eligible.Count == 0)
@@ -99,9 +99,7 @@ internal sealed class AnnouncementRules : HealthRules
     {
         if (!address.UsesBgp)
             return null;
-        var nodes = cluster.Nodes.Where(node => cluster.Configuration.Peers.Any(
-            peer => ShouldAdvertise(address, node.Name, peer.Name, cluster))).ToList();
-        if (nodes.Count == 0)
+        if (!cluster.Nodes.Any(HasPeer))
         {
             // An IP that is announced on layer 2 needs no peer for its family.
             if (address.Owners.Count > 0 || address.Services.Any(service => service.Eligibility.Layer2Nodes.Any()))
@@ -111,39 +109,48 @@ internal sealed class AnnouncementRules : HealthRules
                 $"No eligible node has a BGPPeer that carries {address.Address.Family} routes for {address.Address}");
         }
 
-        var sessions = (
-            from node in nodes
-            from session in node.Report?.Bgp.Sessions ?? []
-            where ShouldAdvertise(address, node.Name, session.Peer, cluster)
-            select (Node: node, Session: session)).ToList();
-        var unobserved = nodes.Find(node => node.IsUnobserved)
-            ?? sessions.Find(entry => entry.Session.OmittedPrefixes > 0).Node;
+        var unobserved = cluster.UnobservedNodes.FirstOrDefault(HasPeer)
+            ?? FindSession(address, cluster, session => session.OmittedPrefixes > 0).Node;
         return unobserved is null
-            ? DescribeMissingRoute(address, sessions.ConvertAll(entry => entry.Session))
+            ? DescribeMissingRoute(address, cluster)
             : SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
+
+        bool HasPeer(ObservedNode node) =>
+            cluster.Configuration.Peers.Any(peer => ShouldAdvertise(address, node.Name, peer.Name, cluster));
     }
 
-    private static HealthFinding DescribeMissingRoute(AddressFacts address, List<BgpSessionReport> sessions)
+    private static HealthFinding DescribeMissingRoute(AddressFacts address, ObservedCluster cluster)
     {
-        if (sessions.Find(session => session.State == BgpSessionReport.Connecting) is { } connecting)
+        BgpSessionReport? FindInState(string state) =>
+            FindSession(address, cluster, session => session.State == state).Session;
+
+        if (FindInState(BgpSessionReport.Connecting) is { } connecting)
         {
             return HealthReason.RouteNotSent.ToFinding(Impact.Unknown, CauseRank.Session,
                 $"No route for {address.Address} has been sent yet, because the session with BGPPeer "
                 + $"{connecting.Peer} is still connecting");
         }
 
-        if (sessions is [var first, ..] && sessions.TrueForAll(session => session.State == BgpSessionReport.Down))
+        var established = FindInState(BgpSessionReport.Established);
+        if (established is null && FindInState(BgpSessionReport.Down) is { } down)
         {
             return HealthReason.SessionDown.ToFinding(Impact.Down, CauseRank.Session,
-                $"No node has a BGP session to advertise {address.Address} on; the session with BGPPeer {first.Peer} "
-                + $"is down: {first.Error}");
+                $"No node can advertise {address.Address}, because the session with BGPPeer {down.Peer} is down: "
+                + down.Error);
         }
 
-        var warning = sessions.SelectMany(session => session.Problems)
-            .FirstOrDefault(problem => Bgp.BgpRules.PreventsRoutes(problem, address.Address.Family))?.Detail;
+        bool PreventsRoutes(BgpSessionProblem problem) => Bgp.BgpRules.PreventsRoutes(problem, address.Address.Family);
+        var impaired = FindSession(address, cluster, session => session.Problems.Any(PreventsRoutes)).Session;
+        var warning = impaired?.Problems.First(PreventsRoutes).Detail;
         return HealthReason.RouteNotSent.ToFinding(Impact.Down, CauseRank.Announcement,
             $"No node has sent a route for {address.Address} to a BGP peer{(warning is null ? "" : $": {warning}")}");
     }
+
+    /// <summary>Returns the first matching session that should carry the IP, or a pair of nulls.</summary>
+    private static (ObservedNode? Node, BgpSessionReport? Session) FindSession(
+        AddressFacts address, ObservedCluster cluster, Func<BgpSessionReport, bool> matches) =>
+        cluster.Sessions.FirstOrDefault(
+            entry => matches(entry.Session) && ShouldAdvertise(address, entry.Node.Name, entry.Session.Peer, cluster));
 
     /// <summary>Returns whether the configuration makes a node advertise the IP to a peer.</summary>
     internal static bool ShouldAdvertise(AddressFacts address, NodeName node, string peerName, ObservedCluster cluster)

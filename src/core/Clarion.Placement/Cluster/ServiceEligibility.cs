@@ -18,7 +18,8 @@ public sealed class ServiceEligibility
     private readonly Lazy<GroupEligibility> layer2;
 
     /// <param name="name">A Service that is in the snapshot.</param>
-    public ServiceEligibility(ClusterState cluster, ServiceName name)
+    /// <param name="nodes">All nodes of the snapshot, so that thousands of Services can share one array.</param>
+    public ServiceEligibility(ClusterState cluster, ServiceName name, ImmutableArray<NodeFacts> nodes)
     {
         this.cluster = cluster;
         this.name = name;
@@ -27,7 +28,7 @@ public sealed class ServiceEligibility
         Layer2Rules = cluster.L2Rules.GetRules(service, pool);
         BgpRules = cluster.BgpRules.GetRules(service, pool);
         bgp = new(() => BgpEligibility.Compute(cluster, service, out _));
-        layer2 = new(() => GroupEligibility.Compute(cluster, cluster.GetGroup(name), [.. cluster.Nodes.Values]));
+        layer2 = new(() => GroupEligibility.Compute(cluster, cluster.GetGroup(name), nodes));
     }
 
     /// <summary>The L2Advertisements that select the Service and its pool.</summary>
