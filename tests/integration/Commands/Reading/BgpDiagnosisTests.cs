@@ -20,6 +20,10 @@ public sealed class BgpDiagnosisTests
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Add(Peer).SetReport("n1", "bgp", $"{{sessions: [{{peer: tor, {session}}}]}}");
+        api.Add("""
+            {kind: BGPAdvertisement, metadata: {name: fabric, namespace: metallb-system},
+             spec: {serviceSelectors: [{matchLabels: {routed: "true"}}]}}
+            """);
         foreach (var command in new[] { "warnings", "status" })
         {
             var run = await RecordedCli.RunAsync(api, $"{command} -o json");

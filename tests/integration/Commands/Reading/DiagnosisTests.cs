@@ -121,7 +121,9 @@ public sealed class DiagnosisTests
                  metadata: {name: fabric, namespace: metallb-system, annotations: {clarion-lb.dev/med: "77"}}}
                 """);
         api.SetReport("n1", "layer2", "{}");
-        Assert.Equal(["NoPeer Service/shop/web"], await GetWarningsAsync(api));
+        Assert.Equal(
+            ["NoPeer Service/shop/web", "BgpSettingWithoutEffect BGPAdvertisement/fabric"],
+            await GetWarningsAsync(api));
 
         api.Add("""
             {kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},

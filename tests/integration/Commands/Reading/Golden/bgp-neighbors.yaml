@@ -13,6 +13,8 @@ neighbors:
     address: 10.0.0.11
     asn: 64500
     routerId: 10.0.0.11
+  nextHops:
+    IPv4: 10.0.0.11
   timers:
     holdTimeSeconds: 90
     keepaliveTimeSeconds: 30
@@ -54,6 +56,7 @@ neighbors:
     address: null
     asn: 64500
     routerId: 10.0.0.11
+  nextHops: null
   timers: null
   capabilities: []
   restartTimeSeconds: null

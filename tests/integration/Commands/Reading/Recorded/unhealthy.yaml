@@ -175,6 +175,7 @@ items:
     since: "2025-12-31T21:00:00Z"
     local: {address: 10.0.0.11, asn: 64500, routerId: 10.0.0.11}
     remote: {address: 10.0.0.1, asn: 64501, routerId: 10.0.0.1}
+    nextHops: {IPv4: 10.0.0.11}
     holdTimeSeconds: 90
     keepaliveTimeSeconds: 30
     families: [IPv4, IPv6]
