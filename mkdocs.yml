@@ -143,6 +143,7 @@ nav:
       - Reasons: reference/reasons.md
   - Operations:
       - Troubleshooting: operations/troubleshooting.md
+      - Testing load balancer IPs: operations/check.md
       - Using the CLI: operations/cli.md
       - Dashboard: operations/dashboard.md
       - Monitoring: operations/monitoring.md

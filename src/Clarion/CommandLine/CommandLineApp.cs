@@ -1,5 +1,6 @@
 using Clarion.Commands;
 using Clarion.Commands.Bgp;
+using Clarion.Commands.Check;
 using Clarion.Commands.Dashboard;
 using Clarion.Commands.Diag;
 using Clarion.Commands.Explain;
@@ -65,6 +66,7 @@ internal static class CommandLineApp
             NodesCommand.Create(invocation),
             WarningsCommand.Create(invocation),
             ExplainCommand.Create(invocation),
+            CheckCommand.Create(invocation),
             Layer2Command.Create(invocation),
             BgpCommand.Create(invocation),
             GatewayCommand.Create(invocation));

@@ -11,6 +11,7 @@ internal static class ManualPage
         ("1", "The command found a problem, or Clarion is not installed in the cluster."),
         ("2", "The command line is invalid. Nothing was done."),
         ("3", "The API server was unreachable or denied access."),
+        ("4", "The check command found no failure, but could not verify that clients can connect."),
         ("130", "The command was interrupted before it produced output. With --watch, an interrupt exits with 0."),
     ];
 

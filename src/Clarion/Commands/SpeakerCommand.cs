@@ -185,7 +185,8 @@ internal sealed class SpeakerCommand : ComponentCommand
         // Serve the status API for the CLI. It is disabled if --host is not set.
         var authorizer = new ViewerAuthorizer(client, parsed.GetRequiredValue(Namespace), TimeProvider.System);
         var statusServer = ViewServer.Create(
-            address, parsed.GetValue(HealthProbePort), authorizer, speaker.Views, loggers.CreateLogger("Clarion"));
+            address, parsed.GetValue(HealthProbePort), authorizer, speaker.Views, speaker.Handlers,
+            loggers.CreateLogger("Clarion"));
         if (statusServer is not null)
             speaker.AddLoop("views", statusServer.RunAsync);
         return new HostedComponent(

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
@@ -8,6 +9,9 @@ namespace Clarion.Inspection;
 /// <summary>Wraps the pod of a Clarion component and exposes the properties that the CLI displays.</summary>
 internal sealed record ComponentPod(Pod Object)
 {
+    /// <summary>The default port of the speakers' health and status endpoints.</summary>
+    private const int DefaultStatusPort = 17472;
+
     public string Name => Object.Metadata.Name;
 
     /// <summary>The name of the node, or null if the pod has not been scheduled.</summary>
@@ -17,6 +21,12 @@ internal sealed record ComponentPod(Pod Object)
     public string? Component => Object.Metadata.Labels?.GetValueOrDefault(Labels.Component);
 
     public bool IsSpeaker => Component == "speaker";
+
+    /// <summary>The port on which a speaker serves its status and probe endpoints.</summary>
+    public int StatusPort => int.TryParse(
+        ComponentContainer.GetOption(Object, "--health-probe-port"), CultureInfo.InvariantCulture, out var port)
+        ? port
+        : DefaultStatusPort;
 
     public bool IsReady => ReadyCondition?.Status == ConditionTypes.True;
 

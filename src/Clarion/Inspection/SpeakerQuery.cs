@@ -1,8 +1,6 @@
-using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Api.Views;
 using Clarion.Hosting.Http;
-using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Inspection;
@@ -13,9 +11,6 @@ namespace Clarion.Inspection;
 internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type)
     where TView : SpeakerView
 {
-    /// <summary>The default port of the speakers' health and status endpoints.</summary>
-    private const int DefaultPort = 17472;
-
     /// <summary>The timeout per request, so that an unreachable node does not hold up the command.</summary>
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
 
@@ -45,18 +40,12 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
     {
         var headers = new Dictionary<string, string> { [ViewerAuthorizer.TokenHeader] = token };
         var result = await client.GetFromPodAsync(
-            (pod.Object.Metadata.Key, GetPort(pod)), Path, headers, Type, QueryTimeout,
+            (pod.Object.Metadata.Key, pod.StatusPort), Path, headers, Type, QueryTimeout,
             cancellationToken);
         // Trust the API server's record of the pod's node rather than the name in the response.
         return result.TryGet(out var view, out var error)
             ? (pod, view with { Node = pod.Node! }, null) : (pod, null, error);
     }
-
-    private static int GetPort(ComponentPod pod) =>
-        int.TryParse(
-            ComponentContainer.GetOption(pod.Object, "--health-probe-port"), CultureInfo.InvariantCulture, out var port)
-            ? port
-            : DefaultPort;
 
     /// <summary>
     /// Describes the failed queries. A permission error affects all speakers, so it is reported once.

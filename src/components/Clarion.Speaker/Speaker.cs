@@ -1,15 +1,20 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
+using Clarion.Checks.Probes;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
 using Clarion.Inputs;
 using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
+using Clarion.Linux.Links;
+using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Observers;
+using Clarion.Speaker.Probing;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker;
@@ -31,6 +36,7 @@ public sealed class Speaker : IDisposable
     private readonly ConfigurationView configurations;
     private readonly ShutdownHandover handover;
     private readonly ApiServerProbe apiServerProbe;
+    private readonly ProbeEndpoint probes;
     private readonly List<HostedLoop> loops = [];
     private SpeakerLoop? planningLoop;
     private PlacementInput.HealthUpdated? health;
@@ -55,6 +61,12 @@ public sealed class Speaker : IDisposable
         handover = new ShutdownHandover(gossip, options, time, logger);
         apiServerProbe = new ApiServerProbe(gossip, client, options.Node, time);
         AddLoop("API server probe", apiServerProbe.RunAsync);
+        probes = new ProbeEndpoint(
+            () => informers.Services.Store.Objects.Where(service => service.Spec.Type == "LoadBalancer"
+                && ServiceParser.IsManaged(service, options.LoadBalancerClass)),
+            () => Configuration?.Peers.Select(peer => peer.Address) ?? [],
+            () => Links?.Current,
+            time);
         configurations = new ConfigurationView(
             informers.Configuration, () => Volatile.Read(ref planningLoop)?.Signal());
         foreach (var informer in informers.All)
@@ -87,6 +99,9 @@ public sealed class Speaker : IDisposable
 
     /// <summary>Called when the membership changes. It must not block. Set it before <see cref="RunAsync"/>.</summary>
     internal Action? OnMembershipChanged { get; set; }
+
+    /// <summary>Provides the interfaces from which probes are sent. It is null on a simulated network.</summary>
+    internal LinkMonitor? Links { get; set; }
 
     /// <summary>The meter for the speaker's metrics.</summary>
     public Meter Meter { get; } = new("Clarion.Speaker");
@@ -132,6 +147,10 @@ public sealed class Speaker : IDisposable
             Peers = PeerViewBuilder.Build(gossip),
         }));
 
+    /// <summary>The handlers of the other authenticated endpoints, by HTTP path. They are thread-safe.</summary>
+    public IReadOnlyDictionary<string, RequestDelegate> Handlers =>
+        new Dictionary<string, RequestDelegate> { [ProbeRequest.Path] = probes.HandleAsync };
+
     private IEnumerable<Measurement<long>> AnnouncedMeasurements =>
         from protocol in protocols
         from announced in protocol.Announced
@@ -171,6 +190,7 @@ public sealed class Speaker : IDisposable
     public void Dispose()
     {
         Meter.Dispose();
+        probes.Dispose();
         configurations.Dispose();
         foreach (var consumer in planConsumers)
             consumer.Dispose();

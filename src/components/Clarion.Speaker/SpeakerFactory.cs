@@ -54,6 +54,7 @@ public static class SpeakerFactory
                 GetLinks = () => linkMonitor.Current,
             },
             linkMonitor);
+        speaker.Links = linkMonitor;
         speaker.AddLoop(new Hosting.Loops.HostedLoop("links", linkMonitor.RunAsync) { StopsLast = true });
         speaker.AddLoop("withdrawn addresses", addressReader!.RunAsync);
         return speaker;

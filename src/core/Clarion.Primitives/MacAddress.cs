@@ -24,6 +24,17 @@ public readonly record struct MacAddress(ulong Value)
         return new MacAddress(value);
     }
 
+    /// <summary>Parses six colon-separated pairs of hexadecimal digits.</summary>
+    public static bool TryParse(string? text, out MacAddress address)
+    {
+        address = default;
+        var octets = text?.Split(':') ?? [];
+        if (octets.Length != ByteCount || !octets.All(octet => octet.Length == 2 && octet.All(char.IsAsciiHexDigit)))
+            return false;
+        address = FromBytes(Convert.FromHexString(string.Concat(octets)));
+        return true;
+    }
+
     /// <summary>Writes six bytes in network byte order.</summary>
     public void WriteBytes(Span<byte> destination)
     {

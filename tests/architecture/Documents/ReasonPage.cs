@@ -1,4 +1,5 @@
 using System.Text;
+using Clarion.Checks.Evaluation;
 using Clarion.Flows.Planning;
 using Clarion.Health.Addresses;
 using Clarion.Health.Bgp;
@@ -88,6 +89,9 @@ internal static class ReasonPage
             problems that the controller and the speakers report.
             """, FindingReasons.Catalog);
         AppendHealthSections(page);
+        AppendSection(page, "Path checks", """
+            These reasons explain why a step of [`clarion check`](../operations/check.md) did not pass.
+            """, CheckReasons.Catalog);
         return page.ToString();
     }
 

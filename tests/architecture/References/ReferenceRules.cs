@@ -15,6 +15,8 @@ internal static class ReferenceRules
         ["Clarion.Ipam"] = ["Clarion.Primitives", "Clarion.Model"],
         ["Clarion.Placement"] = ["Clarion.Primitives", "Clarion.Membership", "Clarion.Model"],
         ["Clarion.Membership"] = ["Clarion.Primitives"],
+        ["Clarion.Checks"] =
+            ["Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Neighbors", "Clarion.Health"],
         ["Clarion.Bgp"] = ["Clarion.Primitives"],
         ["Clarion.Bfd"] = ["Clarion.Primitives"],
         ["Clarion.Flows"] = ["Clarion.Primitives"],

@@ -12,12 +12,14 @@ namespace Clarion.Hosting.Http;
 /// </summary>
 /// <param name="port">The health port, from 1 to 65535.</param>
 /// <param name="views">The functions that create the responses, by request path.</param>
+/// <param name="handlers">The handlers of further paths, such as the probe endpoint, or null for none.</param>
 public sealed class ViewServer(
     IPAddress address,
     int port,
     ViewerAuthorizer authorizer,
     IReadOnlyDictionary<string, Func<SpeakerView>> views,
-    ILogger logger)
+    ILogger logger,
+    IReadOnlyDictionary<string, RequestDelegate>? handlers = null)
 {
     /// <summary>
     /// Creates a server. Returns null if no address is configured or the address is invalid. An invalid address is
@@ -29,23 +31,29 @@ public sealed class ViewServer(
         int port,
         ViewerAuthorizer authorizer,
         IReadOnlyDictionary<string, Func<SpeakerView>> views,
+        IReadOnlyDictionary<string, RequestDelegate> handlers,
         ILogger logger)
     {
         if (string.IsNullOrEmpty(host))
             return null;
         if (IPAddress.TryParse(host, out var address))
-            return new ViewServer(address, port, authorizer, views, logger);
+            return new ViewServer(address, port, authorizer, views, logger, handlers);
         Log.ViewListenFailed(logger, host, port, "it is not an IP address");
         return null;
     }
 
     /// <summary>Serves requests until canceled. Retries if the port cannot be bound.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => new AuthenticatedServer(
-        authorizer,
-        views.ToDictionary(
-            view => view.Key, view => (RequestDelegate)(context => WriteViewAsync(context, view.Value()))),
-        options => options.Listen(address, port),
-        error => Log.ViewListenFailed(logger, address.ToString(), port, error)).RunAsync(cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken)
+    {
+        var allHandlers = handlers?.ToDictionary() ?? [];
+        foreach (var (path, createView) in views)
+            allHandlers[path] = context => WriteViewAsync(context, createView());
+        return new AuthenticatedServer(
+            authorizer,
+            allHandlers,
+            options => options.Listen(address, port),
+            error => Log.ViewListenFailed(logger, address.ToString(), port, error)).RunAsync(cancellationToken);
+    }
 
     private static Task WriteViewAsync(HttpContext context, SpeakerView view)
     {

@@ -152,6 +152,7 @@ public sealed class PacketFilter
 internal readonly record struct BpfInstruction(ushort Code, byte JumpTrue, byte JumpFalse, uint Operand)
 {
     private const ushort LoadByte = 0x30; // BPF_LD | BPF_B | BPF_ABS
+    private const ushort LoadHalfWord = 0x28; // BPF_LD | BPF_H | BPF_ABS
     private const ushort LoadWord = 0x20; // BPF_LD | BPF_W | BPF_ABS
     private const ushort Jump = 0x05; // BPF_JMP | BPF_JA
     private const ushort JumpIfEqual = 0x15; // BPF_JMP | BPF_JEQ | BPF_K
@@ -163,6 +164,9 @@ internal readonly record struct BpfInstruction(ushort Code, byte JumpTrue, byte 
     /// Loads the 32-bit word at a frame offset into the accumulator. If the frame is too short, it is dropped.
     /// </summary>
     public static BpfInstruction LoadWordAt(uint offset) => new(LoadWord, 0, 0, offset);
+
+    /// <summary>Loads the 16-bit value at a frame offset into the accumulator.</summary>
+    public static BpfInstruction LoadHalfWordAt(uint offset) => new(LoadHalfWord, 0, 0, offset);
 
     /// <summary>Loads the byte at a frame offset, or ancillary data about the frame, into the accumulator.</summary>
     public static BpfInstruction LoadByteAt(uint offset) => new(LoadByte, 0, 0, offset);

@@ -33,11 +33,22 @@ public sealed unsafe class PacketSocket : KernelSocket
 
     /// <summary>Opens a socket. The filter is attached before the socket receives any frame.</summary>
     public static bool TryOpen(
-        InterfaceIndex index, PacketFilter filter, out PacketSocket? socket, out LinuxFailure failure)
+        InterfaceIndex index, PacketFilter filter, out PacketSocket? socket, out LinuxFailure failure) =>
+        TryOpen(LibC.SOCK_RAW, index, filter, out socket, out failure);
+
+    /// <summary>
+    /// Opens a socket that only receives, on all interfaces. The kernel removes the link-layer header, so the filter
+    /// and the received packets start at the network header, whatever the type of the interface.
+    /// </summary>
+    public static bool TryOpenOnAllInterfaces(PacketFilter filter, out PacketSocket? socket, out LinuxFailure failure)
+        => TryOpen(LibC.SOCK_DGRAM, new InterfaceIndex(0), filter, out socket, out failure);
+
+    private static bool TryOpen(
+        int type, InterfaceIndex index, PacketFilter filter, out PacketSocket? socket, out LinuxFailure failure)
     {
         // With protocol 0, the socket receives nothing until bind sets the protocol, so no frame arrives before the
         // filter is attached.
-        var handle = LibC.Socket(LibC.AF_PACKET, LibC.SOCK_RAW | LibC.SOCK_NONBLOCK | LibC.SOCK_CLOEXEC, 0);
+        var handle = LibC.Socket(LibC.AF_PACKET, type | LibC.SOCK_NONBLOCK | LibC.SOCK_CLOEXEC, 0);
         socket = null;
         failure = default;
         if (handle.IsInvalid)

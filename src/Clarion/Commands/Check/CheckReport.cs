@@ -1,0 +1,153 @@
+using System.Text.Json.Nodes;
+using Clarion.Checks.Evaluation;
+using Clarion.Health;
+
+namespace Clarion.Commands.Check;
+
+/// <summary>Builds the output and the exit code of <c>clarion check</c>.</summary>
+internal static class CheckReport
+{
+    private static readonly Column[] LineColumns =
+        [new Column("", "step"), new Column("", "status"), new Column("", "message")];
+
+    private static readonly Column[] ResultColumns =
+    [
+        new Column("", "service"), new Column("", "ip"), new Column("", "result"), new Column("", "summary"),
+        new Column("", "verdict"), new Column("", "steps"), new Column("", "findings"),
+    ];
+
+    /// <param name="gaps">A sentence for each part that was not verified, in addition to the skipped steps.</param>
+    public static CommandOutcome Create(DryRun dryRun, IReadOnlyList<CheckedSubject> subjects, IEnumerable<string> gaps)
+    {
+        var outcome = subjects.Max(subject => subject.Result.Outcome);
+        var counts = subjects.CountBy(subject => subject.Result.Outcome).OrderByDescending(count => count.Key)
+            .Select(count => $"{count.Value} {GetLabel(count.Key).Text}");
+        var document = new Document(
+        [
+            .. subjects.Select(subject => CreateLines(dryRun.Snapshot, subject)),
+            new TableSection("checks", ResultColumns, [.. subjects.Select(CreateRecord)])
+            {
+                IsMachineReadableOnly = true,
+            },
+            dryRun.CreateNotCheckedSection(gaps.Distinct().Except(dryRun.Snapshot.ReadErrors)),
+            new FactsSection("summary",
+            [
+                new Fact("Result", "result", GetLabel(outcome) with { Text = string.Join(", ", counts) }),
+            ])
+            {
+                IsMachineReadableOnly = subjects.Count == 1,
+            },
+        ]);
+        var exitCode = outcome switch
+        {
+            CheckOutcome.Passed => ExitCode.Success,
+            CheckOutcome.Inconclusive => ExitCode.Inconclusive,
+            _ => ExitCode.ProblemFound,
+        };
+        return new CommandOutcome(document, ErrorMessage: null, exitCode);
+    }
+
+    /// <summary>Creates the human-readable block of a subject: its steps, its verdict and its result.</summary>
+    private static TableSection CreateLines(ClusterSnapshot snapshot, CheckedSubject subject)
+    {
+        var rows = new List<Cell[]>();
+        var explainedReasons = new HashSet<CheckReason>();
+        foreach (var step in subject.Result.Steps)
+        {
+            var text = step.Message;
+            if (step.Reason is { } reason && explainedReasons.Add(reason))
+                text += $" {CheckReasons.Catalog[reason].Remedy}";
+            rows.Add([GetName(step.Step), GetLabel(step.Status), text]);
+        }
+
+        if (subject.Verdict is { } verdict)
+        {
+            var count = subject.Findings.Count;
+            var text = count == 0 ? "No findings." : $"{Cell.FormatCount(count, "finding")}:";
+            rows.Add(["Verdict", GetLabel(verdict), text]);
+        }
+
+        foreach (var finding in subject.Findings)
+        {
+            var fix = snapshot.WithNamespace(finding.Reason with { Remedy = finding.Fix }).Remedy;
+            rows.Add(["Finding", GetLabel(finding.Impact), (finding with { Fix = fix }).Text]);
+        }
+
+        rows.Add(["Result", GetLabel(subject.Result.Outcome), subject.Result.Summary]);
+        return new TableSection(subject.Title, LineColumns, rows) { Title = subject.Title, IsHumanReadableOnly = true };
+    }
+
+    private static Cell[] CreateRecord(CheckedSubject subject) =>
+    [
+        subject.Service?.ToString(),
+        subject.Address?.ToString(),
+        GetLabel(subject.Result.Outcome),
+        subject.Result.Summary,
+        subject.Verdict?.ToString(),
+        new Cell("", new JsonArray([.. subject.Result.Steps.Select(ToJson)])),
+        new Cell("", new JsonArray([.. subject.Findings.Select(ToJson)])),
+    ];
+
+    private static JsonObject ToJson(StepResult step)
+    {
+        var reason = step.Reason is { } code ? CheckReasons.Catalog[code] : null;
+        return new JsonObject
+        {
+            ["step"] = step.Step <= CheckStep.Client ? (int)step.Step : null,
+            ["name"] = step.Step.ToString(),
+            ["status"] = GetLabel(step.Status).Text,
+            ["code"] = reason?.Code,
+            ["message"] = step.Message,
+            ["remedy"] = reason?.Remedy,
+        };
+    }
+
+    private static JsonObject ToJson(HealthFinding finding) => new()
+    {
+        ["impact"] = finding.Impact.ToString(),
+        ["code"] = finding.Reason.Code,
+        ["message"] = finding.Message,
+        ["remedy"] = finding.Fix,
+        ["docs"] = finding.Reason.Anchor,
+    };
+
+    private static string GetName(CheckStep step) => step switch
+    {
+        CheckStep.Service => "1 Service",
+        CheckStep.Neighbor => "2 ARP/NDP",
+        CheckStep.Layer2Tcp => "3 Layer 2",
+        CheckStep.BgpTcp => "4 BGP",
+        CheckStep.Client => "5 Client",
+        CheckStep.NodePorts => "Ports",
+        _ => "Settings",
+    };
+
+    private static Cell GetLabel(StepStatus status) => status switch
+    {
+        StepStatus.Passed => CreateLabel("passed", Tone.Good),
+        StepStatus.Failed => CreateLabel("failed", Tone.Bad),
+        StepStatus.Inconclusive => CreateLabel("inconclusive", Tone.Warning),
+        StepStatus.Notice => CreateLabel("notice", Tone.Warning),
+        StepStatus.Overridden => CreateLabel("overridden", Tone.Faint),
+        _ => CreateLabel("skipped", Tone.Faint),
+    };
+
+    private static Cell GetLabel(CheckOutcome outcome) => GetLabel(outcome switch
+    {
+        CheckOutcome.Passed => StepStatus.Passed,
+        CheckOutcome.Inconclusive => StepStatus.Inconclusive,
+        _ => StepStatus.Failed,
+    });
+
+    private static Cell GetLabel(HealthState state) => CreateLabel(state.ToString(), state switch
+    {
+        HealthState.Healthy => Tone.Good,
+        HealthState.Down => Tone.Bad,
+        _ => Tone.Warning,
+    });
+
+    private static Cell GetLabel(Impact impact) =>
+        CreateLabel(impact.ToString(), impact == Impact.Down ? Tone.Bad : Tone.Warning);
+
+    private static Cell CreateLabel(string text, Tone tone) => ((Cell)text).WithTone(tone);
+}

@@ -1,0 +1,114 @@
+namespace Clarion.Checks.Evaluation;
+
+/// <summary>The reason why a step of <c>clarion check</c> did not pass.</summary>
+public enum CheckReason
+{
+    NothingToProbe,
+    ProbeUnavailable,
+    NeighborNoReply,
+    NeighborForeignHost,
+    NeighborProxyArp,
+    NeighborOtherNode,
+    SynNoReply,
+    SynNoReplyFromRouter,
+    SynPartialLoss,
+    SynReturnsToSender,
+    SynRefused,
+    SynRejected,
+    SynNotTranslated,
+    SynNotRouted,
+    SynReplyNotTranslated,
+    ClientCannotConnect,
+    ClientHasNoRoute,
+    ClientInsideCluster,
+    ClientNotInSourceRanges,
+}
+
+/// <summary>The descriptions and fixes for <see cref="CheckReason"/>.</summary>
+public static class CheckReasons
+{
+    private const string RunOnClient = "Run the command on a client outside the cluster.";
+
+    public static ReasonCatalog<CheckReason> Catalog { get; } = new(reason =>
+        DescribeNeighborReason(reason) ?? DescribeSynReason(reason) ?? DescribeOtherReason(reason));
+
+    private static (string, string)? DescribeNeighborReason(CheckReason reason) => reason switch
+    {
+        CheckReason.NeighborNoReply => (
+            "No host replied to an ARP request or neighbor solicitation for the IP.",
+            "Verify that the owner replies on an interface in the clients' VLAN, and that the switch does not filter "
+            + "ARP or NDP."),
+        CheckReason.NeighborForeignHost => (
+            "A host outside the cluster replies for the IP.",
+            "Remove the IP from that host, or remove it from the pool."),
+        CheckReason.NeighborProxyArp => (
+            "A router replies for the IP, which indicates proxy ARP or proxy NDP.",
+            "Disable proxy ARP or proxy NDP on that router's interface."),
+        CheckReason.NeighborOtherNode => (
+            "A node other than the owner replies for the IP.",
+            "Remove the IP from that node's interfaces, or set strictARP if kube-proxy runs in IPVS mode."),
+        _ => null,
+    };
+
+    private static (string, string)? DescribeSynReason(CheckReason reason) => reason switch
+    {
+        CheckReason.SynNoReply => (
+            "An announcing node did not reply to any TCP SYN.",
+            "Verify that the node forwards the traffic: check its firewall's forward chain, IP forwarding, rp_filter, "
+            + "kube-proxy and the NetworkPolicies of the pods."),
+        CheckReason.SynNoReplyFromRouter => (
+            "No TCP SYN that was sent through the router got a reply.",
+            "Verify that the router has a route to the IP with a reachable next hop, and that its firewall allows the "
+            + "traffic."),
+        CheckReason.SynPartialLoss => (
+            "Only some of the TCP SYNs got a reply, so one endpoint or one ECMP path is broken.",
+            "Verify that each endpoint is reachable from each announcing node."),
+        CheckReason.SynReturnsToSender => (
+            "TCP SYNs got no reply, but the probing node runs an endpoint and drops SYNs that return to it without "
+            + "masquerading.",
+            RunOnClient),
+        CheckReason.SynRefused => (
+            "A TCP connection to a Service port was refused with a RST.",
+            "Verify that every pod listens on the Service's targetPort, on all of its addresses."),
+        CheckReason.SynRejected => (
+            "A TCP SYN was rejected with an ICMP error, by a firewall or by kube-proxy for a port without endpoints.",
+            "Allow the traffic in the firewall of the host that sent the error, or correct the Service's targetPort."),
+        CheckReason.SynNotTranslated => (
+            "A node routed a TCP SYN onward without reaching an endpoint.",
+            "Verify that kube-proxy is running on the node and has rules for the IP, and that the node can reach the "
+            + "pods."),
+        CheckReason.SynNotRouted => (
+            "The router could not deliver a TCP SYN to an announcing node.",
+            "Verify that the router has a route to the IP with a reachable next hop, and that no filter rejects the "
+            + "prefix."),
+        CheckReason.SynReplyNotTranslated => (
+            "A SYN-ACK arrived from a pod's address instead of the load balancer IP.",
+            "Verify that the announcing node masquerades traffic that it forwards to other nodes."),
+        _ => null,
+    };
+
+    private static (string, string) DescribeOtherReason(CheckReason reason) => reason switch
+    {
+        CheckReason.NothingToProbe => (
+            "The Service has no IP or no ready endpoint.",
+            "Run \"clarion explain\" for the Service to see the cause."),
+        CheckReason.ProbeUnavailable => (
+            "A probe request did not reach a speaker, or the speaker could not send the probe.",
+            "Verify that you have get on pods/proxy and create on serviceaccounts/token in Clarion's namespace, and "
+            + "that the API server can reach TCP port 17472 on the nodes."),
+        CheckReason.ClientCannotConnect => (
+            "The machine that runs the CLI could not connect to the IP.",
+            "Check the routes and firewalls between this machine and the nodes, or use --no-connect if this machine is "
+            + "not a client."),
+        CheckReason.ClientHasNoRoute => (
+            "The machine that runs the CLI has no route to the IP.",
+            "Add a route, or use --no-connect if this machine is not a client."),
+        CheckReason.ClientInsideCluster => (
+            "The CLI runs on a node or in a pod, where kube-proxy intercepts connections to load balancer IPs.",
+            RunOnClient),
+        CheckReason.ClientNotInSourceRanges => (
+            "The address of the machine that runs the CLI is not in the Service's loadBalancerSourceRanges.",
+            "Run the command on a client in one of these ranges."),
+        _ => throw new ArgumentOutOfRangeException(nameof(reason)),
+    };
+}

@@ -1,0 +1,95 @@
+using Clarion.Health;
+
+namespace Clarion.Checks.Evaluation;
+
+/// <summary>The steps for one IP or for the nodes, and the conclusion that follows from them.</summary>
+/// <param name="Summary">One sentence that explains the outcome.</param>
+public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome Outcome, string Summary)
+{
+    /// <summary>
+    /// Concludes whether clients can reach an IP. Success requires a Healthy verdict, no failed step, and evidence:
+    /// either the connections of step 5, or every applicable probe of steps 2 to 4.
+    /// </summary>
+    /// <param name="steps">The results in the order of the steps.</param>
+    /// <param name="verdict">The state of the IP, from <see cref="HealthEvaluator"/>.</param>
+    public static CheckResult Conclude(IReadOnlyList<StepResult> steps, HealthState verdict)
+    {
+        var hasConnected = steps.Any(step => step is { Step: CheckStep.Client, Status: StepStatus.Passed });
+        List<StepResult> final = [.. hasConnected ? steps.Select(Override) : steps];
+        if (final.Exists(step => step.Status == StepStatus.Failed))
+            return new CheckResult(final, CheckOutcome.Failed, DescribeFailure(final));
+        if (verdict is HealthState.Down or HealthState.Degraded)
+            return new CheckResult(final, CheckOutcome.Failed, $"No step failed, but the verdict is {verdict}.");
+
+        var unverified = final.Where(IsUnverified).ToList();
+        if (!hasConnected && unverified.Count > 0)
+        {
+            return new CheckResult(
+                final, CheckOutcome.Inconclusive,
+                $"It is not verified that clients can connect: {FormatSteps(unverified)} could not be completed.");
+        }
+
+        if (verdict == HealthState.Unknown)
+            return new CheckResult(final, CheckOutcome.Inconclusive, "No step failed, but the verdict is Unknown.");
+        return new CheckResult(final, CheckOutcome.Passed, DescribeSuccess(hasConnected, unverified));
+    }
+
+    private static string DescribeSuccess(bool hasConnected, List<StepResult> unverified)
+    {
+        if (!hasConnected)
+            return "The IP is reachable from another node. No connection from a client was tested.";
+        return unverified.Count == 0
+            ? "The IP is reachable from this machine."
+            : $"The IP is reachable from this machine, but {FormatSteps(unverified)} could not be completed.";
+    }
+
+    private static StepResult Override(StepResult step)
+    {
+        var isProbe = step.Step is CheckStep.Neighbor or CheckStep.Layer2Tcp or CheckStep.BgpTcp;
+        var isOverridable = step.Status == StepStatus.Inconclusive || step.MayAffectOnlyNodes;
+        if (!isProbe || !isOverridable)
+            return step;
+        // A probe that was never sent has no result to override. It remains a part that was not verified.
+        return step.Reason == CheckReason.ProbeUnavailable
+            ? step
+            : step with { Status = StepStatus.Overridden, Reason = null };
+    }
+
+    private static bool IsUnverified(StepResult step) =>
+        step.Status == StepStatus.Inconclusive || (step.Status == StepStatus.Skipped && step.Step != CheckStep.Client);
+
+    private static string DescribeFailure(List<StepResult> steps)
+    {
+        var first = steps.Find(step => step.Status == StepStatus.Failed)!;
+        if (first.Step != CheckStep.Client)
+            return $"Step {(int)first.Step} failed.";
+
+        // The client's failure shows that an earlier silence was not caused by a policy for node addresses.
+        var silent = steps.Find(
+            step => step is { Status: StepStatus.Inconclusive, Reason: not (null or CheckReason.ProbeUnavailable) });
+        if (silent is not null)
+            return $"Step 5 failed, and step {(int)silent.Step} shows where the traffic is lost.";
+        var unverified = steps.FindAll(IsUnverified);
+        return unverified.Count == 0
+            ? "Only step 5 failed: the IP is reachable from another node, but not from this machine."
+            : $"Only step 5 failed, but {FormatSteps(unverified)} could not be completed.";
+    }
+
+    private static string FormatSteps(List<StepResult> steps) =>
+        steps.Select(step => (int)step.Step).Distinct().ToList() switch
+        {
+            [var number] => $"step {number}",
+            var numbers => $"steps {string.Join(", ", numbers.SkipLast(1))} and {numbers[^1]}",
+        };
+}
+
+/// <summary>The outcome of a check, from the best to the worst.</summary>
+public enum CheckOutcome
+{
+    Passed,
+
+    /// <summary>Nothing failed, but there is no evidence that clients can connect.</summary>
+    Inconclusive,
+
+    Failed,
+}

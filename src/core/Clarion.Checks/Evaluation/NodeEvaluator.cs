@@ -1,0 +1,120 @@
+using Clarion.Health;
+using Clarion.Health.Facts;
+
+namespace Clarion.Checks.Evaluation;
+
+/// <summary>
+/// Summarizes the ports between the nodes and the settings of each node. The speakers observe both all the time, so
+/// these steps send no probe. They present the verdict's cluster findings and show which reports they are based on.
+/// </summary>
+public static class NodeEvaluator
+{
+    /// <summary>The value of a peer's <c>icmp</c> and <c>gossip</c> fields after a message has arrived.</summary>
+    private const string Reachable = "Reachable";
+
+    public static CheckResult Evaluate(ClusterHealth health)
+    {
+        // A node without a speaker, such as a tainted control plane node, takes no part in load balancing.
+        var nodes = health.Nodes.Values.Where(node => node.Pod is not null).OrderBy(node => node.Name).ToList();
+        var problems = health.ClusterFindings.Where(finding => finding.Impact >= Impact.Degraded).ToList();
+        List<StepResult> steps =
+        [
+            EvaluatePorts(nodes, [.. health.ClusterFindings.Where(finding => finding.Rank == CauseRank.Membership)]),
+            .. EvaluateSettings(nodes, problems.FindAll(finding => finding.Rank == CauseRank.Node)),
+        ];
+        if (problems.Count > 0)
+        {
+            return new CheckResult(
+                steps, CheckOutcome.Failed, $"The cluster has {CheckText.FormatCount(problems.Count, "problem")}.");
+        }
+
+        var isIncomplete = steps.Exists(step => step.Status == StepStatus.Inconclusive)
+            || health.ClusterFindings.Any(finding => finding.Impact == Impact.Unknown);
+        if (isIncomplete)
+            return new CheckResult(steps, CheckOutcome.Inconclusive, "Not every node could be verified.");
+        return new CheckResult(
+            steps, CheckOutcome.Passed,
+            steps.Exists(step => step.Status == StepStatus.Notice)
+                ? "Review the notices before you announce IPs in layer 2 mode."
+                : "The speakers report no problem on any node.");
+    }
+
+    private static StepResult EvaluatePorts(List<ObservedNode> nodes, List<HealthFinding> findings)
+    {
+        const CheckStep Step = CheckStep.NodePorts;
+        if (findings.FindAll(finding => finding.Impact >= Impact.Degraded) is { Count: > 0 } problems)
+            return new StepResult(Step, StepStatus.Failed, $"The speakers report {FormatCodes(problems)}.");
+        if (nodes.Count == 1)
+            return StepPreconditions.Skip(Step, "Only one node has a speaker.");
+
+        var names = nodes.Select(node => node.Name.Value).ToHashSet();
+        var pairs = (
+            from node in nodes
+            from peer in node.Report?.Membership.Peers ?? []
+            where names.Contains(peer.Node)
+            select (Reporter: node, Peer: peer)).ToList();
+        if (pairs.Count == 0)
+            return new StepResult(Step, StepStatus.Inconclusive, "No speaker has reported on another node.");
+        if (pairs.FindAll(pair => pair.Peer is not { Icmp: Reachable, Gossip: Reachable }) is [var open, ..])
+        {
+            // Without layer 2 mode, the verdict reports blocked ports as notices.
+            return new StepResult(
+                Step, findings.Count > 0 ? StepStatus.Notice : StepStatus.Inconclusive,
+                $"Node {open.Reporter.Name} reports ICMP as {open.Peer.Icmp} and gossip as {open.Peer.Gossip} for "
+                + $"node {open.Peer.Node}.");
+        }
+
+        return new StepResult(
+            Step, StepStatus.Passed,
+            $"ICMP and UDP port {pairs[0].Reporter.Report!.Membership.GossipPort} are open between the nodes that "
+            + "monitor each other.");
+    }
+
+    /// <summary>Returns the line for a node, or null if there is nothing to report.</summary>
+    private static StepResult? EvaluateNode(ObservedNode node, List<HealthFinding> problems)
+    {
+        const CheckStep Step = CheckStep.NodeSettings;
+        if (problems.Count > 0)
+            return new StepResult(Step, StepStatus.Failed, $"Node {node.Name} reports {FormatCodes(problems)}.");
+        if (node.Report is null)
+            return new StepResult(Step, StepStatus.Inconclusive, $"Node {node.Name} has no current report.");
+
+        // The verdict includes a setting only if it affects an IP. After an installation, there is no IP yet.
+        var settings = node.Report.Host.Problems.Select(setting => $"{setting.Reason} ({setting.Detail})").ToList();
+        return settings.Count == 0
+            ? null
+            : new StepResult(Step, StepStatus.Notice, $"Node {node.Name} reports {string.Join(", ", settings)}.");
+    }
+
+    private static IEnumerable<StepResult> EvaluateSettings(List<ObservedNode> nodes, List<HealthFinding> problems)
+    {
+        const CheckStep Step = CheckStep.NodeSettings;
+        var problemsByNode = problems.ToLookup(finding => finding.Node);
+        var passedCount = 0;
+        foreach (var node in nodes)
+        {
+            if (EvaluateNode(node, [.. problemsByNode[node.Name]]) is { } result)
+                yield return result;
+            else
+                passedCount++;
+        }
+
+        if (problemsByNode[null].ToList() is { Count: > 0 } shared)
+        {
+            yield return new StepResult(Step, StepStatus.Failed, $"The speakers report {FormatCodes(shared)}.");
+        }
+        else if (nodes.Count == 0)
+        {
+            yield return new StepResult(Step, StepStatus.Inconclusive, "No node with a speaker was found.");
+        }
+        else if (passedCount > 0)
+        {
+            yield return new StepResult(
+                Step, StepStatus.Passed,
+                $"No problem was found in the settings of {CheckText.FormatCount(passedCount, "node")}.");
+        }
+    }
+
+    private static string FormatCodes(List<HealthFinding> findings) =>
+        string.Join(", ", findings.Select(finding => finding.Reason.Code).Distinct());
+}

@@ -1,0 +1,60 @@
+namespace Clarion.Checks.Evaluation;
+
+/// <summary>One line of the output of <c>clarion check</c>. A step has one line for each node or router.</summary>
+/// <param name="Message">A sentence that states what was observed, or why the step did not run.</param>
+/// <param name="Reason">The reason code, which selects the fix. It is null if there is nothing to fix.</param>
+public sealed record StepResult(CheckStep Step, StepStatus Status, string Message, CheckReason? Reason = null)
+{
+    /// <summary>
+    /// Whether a failure may affect only probes from nodes, so that a client's successful connections override it.
+    /// Inconclusive results are always overridden.
+    /// </summary>
+    public bool MayAffectOnlyNodes { get; init; }
+}
+
+/// <summary>The steps of <c>clarion check</c>. Steps 1 to 5 have these numbers in the output.</summary>
+public enum CheckStep
+{
+    /// <summary>The Service has an IP and ready endpoints.</summary>
+    Service = 1,
+
+    /// <summary>Only the owner replies to ARP or NDP.</summary>
+    Neighbor = 2,
+
+    /// <summary>The layer 2 owner accepts TCP SYNs.</summary>
+    Layer2Tcp = 3,
+
+    /// <summary>Each node that advertises the IP over BGP accepts TCP SYNs, and the router forwards them.</summary>
+    BgpTcp = 4,
+
+    /// <summary>The CLI connects to the IP.</summary>
+    Client = 5,
+
+    /// <summary>The nodes reach each other by ICMP and gossip. This step belongs to no IP and has no number.</summary>
+    NodePorts,
+
+    /// <summary>The settings of each node allow announcements. This step belongs to no IP and has no number.</summary>
+    NodeSettings,
+}
+
+/// <summary>The status of a step.</summary>
+public enum StepStatus
+{
+    Passed,
+    Failed,
+
+    /// <summary>The step ran, but its result does not show whether clients can connect.</summary>
+    Inconclusive,
+
+    /// <summary>The step did not pass, but the connections of step 5 show that clients are not affected.</summary>
+    Overridden,
+
+    /// <summary>A speaker reports something about a node that currently affects no IP.</summary>
+    Notice,
+
+    /// <summary>The step could not run, so a part of the path is not verified.</summary>
+    Skipped,
+
+    /// <summary>The step belongs to a protocol that does not announce the IP. It is shown as skipped.</summary>
+    NotApplicable,
+}

@@ -1,0 +1,132 @@
+using Clarion.Checks.Planning;
+using Clarion.Checks.Probes;
+
+namespace Clarion.Checks.Evaluation;
+
+/// <summary>Evaluates the replies to the TCP SYNs of step 3 or step 4 on one path.</summary>
+/// <remarks>
+/// NetworkPolicies and firewalls can treat node addresses differently from clients. Silence is therefore inconclusive,
+/// and an ICMP error can be overridden by step 5. A RST from an endpoint and partial loss cannot be explained by the
+/// source address, so they are failures.
+/// </remarks>
+public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath path)
+{
+    private bool IsDirect => path.NextHop is NextHop.Node;
+
+    private string Route => $"from {path.Origin} {(IsDirect ? "to" : "through")} {path.NextHopName}";
+
+    /// <summary>Returns the result for a probe that a speaker did not send.</summary>
+    /// <param name="error">The cause, as a lowercase clause.</param>
+    public static StepResult DescribeUnsentProbe(CheckStep step, ProbeOrigin origin, string error) => new(
+        step, StepStatus.Inconclusive, $"The speaker on {origin.Node.Name} sent no probe: {error.TrimEnd('.')}.",
+        CheckReason.ProbeUnavailable);
+
+    /// <summary>
+    /// Turns the silence of some announcing nodes into a failure if another announcing node passed. A policy for node
+    /// addresses would affect all of them, and with ECMP a client can succeed without ever using the broken node.
+    /// </summary>
+    public static IReadOnlyList<StepResult> CompareNodes(IReadOnlyList<StepResult> results)
+    {
+        if (!results.Any(result => result.Status == StepStatus.Passed))
+            return results;
+        return
+        [
+            .. results.Select(result => result.Reason == CheckReason.SynNoReply || result.MayAffectOnlyNodes
+                ? result with { Status = StepStatus.Failed, MayAffectOnlyNodes = false }
+                : result),
+        ];
+    }
+
+    /// <summary>Returns the result of the port with the most serious problem, or success.</summary>
+    public StepResult Evaluate(ProbeResponse response)
+    {
+        if (response.Error is not null || response.Ports.Count == 0)
+            return DescribeUnsentProbe(step, path.Origin, response.Error ?? "the response is empty");
+
+        var worst = response.Ports.Where(port => port.Accepted < port.Sent).Select(EvaluateFailedPort)
+            .OrderBy(result => result.Status != StepStatus.Failed).ThenBy(result => result.MayAffectOnlyNodes)
+            .FirstOrDefault();
+        if (worst is null)
+        {
+            return new StepResult(
+                step, StepStatus.Passed,
+                $"All {response.Ports.Sum(port => port.Sent)} SYNs to "
+                + $"{CheckText.FormatPorts(response.Ports.Select(port => port.Port))} {Route} got a SYN-ACK.");
+        }
+
+        // The router of a layer 2 IP is only one way in. Clients on the owner's link do not depend on it.
+        var isOptionalPath = step == CheckStep.Layer2Tcp && !IsDirect;
+        return isOptionalPath && worst.MayAffectOnlyNodes ? worst with { Status = StepStatus.Inconclusive } : worst;
+    }
+
+    private static string Describe(IcmpErrorKind kind) => kind switch
+    {
+        IcmpErrorKind.NetworkUnreachable => "Network Unreachable",
+        IcmpErrorKind.HostUnreachable => "Host Unreachable",
+        IcmpErrorKind.PortUnreachable => "Port Unreachable",
+        IcmpErrorKind.TimeExceeded => "Time Exceeded, which indicates a routing loop",
+        _ => "Administratively Prohibited",
+    };
+
+    private StepResult EvaluateFailedPort(PortResult port)
+    {
+        var failedCount = port.Sent - port.Accepted;
+        var syns = $"of {port.Sent} SYNs to port {port.Port} {Route}";
+        if (port.Refused > 0)
+        {
+            return new StepResult(
+                step, StepStatus.Failed, $"{port.Refused} {syns} were refused with a RST.", CheckReason.SynRefused)
+            {
+                // A router's firewall can also send a RST.
+                MayAffectOnlyNodes = !IsDirect && port.Accepted == 0,
+            };
+        }
+
+        if (port.IcmpError is { } kind)
+        {
+            return new StepResult(
+                step, StepStatus.Failed,
+                $"{failedCount} {syns} failed, and {port.IcmpSender} returned ICMP {Describe(kind)}.", GetReason(kind))
+            {
+                MayAffectOnlyNodes = port.Accepted == 0,
+            };
+        }
+
+        if (port.UntranslatedSource is { } source)
+        {
+            return new StepResult(
+                step, StepStatus.Inconclusive,
+                $"{failedCount} {syns} got no SYN-ACK from {target.Address}, but {source} replied directly.",
+                CheckReason.SynReplyNotTranslated);
+        }
+
+        return EvaluateSilence(port, $"{failedCount} {syns} got no reply");
+    }
+
+    private StepResult EvaluateSilence(PortResult port, string observation)
+    {
+        var prober = path.Origin.Node.Name;
+        var mayExplainAllLoss = target.HasSessionAffinity || target.EndpointNodes?.All(node => node == prober) == true;
+        if (target.HasEndpointOn(prober) && (port.Accepted > 0 || mayExplainAllLoss))
+        {
+            return new StepResult(
+                step, StepStatus.Inconclusive,
+                $"{observation}, either because an endpoint is unreachable or because they returned to the endpoint "
+                + $"on {prober}.",
+                CheckReason.SynReturnsToSender);
+        }
+
+        if (port.Accepted > 0)
+            return new StepResult(step, StepStatus.Failed, $"{observation}.", CheckReason.SynPartialLoss);
+        return new StepResult(
+            step, StepStatus.Inconclusive, $"{observation}.",
+            IsDirect ? CheckReason.SynNoReply : CheckReason.SynNoReplyFromRouter);
+    }
+
+    private CheckReason GetReason(IcmpErrorKind kind)
+    {
+        if (kind is IcmpErrorKind.PortUnreachable or IcmpErrorKind.Prohibited)
+            return CheckReason.SynRejected;
+        return IsDirect ? CheckReason.SynNotTranslated : CheckReason.SynNotRouted;
+    }
+}

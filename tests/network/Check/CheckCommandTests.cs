@@ -1,0 +1,158 @@
+using System.Text.Json.Nodes;
+using Clarion.Api.Authentication;
+using Clarion.Api.Meta;
+using Clarion.Checks.Probes;
+using Clarion.Hosting.Http;
+using Clarion.Kubernetes.Client;
+using Clarion.Testing.Processes;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Network.Lab;
+
+namespace Clarion.Tests.Network.Check;
+
+/// <summary>Runs <c>clarion check</c> against real speakers, with faults in the kernel of nodes and routers.</summary>
+[Collection(nameof(FullLabTestGroup))]
+public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
+{
+    /// <summary>The result and the step lines that the check of each IP must contain.</summary>
+    private static readonly Dictionary<string, string[]> ExpectedChecks = new()
+    {
+        ["nodes"] = ["NodePorts passed"],
+        ["10.0.8.1"] = ["passed", "Neighbor passed", "Layer2Tcp passed", "BgpTcp skipped", "Client passed"],
+        ["fd00:10::8:1"] = ["passed", "Neighbor passed", "Layer2Tcp passed", "Client passed"],
+        ["10.0.9.1"] = ["failed", "Neighbor passed", "Layer2Tcp inconclusive SynNoReply"],
+        ["fd00:10::8:101"] = ["failed", "Neighbor passed", "Layer2Tcp inconclusive SynNoReply"],
+        ["10.0.9.2"] = ["failed", "Layer2Tcp failed SynRejected"],
+        ["fd00:10::8:102"] = ["failed", "Layer2Tcp failed SynRejected"],
+        ["10.0.9.3"] = ["failed", "Neighbor failed NeighborForeignHost"],
+        ["fd00:10::8:103"] = ["failed", "Neighbor failed NeighborForeignHost"],
+        ["10.0.9.4"] = ["passed", "Layer2Tcp overridden", "Client passed"],
+        ["10.0.9.5"] = ["failed", "Layer2Tcp inconclusive SynReturnsToSender"],
+        ["10.0.9.6"] = ["failed", "Layer2Tcp passed", "Client failed ClientCannotConnect"],
+        ["10.0.9.7"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
+        ["fd00:10::8:107"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
+        ["10.0.9.8"] = ["inconclusive", "Neighbor passed", "Layer2Tcp skipped", "Client skipped"],
+        ["10.77.0.1"] = ["failed", "Layer2Tcp passed", "Client failed ClientCannotConnect"],
+        ["192.168.10.1"] = ["passed", "Neighbor skipped", "BgpTcp passed", "Client passed"],
+        ["192.168.10.2"] = ["failed", "BgpTcp passed", "BgpTcp failed SynNoReply"],
+        ["192.168.10.3"] = ["failed", "BgpTcp passed", "BgpTcp inconclusive SynNoReplyFromRouter"],
+    };
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Check_from_a_client_passes_the_working_IPs_and_locates_each_fault()
+    {
+        await lab.StartAsync();
+
+        // The speakers write their reports shortly after they announce an IP.
+        await Eventually.WaitUntilAsync(
+            "every IP has the expected result", FaultyLab.Timeout,
+            async _ => FindMismatches(await lab.CheckAsync("client", "admin", "-o", "json")),
+            mismatches => mismatches.Length == 0, Cancellation);
+    }
+
+    [Fact]
+    public async Task Check_on_a_node_does_not_let_its_intercepted_connection_override_the_silence()
+    {
+        await lab.StartAsync();
+
+        var result = await WaitForExitCodeAsync(4, "n3", "admin", "-n", "default", "node-policy");
+
+        Assert.Matches("3 Layer 2 +inconclusive +24 of 24 SYNs to port 80 .* got no reply", result.Output);
+        Assert.Matches("5 Client +skipped +The CLI runs on node n3", result.Output);
+    }
+
+    [Fact]
+    public async Task Check_without_permission_to_probe_names_the_permission_and_does_not_succeed()
+    {
+        await lab.StartAsync();
+
+        var result = await WaitForExitCodeAsync(4, "client", "controller", "10.0.8.1", "--no-connect");
+
+        Assert.Contains(
+            "grant verb \"create\" on resource \"serviceaccounts/token\"", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Speaker_probes_only_for_authenticated_callers_and_only_Service_ports()
+    {
+        await lab.StartAsync();
+        var token = await RequestTokenAsync();
+
+        var anonymous = await SendUntilAdmittedAsync("forged", "ip=10.0.8.1");
+        var otherHost = await SendUntilAdmittedAsync(token, "ip=10.0.0.100");
+        var otherPort = await SendUntilAdmittedAsync(
+            token, "ip=10.0.8.1&source=10.0.0.12&mac=02:00:00:00:00:11&ports=22&count=1");
+
+        Assert.Equal(ApiErrorReason.Unauthorized, anonymous.Error?.Reason);
+        Assert.Equal("10.0.0.100 is not the IP of a Service that Clarion manages", GetProbeError(otherHost));
+        Assert.Equal("22 is not a TCP port of a Service with the IP 10.0.8.1", GetProbeError(otherPort));
+    }
+
+    [Fact]
+    public async Task Speaker_limits_the_rate_of_probes()
+    {
+        await lab.StartAsync();
+        var token = await RequestTokenAsync();
+
+        // Each request costs half of the tokens that the speaker gains per second, even though it is not allowed.
+        await Eventually.WaitUntilAsync(
+            "the speaker rejects a probe with status 429", FaultyLab.Timeout,
+            async _ =>
+            {
+                const string Query = "ip=10.0.8.1&source=10.0.0.12&mac=02:00:00:00:00:11&ports=22&count=256";
+                var results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => SendProbeAsync(token, Query)));
+                return results.Any(
+                    result => result.Error?.Message.Contains("too many probes", StringComparison.Ordinal) == true);
+            },
+            Cancellation);
+    }
+
+    private static string? GetProbeError(ApiResult<ProbeResponse> result) =>
+        result.TryGet(out var response, out var error) ? response.Error : error.Message;
+
+    /// <summary>Returns a description of each difference from <see cref="ExpectedChecks"/>.</summary>
+    private static string FindMismatches(CommandResult result)
+    {
+        Assert.True(result.ExitCode == 1, result.ToString());
+        var checks = JsonNode.Parse(result.Output)!["checks"]!.AsArray()
+            .ToLookup(check => (string?)check!["ip"] ?? (string?)check["service"] ?? "nodes");
+        var mismatches =
+            from expected in ExpectedChecks
+            let check = checks[expected.Key].SingleOrDefault()
+            let steps = check?["steps"]!.AsArray()
+                .Select(step => $"{step!["name"]} {step["status"]} {step["code"]}".TrimEnd())
+            let missing = expected.Value.Except([$"{check?["result"]}", .. steps ?? []]).ToList()
+            where missing.Count > 0
+            select $"{expected.Key} lacks \"{string.Join("\", \"", missing)}\": {check?.ToJsonString()}";
+        return string.Join('\n', mismatches);
+    }
+
+    private Task<CommandResult> WaitForExitCodeAsync(int code, string machine, string user, params string[] arguments)
+        => Eventually.WaitUntilAsync(
+            $"the check exits with {code} for a Healthy IP", FaultyLab.Timeout,
+            _ => lab.CheckAsync(machine, user, arguments),
+            result => result.ExitCode == code && result.Output.Contains("Healthy", StringComparison.Ordinal),
+            Cancellation);
+
+    private async Task<string> RequestTokenAsync()
+    {
+        var request = new TokenRequest { Spec = new TokenRequestSpec { Audiences = [ViewerAuthorizer.Audience] } };
+        var result = await lab.Client!.RequestTokenAsync(
+            new ObjectKey("metallb-system", ViewerAuthorizer.ServiceAccount), request, FaultyLab.Timeout, Cancellation);
+        Assert.True(result.TryGet(out var issued, out var error), error?.Message);
+        return issued.Status!.Token!;
+    }
+
+    /// <summary>Repeats a request while an earlier test has exhausted the speaker's rate limit.</summary>
+    private Task<ApiResult<ProbeResponse>> SendUntilAdmittedAsync(string token, string query) =>
+        Eventually.WaitUntilAsync(
+            "the speaker handles the request", FaultyLab.Timeout, _ => SendProbeAsync(token, query),
+            result => result.Error is not { IsTransient: true }, Cancellation);
+
+    private Task<ApiResult<ProbeResponse>> SendProbeAsync(string token, string query) => lab.Client!.GetFromPodAsync(
+        (new ObjectKey("metallb-system", "speaker-n2"), 17472), $"{ProbeRequest.Path}?interface=eth0&{query}",
+        new Dictionary<string, string> { [ViewerAuthorizer.TokenHeader] = token }, ProbeJson.Default.ProbeResponse,
+        FaultyLab.Timeout, Cancellation);
+}

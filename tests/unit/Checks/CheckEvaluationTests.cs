@@ -1,0 +1,169 @@
+using Clarion.Api.Reports;
+using Clarion.Checks.Evaluation;
+using Clarion.Checks.Planning;
+using Clarion.Checks.Probes;
+using Clarion.Health;
+using Clarion.Primitives;
+using Clarion.Tests.Unit.Health;
+
+namespace Clarion.Tests.Unit.Checks;
+
+public sealed class CheckEvaluationTests
+{
+    private const string OwnerMac = "02:00:00:00:00:01";
+
+    private static readonly IpAddress ClientAddress = IpAddress.ParseOrThrow("198.51.100.7");
+    private static readonly StepResult Connected = new(CheckStep.Client, StepStatus.Passed, "");
+    private static readonly StepResult NotConnected = new(CheckStep.Client, StepStatus.Skipped, "");
+    private static readonly StepResult SynPassed = new(CheckStep.Layer2Tcp, StepStatus.Passed, "");
+
+    [Theory]
+    [InlineData(OwnerMac, null, "Passed ")]
+    [InlineData("", null, "Inconclusive NeighborNoReply")]
+    [InlineData($"{OwnerMac} 02:00:00:00:00:03", null, "Failed NeighborOtherNode")]
+    [InlineData($"{OwnerMac} 02:aa:00:00:00:01", null, "Failed NeighborForeignHost")]
+    [InlineData("02:aa:00:00:00:01", null, "Failed NeighborForeignHost")]
+    [InlineData($"{OwnerMac} 02:aa:00:00:00:01", "192.0.2.1", "Failed NeighborProxyArp")]
+    public void Only_the_owner_may_reply_to_ARP(string macs, string? gateway, string expected)
+    {
+        var (target, planner) = CheckScenario.Read(CheckScenario.CreateLayer2("192.0.2.100", "n1"));
+        var replies = macs.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(mac => new NeighborReply(mac, mac == OwnerMac ? null : gateway));
+
+        var step = NeighborEvaluator.Evaluate(
+            target, planner, planner.GetNeighborOrigins()[0], new ProbeResponse { Neighbors = [.. replies] }).Step;
+
+        Assert.Equal(expected, $"{step.Status} {step.Reason}");
+        Assert.Equal(step.Status == StepStatus.Failed, Conclude(step, Connected) == CheckOutcome.Failed);
+    }
+
+    [Theory]
+    [InlineData(8, 0, null, null, CheckOutcome.Passed, CheckOutcome.Passed)]
+    [InlineData(0, 0, null, CheckReason.SynNoReply, CheckOutcome.Inconclusive, CheckOutcome.Passed)]
+    [InlineData(5, 0, null, CheckReason.SynPartialLoss, CheckOutcome.Failed, CheckOutcome.Failed)]
+    [InlineData(5, 3, null, CheckReason.SynRefused, CheckOutcome.Failed, CheckOutcome.Failed)]
+    [InlineData(0, 0, IcmpErrorKind.Prohibited, CheckReason.SynRejected, CheckOutcome.Failed, CheckOutcome.Passed)]
+    [InlineData(
+        5, 0, IcmpErrorKind.HostUnreachable, CheckReason.SynNotTranslated, CheckOutcome.Failed, CheckOutcome.Failed)]
+    public void Client_overrides_only_what_a_policy_for_node_addresses_can_explain(
+        int accepted, int refused, IcmpErrorKind? icmp, CheckReason? reason, CheckOutcome alone, CheckOutcome connected)
+    {
+        var step = EvaluateSyns(["n1"], new PortResult(443, 8, accepted, refused) { IcmpError = icmp });
+
+        Assert.Equal(reason, step.Reason);
+        Assert.Equal((alone, connected), (Conclude(step, NotConnected), Conclude(step, Connected)));
+    }
+
+    [Fact]
+    public void Partial_loss_is_inconclusive_if_the_probing_node_runs_an_endpoint() => Assert.Equal(
+        CheckReason.SynReturnsToSender, EvaluateSyns(["n1", "n2", "n3"], new PortResult(443, 8, 5, 0)).Reason);
+
+    [Fact]
+    public void Silent_ECMP_node_fails_although_the_client_connects_through_another_node()
+    {
+        var silent = EvaluateSyns(["n1"], new PortResult(443, 8, 0, 0));
+
+        Assert.Equal(CheckOutcome.Failed, Conclude([.. SynEvaluator.CompareNodes([SynPassed, silent]), Connected]));
+        Assert.Equal(CheckOutcome.Passed, Conclude([.. SynEvaluator.CompareNodes([silent, silent]), Connected]));
+    }
+
+    [Fact]
+    public void Skipped_probe_prevents_success_unless_the_client_connects()
+    {
+        var router = StepPreconditions.Skip(CheckStep.BgpTcp, "");
+
+        Assert.Equal(CheckOutcome.Inconclusive, Conclude(SynPassed, router, NotConnected));
+        Assert.Equal(CheckOutcome.Passed, Conclude(SynPassed, router, Connected));
+    }
+
+    [Theory]
+    [InlineData(HealthState.Unknown, CheckOutcome.Inconclusive)]
+    [InlineData(HealthState.Degraded, CheckOutcome.Failed)]
+    [InlineData(HealthState.Down, CheckOutcome.Failed)]
+    public void Passed_steps_do_not_override_the_verdict(HealthState verdict, CheckOutcome expected) =>
+        Assert.Equal(expected, CheckResult.Conclude([SynPassed, Connected], verdict).Outcome);
+
+    [Fact]
+    public void Summary_states_that_only_the_client_step_failed()
+    {
+        var client = ClientEvaluator.Evaluate(
+            CreateTarget(), ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)]);
+
+        var result = CheckResult.Conclude([SynPassed, client], HealthState.Healthy);
+
+        Assert.Equal(CheckOutcome.Failed, result.Outcome);
+        Assert.StartsWith("Only step 5 failed: ", result.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Machine_that_is_not_a_client_is_neither_a_success_nor_a_failure()
+    {
+        var restricted = CreateTarget() with { SourceRanges = [Prefix.Create(CreateTarget().Address, 24)] };
+        var noRoute = ClientEvaluator.Evaluate(CreateTarget(), null, null, []);
+        var notAllowed = ClientEvaluator.Evaluate(
+            restricted, ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)]);
+
+        Assert.Equal(CheckOutcome.Inconclusive, Conclude(SynPassed, noRoute));
+        Assert.Equal(CheckOutcome.Inconclusive, Conclude(SynPassed, notAllowed));
+    }
+
+    [Fact]
+    public void Connection_from_a_pod_overrides_nothing()
+    {
+        var silent = EvaluateSyns(["n1"], new PortResult(443, 8, 0, 0));
+        var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, "in a pod", []);
+
+        Assert.Equal(CheckOutcome.Inconclusive, Conclude(silent, client));
+    }
+
+    [Fact]
+    public void Nodes_pass_only_with_current_reports_and_without_cluster_findings()
+    {
+        var cluster = new TestCluster("n1", "n2", "n3");
+        Assert.Equal(CheckOutcome.Inconclusive, NodeEvaluator.Evaluate(cluster.Evaluate()).Outcome);
+
+        cluster.ReportPeer("n1", new MembershipPeer { Node = "n2", Icmp = "Reachable", Gossip = "Reachable" });
+        var health = cluster.Evaluate();
+        Assert.Equal(CheckOutcome.Passed, NodeEvaluator.Evaluate(health).Outcome);
+
+        var blocked = new HealthFinding(
+            Impact.Degraded, CauseRank.Membership, new ReasonText("PortBlocked", "", "", ""), "");
+        var result = NodeEvaluator.Evaluate(health with { ClusterFindings = [blocked] });
+        Assert.Equal(CheckOutcome.Failed, result.Outcome);
+        Assert.Equal("The speakers report PortBlocked.", result.Steps[0].Message);
+
+        cluster.Reports.Remove("n3");
+        Assert.Equal(CheckOutcome.Inconclusive, NodeEvaluator.Evaluate(cluster.Evaluate()).Outcome);
+    }
+
+    [Fact]
+    public void Blocked_port_and_setting_are_notices_until_layer_2_mode_is_used()
+    {
+        var setting = new HostSettingProblem { Reason = "StrictArpOff", Detail = "arp_ignore is 0" };
+        var cluster = new TestCluster("n1", "n2", "n3")
+            .ReportPeer("n1", new MembershipPeer { Node = "n2", Icmp = "Blocked", Gossip = "Reachable" })
+            .ChangeReport("n3", report => report with { Host = report.Host with { Problems = [setting] } });
+
+        var result = NodeEvaluator.Evaluate(cluster.Evaluate());
+
+        Assert.Equal([StepStatus.Notice, StepStatus.Notice, StepStatus.Passed], result.Steps.Select(s => s.Status));
+        Assert.Equal("Node n3 reports StrictArpOff (arp_ignore is 0).", result.Steps[1].Message);
+        Assert.Equal(CheckOutcome.Passed, result.Outcome);
+        Assert.Equal(CheckOutcome.Failed, NodeEvaluator.Evaluate(cluster.AddL2Advertisement().Evaluate()).Outcome);
+    }
+
+    private static CheckTarget CreateTarget() =>
+        CheckScenario.Read(CheckScenario.CreateLayer2("192.0.2.100", "n1")).Target;
+
+    private static CheckOutcome Conclude(params StepResult[] steps) =>
+        CheckResult.Conclude(steps, HealthState.Healthy).Outcome;
+
+    /// <summary>Evaluates a probe in which port 80 works and a second port has the given result.</summary>
+    private static StepResult EvaluateSyns(string[] endpointNodes, PortResult secondPort)
+    {
+        var (target, planner) = CheckScenario.Read(CheckScenario.CreateLayer2("192.0.2.100", endpointNodes));
+        var path = planner.GetOwnerPaths(planner.GetNeighborOrigins()[0], "n1", new MacAddress(1))[0];
+        return new SynEvaluator(CheckStep.Layer2Tcp, target, path)
+            .Evaluate(new ProbeResponse { Ports = [new PortResult(80, 8, 8, 0), secondPort] });
+    }
+}
