@@ -137,7 +137,7 @@ public static class SpeakerFactory
     {
         var hostSection = new HostSectionBuilder(layer2, linkMonitor, time);
         var layer2Section = new Layer2SectionBuilder(layer2);
-        var bgpSection = new BgpSectionBuilder(bgp, time);
+        var bgpSection = new BgpSectionBuilder(() => bgp.Statuses, time);
         var flowsSection = new StableFlowsSectionBuilder(flows);
         return () => speaker.Configuration is null ? null : new SpeakerReport
         {

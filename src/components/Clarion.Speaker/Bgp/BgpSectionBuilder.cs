@@ -6,7 +6,7 @@ using Clarion.Bgp.Session;
 namespace Clarion.Speaker.Bgp;
 
 /// <summary>Builds the BGP section of the speaker's report. The report writer's loop owns it.</summary>
-internal sealed class BgpSectionBuilder(BgpProtocol bgp, TimeProvider time)
+internal sealed class BgpSectionBuilder(Func<IEnumerable<PeerStatus>> getStatuses, TimeProvider time)
 {
     /// <summary>The maximum number of prefix entries of all sessions together, which is at most about 500 kB.</summary>
     private const int MaxPrefixEntries = 10_000;
@@ -21,7 +21,7 @@ internal sealed class BgpSectionBuilder(BgpProtocol bgp, TimeProvider time)
 
     public BgpSection Build()
     {
-        var peers = bgp.Statuses.OrderBy(peer => peer.Peer, StringComparer.Ordinal).ToList();
+        var peers = getStatuses().OrderBy(peer => peer.Peer, StringComparer.Ordinal).ToList();
         var previousRoutes = routesByPeer;
         routesByPeer = [];
         foreach (var peer in peers)
