@@ -31,6 +31,7 @@ public sealed class FailureTests
             foreach (var node in cluster.Nodes)
                 node.IsGossipPortInUse = true;
             cluster.Start();
+            Assert.DoesNotContain(cluster.Nodes, node => node.Membership!.HasDiscoveredSpeakers);
             var startTime = cluster.Now;
             foreach (var node in cluster.Nodes)
             {

@@ -1,5 +1,7 @@
 using Clarion.Membership;
+using Clarion.Membership.Interfaces;
 using Clarion.Membership.Paths;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Simulation;
 
@@ -191,6 +193,35 @@ public sealed class ServedNetworkTests
         Assert.All(cluster.Nodes, node => Assert.Empty(node.Membership!.SilentLinks));
     }
 
+    [Theory]
+    [InlineData(3, 1, true)]
+    [InlineData(12, 1, true)]
+    [InlineData(2, 1, false)]
+    [InlineData(3, 3, false)]
+    public void Addresses_leave_a_cut_served_network_only_if_it_still_connects_other_nodes(
+        int nodeCount, int cutCount, bool expectsMove)
+    {
+        var cluster = new VirtualCluster(seed: 9, nodeCount, addressCount: 12) { ServedInterfaces = [SecondInterface] };
+        var subnet = Prefix.Create(IpAddress.ParseOrThrow(cluster.Addresses[0]), 16);
+        foreach (var node in cluster.Nodes)
+            node.Interfaces = new NodeInterfaces([new UsableInterface(SecondInterface.Name, [subnet])]);
+        cluster.Start();
+        var first = cluster.Nodes[0];
+        Assert.NotEmpty(first.Announced);
+        foreach (var node in cluster.Nodes.Take(cutCount))
+            cluster.SetConnected(node, SecondInterface.Name, false);
+        cluster.Run(12);
+        Assert.Equal(expectsMove, first.Announced.Count == 0);
+
+        var startTime = cluster.Now;
+        cluster.Run(15);
+        foreach (var node in cluster.Nodes)
+            cluster.SetConnected(node, SecondInterface.Name, true);
+        cluster.Run(4);
+        AssertNoOwnerChanged(cluster, startTime);
+        Assert.All(cluster.Nodes, node => Assert.Equal(first.Interfaces, node.Membership!.Interfaces[first.Name]));
+    }
+
     private static void SetFirewalls(VirtualCluster cluster, bool isClosed)
     {
         foreach (var node in cluster.Nodes)
@@ -200,7 +231,7 @@ public sealed class ServedNetworkTests
         }
     }
 
-    private static void AssertNoOwnerChanged(VirtualCluster cluster, Primitives.Instant since)
+    private static void AssertNoOwnerChanged(VirtualCluster cluster, Instant since)
     {
         Assert.True(cluster.History.CountMoves(since) == 0, cluster.History.Describe(since));
         Assert.Equal(TimeSpan.Zero, cluster.History.GetLongestConflict(since, cluster.Now));

@@ -205,7 +205,8 @@ internal sealed class VirtualCluster
 
     private void SendFrame(VirtualNode from, VirtualNode to, MembershipInput.FrameReceived frame)
     {
-        if (IsDelivered(from, to, frame.Interface))
+        var isIgnored = to.IsGossipPortInUse && frame.Message.IsLivenessRequest;
+        if (!isIgnored && IsDelivered(from, to, frame.Interface))
             Schedule(Now + NextDelay(), () => to.Handle(frame));
     }
 

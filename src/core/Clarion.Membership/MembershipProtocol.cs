@@ -130,8 +130,7 @@ public sealed class MembershipProtocol
                 OnNetworkReachable(now, outbox);
                 break;
             case MembershipInput.InterfacesChanged { Interfaces: var local }:
-                if (interfaces.SetLocal(local))
-                    heartbeats.ScheduleBroadcast(now);
+                paths.SetUsableInterfaces(local);
                 break;
             case MembershipInput.ClaimAddresses { Addresses: var addresses }:
                 claims.Claim(addresses, now, outbox);
@@ -189,6 +188,8 @@ public sealed class MembershipProtocol
             BeginProbeRound(now, outbox);
         detector.AdvanceSuspicions(now, outbox);
         claims.Retransmit(now, outbox);
+        if (paths.ConsumeInterfaceChange() is { } local && interfaces.SetLocal(local))
+            heartbeats.ScheduleBroadcast(now);
         if (paths.ConsumeDisconnection())
             heartbeats.ScheduleNow(now);
         if (now >= heartbeats.NextDeadline)

@@ -97,6 +97,9 @@ internal sealed class GossipLoop : IDisposable
         }
     }
 
+    private bool HoldsGossipPort =>
+        (servedInterfaces?.NodeAddress.Family == IpFamily.IPv6 ? ipv6Sockets : ipv4Sockets).IsBoundToGossipPort;
+
     /// <summary>
     /// Reads all pending input, runs the timers and sends the resulting packets. Input comes first so that a delayed
     /// thread does not mistake unread acks for probe timeouts.
@@ -218,7 +221,12 @@ internal sealed class GossipLoop : IDisposable
             if (!GossipReader.TryRead(plaintextBuffer.AsSpan(0, length), out var message, out _))
                 continue;
 
-            port.LearnMac(message!.Sender, header.Source, now);
+            // As with UDP, requests are for the process that holds the gossip port. Otherwise, speakers that start
+            // alongside MetalLB would discover each other and place IPs by load, which would move them.
+            if (message!.IsLivenessRequest && !HoldsGossipPort)
+                continue;
+
+            port.LearnMac(message.Sender, header.Source, now);
             Protocol.Handle(new MembershipInput.FrameReceived(message, port.Name), now, outbox);
         }
     }

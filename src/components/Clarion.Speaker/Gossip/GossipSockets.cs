@@ -37,7 +37,6 @@ internal sealed class GossipSockets : IDisposable
     private readonly List<DatagramSocket> overflowSockets = [];
     private PingSocket? overflowPingSocket;
     private Instant? overflowExpiresAt;
-    private bool isBoundToGossipPort;
     private Instant nextBindAttemptAt;
     private LinuxFailure lastFailure;
 
@@ -60,18 +59,21 @@ internal sealed class GossipSockets : IDisposable
     /// <summary>The main UDP socket, or null if it is not open.</summary>
     public DatagramSocket? Udp { get; private set; }
 
+    /// <summary>Whether <see cref="Udp"/> has the gossip port rather than an ephemeral one.</summary>
+    public bool IsBoundToGossipPort { get; private set; }
+
     /// <summary>Closes idle overflow sockets and tries to bind the gossip port if that is still necessary.</summary>
     /// <returns>True if <see cref="Udp"/> is a new socket.</returns>
     public bool RefreshSockets(Instant now)
     {
         if (overflowExpiresAt <= now)
             CloseOverflowSockets();
-        if (isBoundToGossipPort || now < nextBindAttemptAt)
+        if (IsBoundToGossipPort || now < nextBindAttemptAt)
             return false;
 
         nextBindAttemptAt = now + BindRetryInterval;
-        isBoundToGossipPort = DatagramSocket.TryOpen(family, port, out var socket, out var failure);
-        if (!isBoundToGossipPort)
+        IsBoundToGossipPort = DatagramSocket.TryOpen(family, port, out var socket, out var failure);
+        if (!IsBoundToGossipPort)
         {
             LogFailure(failure);
 

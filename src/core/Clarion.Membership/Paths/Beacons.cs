@@ -7,8 +7,14 @@ namespace Clarion.Membership.Paths;
 /// broadcasts a beacon on the served interfaces that do not have its node IP, because probes do not cover them.
 /// </summary>
 /// <remarks>
+/// <para>
+/// An interface counts as disconnected if it receives no beacons and a peer confirms that the network still works for
+/// the other nodes. This takes at least three nodes.
+/// </para>
+/// <para>
 /// Silence is measured in the peer's digests rather than in time. A peer that stalls or restarts sends neither digests
 /// nor beacons, so it does not look disconnected.
+/// </para>
 /// </remarks>
 internal sealed class Beacons(NodeName self, Peers peers)
 {
@@ -27,6 +33,9 @@ internal sealed class Beacons(NodeName self, Peers peers)
 
     /// <summary>The links that have fallen silent. The instance changes only with its content.</summary>
     public ImmutableArray<SilentLink> SilentLinks { get; private set; } = [];
+
+    /// <summary>The local interfaces that are disconnected. The instance changes only with its content.</summary>
+    public ImmutableHashSet<string> DisconnectedInterfaces { get; private set; } = [];
 
     private int IntervalSeconds => Math.Max(MinIntervalSeconds, (peers.All.Length / MaxBeaconsPerSecond) + 1);
 
@@ -48,7 +57,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
         Publish();
     }
 
-    /// <summary>Sends the beacons if they are due.</summary>
+    /// <summary>Sends the beacons and the reports of missing beacons if they are due.</summary>
     public void Send(Instant now, Outbox<Transmission> outbox)
     {
         if (now < nextBeaconAt || peers.All.Length == 0)
@@ -56,6 +65,20 @@ internal sealed class Beacons(NodeName self, Peers peers)
         nextBeaconAt = now + TimeSpan.FromSeconds(IntervalSeconds);
         foreach (var transmission in transmissions)
             outbox.Add(transmission);
+        foreach (var link in SilentLinks)
+        {
+            if (!link.ReceivesOtherNodes || peers.Find(link.Node) is not { } peer)
+                continue;
+            var message = new GossipMessage.BeaconsMissing(self, link.PeerInterface);
+            outbox.Add(Transmission.CreateMessage(peer.Endpoint, message));
+        }
+    }
+
+    /// <summary>Handles a peer's report. A replayed report has no effect while beacons arrive.</summary>
+    public void OnBeaconsMissing(string localInterface)
+    {
+        if (ReceivesNoBeacons(localInterface))
+            DisconnectedInterfaces = DisconnectedInterfaces.Add(localInterface);
     }
 
     public void OnBeacon(Peer sender, string localInterface, string peerInterface)
@@ -112,7 +135,12 @@ internal sealed class Beacons(NodeName self, Peers peers)
         ];
         if (!silentLinks.SequenceEqual(SilentLinks))
             SilentLinks = silentLinks;
+        foreach (var name in DisconnectedInterfaces.Where(name => !ReceivesNoBeacons(name)))
+            DisconnectedInterfaces = DisconnectedInterfaces.Remove(name);
     }
+
+    private bool ReceivesNoBeacons(string localInterface) =>
+        SilentLinks.Any(link => link.Interface == localInterface && !link.ReceivesOtherNodes);
 
     private sealed class Link(Peer peer, string localInterface)
     {

@@ -19,7 +19,7 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     private int silentRounds;
     private Evidence evidence;
 
-    /// <summary>What has arrived on the other served networks since the node interface fell silent.</summary>
+    /// <summary>The messages on the other served networks since the node interface fell silent.</summary>
     private enum Evidence
     {
         None,

@@ -1,3 +1,4 @@
+using Clarion.Membership.Interfaces;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership.Paths;
@@ -12,6 +13,10 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
     private readonly Beacons beacons = new(self, peers);
     private readonly NodeInterfaceMonitor nodeInterface = new(timing);
     private ImmutableArray<ServedInterface> servedInterfaces = [];
+    private NodeInterfaces? usableInterfaces;
+
+    /// <summary>The interfaces that were last omitted, or null if the usable ones have changed since.</summary>
+    private ImmutableHashSet<string>? omittedInterfaces;
     private bool wasNodeInterfaceCut;
 
     /// <inheritdoc cref="MembershipState.HasGateway"/>
@@ -35,6 +40,24 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         nodeInterface.SetInterfaces(interfaces);
     }
 
+    public void SetUsableInterfaces(NodeInterfaces interfaces)
+    {
+        usableInterfaces = interfaces;
+        omittedInterfaces = null;
+    }
+
+    /// <summary>
+    /// Returns the interfaces to publish, or null if nothing has changed since the last call. A disconnected interface
+    /// is omitted like one without a carrier, which moves its addresses to other nodes.
+    /// </summary>
+    public NodeInterfaces? ConsumeInterfaceChange()
+    {
+        if (usableInterfaces is null || ReferenceEquals(omittedInterfaces, beacons.DisconnectedInterfaces))
+            return null;
+        omittedInterfaces = beacons.DisconnectedInterfaces;
+        return new NodeInterfaces(usableInterfaces.Items.ExceptBy(omittedInterfaces, item => item.Name));
+    }
+
     public void OnKeysChanged() => beacons.Reset();
 
     public void OnProbeAck() => nodeInterface.OnTraffic();
@@ -53,6 +76,8 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         nodeInterface.OnTraffic();
         if (message is GossipMessage.Digest)
             beacons.OnDigest(sender);
+        else if (message is GossipMessage.BeaconsMissing report)
+            beacons.OnBeaconsMissing(report.Interface);
     }
 
     /// <summary>Records a message that arrived on a served network.</summary>

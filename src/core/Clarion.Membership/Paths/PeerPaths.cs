@@ -66,7 +66,7 @@ internal sealed class PeerPaths
         onlyFramesSince ??= now;
 
         // Only requests count. Otherwise, two speakers would keep each other on the served network forever.
-        if (message is GossipMessage.SuspectQuery or GossipMessage.Pull)
+        if (message.IsLivenessRequest)
             lastFrameRequestAt = now;
     }
 

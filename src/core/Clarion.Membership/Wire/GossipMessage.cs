@@ -7,6 +7,9 @@ namespace Clarion.Membership.Wire;
 /// <param name="Sender">The node whose speaker sent the message.</param>
 public abstract record GossipMessage(NodeName Sender)
 {
+    /// <summary>Whether a response to the message proves to the sender that the recipient's speaker runs.</summary>
+    public bool IsLivenessRequest => this is SuspectQuery or Pull;
+
     internal abstract GossipKind Kind { get; }
 
     /// <summary>Writes the fields that follow the common header.</summary>
@@ -174,6 +177,16 @@ public abstract record GossipMessage(NodeName Sender)
 
         internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
     }
+
+    /// <summary>Reports that the sender receives the beacons of other nodes, but no longer the recipient's.</summary>
+    /// <param name="Sender">The node that misses the beacons.</param>
+    /// <param name="Interface">The name of the recipient's interface that used to send them.</param>
+    public sealed record BeaconsMissing(NodeName Sender, string Interface) : GossipMessage(Sender)
+    {
+        internal override GossipKind Kind => GossipKind.BeaconsMissing;
+
+        internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
+    }
 }
 
 /// <summary>The part of a node that is suspected or reported dead. The values are part of the wire format.</summary>
@@ -197,6 +210,7 @@ internal enum GossipKind : byte
     ClaimUpdate = 6,
     Leaving = 7,
     Beacon = 8,
+    BeaconsMissing = 9,
     InterfaceQuery = 16,
     InterfaceReport = 17,
 }

@@ -68,6 +68,8 @@ public ref struct GossipReader
                 return new GossipMessage.Leaving(sender, reader.ReadUInt64());
             case GossipKind.Beacon:
                 return new GossipMessage.Beacon(sender, ReadText());
+            case GossipKind.BeaconsMissing:
+                return new GossipMessage.BeaconsMissing(sender, ReadText());
             default:
                 // A truncated header is malformed, whatever its kind.
                 isUnknownKind = !reader.IsTruncated;
