@@ -149,8 +149,7 @@ internal sealed class GossipLoop : IDisposable
     {
         if (keys != currentKeys)
         {
-            var isKeyRemoved = currentKeys.Any(old => !keys.Any(key => key.AsSpan().SequenceEqual(old)));
-            if (isKeyRemoved)
+            if (IsAnyKeyRemoved(currentKeys, keys))
                 Protocol.Handle(new MembershipInput.KeysChanged(), now, outbox);
             cipher.Dispose();
             cipher = new GossipCipher(keys);
@@ -171,6 +170,9 @@ internal sealed class GossipLoop : IDisposable
             Log.MissingKey(logger, options.Namespace);
         }
     }
+
+    private static bool IsAnyKeyRemoved(ImmutableArray<byte[]> before, ImmutableArray<byte[]> after) =>
+        before.Any(old => !after.Any(key => key.AsSpan().SequenceEqual(old)));
 
     private void ReceivePackets(Instant now)
     {

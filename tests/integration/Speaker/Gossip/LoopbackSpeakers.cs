@@ -44,6 +44,9 @@ internal sealed class LoopbackSpeakers : IDisposable
         }
     }
 
+    /// <summary>The keys that all speakers use from the next step on.</summary>
+    public ImmutableArray<byte[]> CurrentKeys { get; set; } = Keys;
+
     public ManualTime Time { get; } = new();
 
     public CapturingLogger Log { get; } = new();
@@ -86,7 +89,7 @@ internal sealed class LoopbackSpeakers : IDisposable
             for (var i = 0; i < Loops.Count; i++)
             {
                 var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-                Loops[i].RunIteration(Keys, true, Inputs[i]);
+                Loops[i].RunIteration(CurrentKeys, true, Inputs[i]);
                 allocatedBytes += i == 0 ? GC.GetAllocatedBytesForCurrentThread() - allocatedBefore : 0;
             }
         }
