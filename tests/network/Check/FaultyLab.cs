@@ -103,15 +103,19 @@ public sealed class FaultyLab : IAsyncDisposable
         await InjectFaultsAsync();
     }
 
-    private async Task CreateObjectsAsync(ClusterApi api)
+    private static async Task CreateObjectsAsync(ClusterApi api)
     {
-        Task CreateAsync(ObjectKind<UntypedObject> kind, string objectName, string spec) => api.CreateOrThrowAsync(
+        // A request can time out on a busy machine, and may have been applied nevertheless.
+        Task EnsureCreatedAsync(ObjectKind<UntypedObject> kind, string json) => Eventually.WaitUntilAsync(
+            $"the {kind.Kind} is created", Timeout, token => api.EnsureCreatedAsync(kind, json, token),
+            error => error is null, Cancellation);
+
+        Task CreateAsync(ObjectKind<UntypedObject> kind, string objectName, string spec) => EnsureCreatedAsync(
             kind,
             $$$"""
             {"apiVersion":"{{{kind.Group}}}/{{{kind.Version}}}","kind":"{{{kind.Kind}}}",
              "metadata":{"name":"{{{objectName}}}","namespace":"metallb-system"},"spec":{{{{spec}}}}}
-            """,
-            Cancellation);
+            """);
 
         await CreateAsync(LabKinds.BgpPeer, "router", $"""
             "myASN":{Manifests.NodesAsn},"peerASN":{Manifests.RouterAsn},"peerAddress":"{LabAddresses.Router}"
@@ -131,7 +135,7 @@ public sealed class FaultyLab : IAsyncDisposable
             .. WebServices.Select(service => CreateService(service.Name, service.Addresses, "TCP", WebServer.Port)),
         ];
         foreach (var service in services)
-            await api.CreateOrThrowAsync(LabKinds.Service, service, Cancellation);
+            await EnsureCreatedAsync(LabKinds.Service, service);
     }
 
     private async Task InjectFaultsAsync()
