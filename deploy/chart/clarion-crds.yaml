@@ -1842,6 +1842,14 @@ spec:
                     name:
                       type: string
                       description: "The interface name."
+                    onLinkPrefixes:
+                      type: array
+                      items:
+                        type: string
+                      description: "The on-link prefixes other than the subnets of the addresses, such as a prefix from a router advertisement."
+                    parent:
+                      type: string
+                      description: "The interface below this one, such as the parent of a VLAN. It is absent if there is none."
                     unusableReason:
                       type: string
                       description: "The reason code that explains why the speaker does not announce on the interface. It is absent if the interface is usable."
@@ -1858,6 +1866,9 @@ spec:
                     detail:
                       type: string
                       description: "The location and the value of the setting."
+                    interface:
+                      type: string
+                      description: "The affected interface. It is absent if the problem affects the whole node."
                     reason:
                       type: string
                       description: "The reason code, such as StrictArpOff."

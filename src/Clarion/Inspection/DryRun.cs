@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Health;
+using Clarion.Health.Layer2;
 using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
@@ -261,6 +262,7 @@ internal sealed class DryRun
         PlacementInput[] inputs =
         [
             new PlacementInput.ConfigurationUpdated(Configuration),
+            ReportedNetwork.ToPlacementInput(Snapshot.Reports.Items),
             .. Snapshot.Nodes.Items.Select(node => inputFactory.FromChange(ToAddedChange(node))),
             .. Pods.Where(pod => pod.IsSpeaker).Select(
                 pod => PlacementInputs.FromChange(ToAddedChange(pod.Object), Snapshot.Timestamp)),

@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
 using Clarion.Health;
+using Clarion.Health.Layer2;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
@@ -33,6 +34,7 @@ public static class HealthInputReader
         var cluster = ClusterState.Create(
         [
             new PlacementInput.ConfigurationUpdated(configuration),
+            ReportedNetwork.ToPlacementInput(reports),
             .. nodes.Select(node => new PlacementInput.NodeUpdated(FactsReader.Read(node, converter.Eligibility))),
             .. managed.SelectMany(service => service.Slices)
                 .Select(slice => new PlacementInput.EndpointsUpdated(FactsReader.Read(slice)!)),

@@ -78,7 +78,7 @@ public static class SpeakerFactory
             client, new Api.Core.EventSource() { Component = "metallb-speaker", Host = options.Node.Value }, time,
             logger);
         var layer2 = new Layer2Protocol(
-            createAnnouncerFactory(informers), informers, client, events, options, time, logger);
+            createAnnouncerFactory(informers), linkMonitor, informers, client, events, options, time, logger);
         var gossip = createGossip(informers, () => layer2.HasLink);
         gossip.OnAddressesDisputed = layer2.Reannounce;
         var bgp = new BgpProtocol(informers, client, events, options, time, logger);
@@ -109,9 +109,10 @@ public static class SpeakerFactory
             GetExtraCondition = () => flows?.Condition,
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
-        speaker.AddLoop("node health", new NodeHealthMonitor(layer2, speaker.SetHealth, time, logger).RunAsync);
+        var healthMonitor = new NodeHealthMonitor(layer2, gossip, speaker.SetHealth, time, logger);
+        speaker.AddLoop("node health", healthMonitor.RunAsync);
         var membershipSection = new MembershipSectionBuilder(gossip, informers, options);
-        var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, linkMonitor, time);
+        var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, time);
         var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger);
         speaker.OnMembershipChanged = reportWriter.Signal;
         speaker.AddLoop("speaker report", reportWriter.RunAsync);
@@ -132,10 +133,8 @@ public static class SpeakerFactory
         MembershipSectionBuilder membershipSection,
         BgpProtocol bgp,
         StableFlows? flows,
-        LinkMonitor? linkMonitor,
         TimeProvider time)
     {
-        var hostSection = new HostSectionBuilder(layer2, linkMonitor, time);
         var layer2Section = new Layer2SectionBuilder(layer2);
         var bgpSection = new BgpSectionBuilder(() => bgp.Statuses, time);
         var flowsSection = new StableFlowsSectionBuilder(flows);
@@ -146,7 +145,7 @@ public static class SpeakerFactory
                 NotReadyReason = speaker.NotReadyReason,
                 IsKubeProxyUnhealthy = speaker.IsKubeProxyUnhealthy,
             },
-            Host = hostSection.Build(),
+            Host = layer2.Host.Section,
             Layer2 = layer2Section.Build(),
             Membership = membershipSection.Build(),
             Bgp = bgpSection.Build(),

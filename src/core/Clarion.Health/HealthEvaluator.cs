@@ -30,6 +30,7 @@ public sealed class HealthEvaluator
 
     private static readonly ImmutableArray<HealthRules> Rules =
     [
+        new NetworkRules(),
         new AnnouncementRules(),
         new EndpointRules(),
         new SpeakerRules(),

@@ -150,6 +150,18 @@ public abstract class ReportingTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Status_records_the_IPs_in_service()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.CreateServiceAsync("web", "10.7.0.1");
+        cluster.StartSpeaker("a");
+        await WaitForStatusesAsync(cluster, list => list is [{ Status.Node: not null }]);
+
+        var status = Assert.Single(await cluster.ListStatusesAsync(Cancellation));
+        Assert.Equal("10.7.0.1", status.Metadata.Annotations?["clarion-lb.dev/ips-in-service"]);
+    }
+
+    [Fact]
     public async Task Node_without_a_usable_interface_records_one_Event_on_the_speaker_pod()
     {
         await using var cluster = await StartAsync();

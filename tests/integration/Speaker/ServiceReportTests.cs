@@ -54,6 +54,20 @@ public sealed class ServiceReportTests
         Assert.Empty(announcements.Apply([removed], Self, []).Placements);
     }
 
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, "10.0.0.1")]
+    public void IP_is_not_in_service_while_an_external_host_blocks_it_on_any_interface(bool isDefended, string expected)
+    {
+        var conflict = new AddressConflict("eth0", new MacAddress(2), IsNode: false) { IsDefended = isDefended };
+        var outcomes = new Dictionary<IpAddress, AnnouncementOutcome>
+        {
+            [Address] = new(Address, ["eth1"], []) { Conflicts = [conflict] },
+        };
+
+        Assert.Equal(expected, ServiceReport.Create(CreatePlacement("one"), outcomes)?.IpsInService);
+    }
+
     [Fact]
     public void Report_is_null_while_the_outcome_is_unknown_or_older_than_the_placement()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Clarion.Api.Reports;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
@@ -18,7 +19,8 @@ namespace Clarion.LabHost;
 /// held ADDRESS ...                 Sets the addresses that this node announced previously.
 /// counters                         counter ADDRESS REQUESTS RESPONSES GRATUITOUS (one line per address)
 /// unanswered                       unanswered REASON=COUNT ...
-/// settings                         settings PROBLEM DETAIL; ...
+/// settings                         settings PROBLEM INTERFACE; ...
+/// subnets                          subnets INTERFACE ADDRESS... PREFIX...; ... via GATEWAY ...
 /// unusable                         unusable REASON
 /// state                            state IS-OPEN LAST-ITERATION DROPPED NOT-OPEN-REASON
 /// </code>
@@ -58,14 +60,14 @@ internal static class AnnounceCommand
         await monitor.WaitForChangeAsync(null, stopSource.Token);
         Write("ready");
         while (await Console.In.ReadLineAsync(CancellationToken.None) is { } line)
-            HandleCommand(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), announcer);
+            HandleCommand(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), announcer, monitor);
         await stopSource.CancelAsync();
         await runTask;
         Write("ended");
         return 0;
     }
 
-    private static void HandleCommand(string[] tokens, Layer2Announcer announcer)
+    private static void HandleCommand(string[] tokens, Layer2Announcer announcer, LinkMonitor monitor)
     {
         switch (tokens[0])
         {
@@ -92,8 +94,11 @@ internal static class AnnounceCommand
                         ' ', announcer.Unanswered.ByReason.Select(item => $"{item.Reason}={item.Count}")));
                 break;
             case "settings":
-                Write("settings " + string.Join("; ", HostFinding.Find(announcer.View)
-                    .Select(item => $"{item.Problem} {item.Detail}")));
+                Write("settings " + string.Join("; ", ReadNetwork(monitor).FindProblems(announcer.View)
+                    .Select(item => $"{item.Problem} {item.Interface}")));
+                break;
+            case "subnets":
+                Write($"subnets {FormatSubnets(HostSectionBuilder.Build(ReadNetwork(monitor), announcer.View, []))}");
                 break;
             case "unusable":
                 Write($"unusable {announcer.View.NoInterfaceMessage ?? "-"}");
@@ -103,6 +108,16 @@ internal static class AnnounceCommand
                     + $"{announcer.Unanswered.DroppedCount} {announcer.NotReadyReason}");
                 break;
         }
+    }
+
+    private static HostNetwork ReadNetwork(LinkMonitor monitor) =>
+        HostNetwork.Read(monitor.Current!, out _) ?? throw new IOException("Cannot read the addresses.");
+
+    private static string FormatSubnets(HostSection host)
+    {
+        var interfaces = host.Interfaces
+            .Select(item => string.Join(' ', [item.Name, .. item.Addresses, .. item.OnLinkPrefixes]));
+        return $"{string.Join("; ", interfaces)} via {string.Join(' ', host.Gateways)}";
     }
 
     private static AnnouncedAddress Parse(string token)

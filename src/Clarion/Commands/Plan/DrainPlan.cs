@@ -1,4 +1,5 @@
 using Clarion.Health;
+using Clarion.Health.Layer2;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 
@@ -19,7 +20,9 @@ internal sealed class DrainPlan
             .ToHashSet();
         Moves = PlacedGroup.GetAll(Planner.ClusterState, Planner.Placements)
             .RemoveAll(group => !group.Services.Any(movedServices.Contains));
-        StrandedAddresses = [.. FindStrandedOnLayer2().Concat(FindStrandedOnBgp()).OrderBy(entry => entry.Address)];
+        // Services that share an IP form separate groups once they have no node.
+        var strandedOnLayer2 = FindStrandedOnLayer2().DistinctBy(entry => entry.Address);
+        StrandedAddresses = [.. strandedOnLayer2.Concat(FindStrandedOnBgp()).OrderBy(entry => entry.Address)];
     }
 
     /// <summary>The placement after the drain.</summary>
@@ -63,20 +66,11 @@ internal sealed class DrainPlan
         }
 
         // Placement falls back to any node if none is on the subnet, but the clients there cannot reach that node.
-        var subnet = FindSubnet(node, address);
-        var isSuccessorObserved = dryRun.Health.Nodes[successor].Report is not null;
-        if (subnet is null || !isSuccessorObserved || FindSubnet(successor, address) is not null)
-            return null;
-        return $"No eligible node other than {node} has a working interface in {subnet}.";
+        var nodes = dryRun.Health.Nodes;
+        var subnet = ReportedNetwork.FindLostSubnet(
+            dryRun.Planner.ClusterState, placed.Services[0], address, nodes[node], nodes[successor]);
+        return subnet is null ? null : $"No eligible node other than {node} has a working interface in {subnet}.";
     }
-
-    private Prefix? FindSubnet(NodeName name, IpAddress address) => (
-        from link in dryRun.Health.Nodes[name].Report?.Host.Interfaces ?? []
-        where link is { HasCarrier: true, UnusableReason: null }
-        from text in link.Addresses
-        let subnet = Prefix.TryParse(text, out var prefix) ? prefix : (Prefix?)null
-        where subnet?.Contains(address) == true
-        select subnet).FirstOrDefault();
 
     /// <summary>Only routes that were sent count, because a node whose session is down cannot take over.</summary>
     private IEnumerable<StrandedAddress> FindStrandedOnBgp() =>

@@ -48,6 +48,7 @@ internal sealed class GossipThread(
     public void Post(MembershipInput input)
     {
         var isSetting = input is MembershipInput.MembersChanged
+            or MembershipInput.InterfacesChanged
             or MembershipInput.ServedInterfacesChanged
             or MembershipInput.AddressesInUseChanged;
         if (isSetting)

@@ -5,6 +5,7 @@ using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
+using Clarion.Linux.Links;
 using Clarion.Model.Services;
 using Clarion.Speaker.Layer2.Reporting;
 using Clarion.Speaker.Observers;
@@ -22,12 +23,12 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     private readonly AnnouncerRunner announcer;
     private readonly Layer2Reporter reporter;
     private readonly ServiceStatusReconciler<ServiceL2Status> statuses;
-    private readonly HostReporter hostReporter;
     private LocalAnnouncements? announcements;
     private bool hasPlan;
 
     public Layer2Protocol(
         AnnouncerFactory announcerFactory,
+        LinkMonitor? linkMonitor,
         ClusterInformers informers,
         KubernetesClient client,
         EventRecorder events,
@@ -41,7 +42,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
         announcer = new AnnouncerRunner(announcerFactory, OnOutcomesChanged, time, logger);
         var exclusion = new ExclusionWatcher(informers.ExcludedInterfaces, announcer, time, logger);
         var interfaceReporter = new InterfaceReporter(announcer, informers, events, options, time, logger);
-        hostReporter = new HostReporter(announcer, time, logger);
+        Host = new HostMonitor(announcer, linkMonitor, time, logger);
         Loops =
         [
             new HostedLoop("announcer", announcer.RunAsync)
@@ -51,7 +52,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
             },
             new HostedLoop("interface exclusion", exclusion.RunAsync) { LastIteration = () => exclusion.LastIteration },
             new HostedLoop("interfaces", interfaceReporter.RunAsync),
-            new HostedLoop("node settings", hostReporter.RunAsync),
+            new HostedLoop("node settings", Host.RunAsync),
             new HostedLoop("reports", reporter.RunAsync) { LastIteration = () => reporter.LastIteration },
         ];
     }
@@ -72,23 +73,13 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
 
     public string ViewPath => Layer2View.Path;
 
-    public SpeakerView View => Layer2ViewBuilder.Build(AnnouncerView, Announcements) with
-    {
-        HostProblems =
-        [
-            .. hostReporter.Findings.Select(finding => new HostProblemView
-            {
-                Problem = finding.Problem.ToString(),
-                Detail = finding.Detail,
-            }),
-        ],
-    };
+    public SpeakerView View => Layer2ViewBuilder.Build(AnnouncerView, Announcements);
 
     /// <summary>The addresses that are actually announced on the network.</summary>
     public AnnouncerView AnnouncerView => announcer.View;
 
-    /// <summary>The node settings that interfere with layer 2 announcements.</summary>
-    public IReadOnlyList<HostFinding> HostFindings => hostReporter.Findings;
+    /// <summary>The observer of this node's addresses, routes and kernel settings.</summary>
+    public HostMonitor Host { get; }
 
     /// <summary>The announcements that the planner has assigned to this node.</summary>
     public LocalAnnouncements Announcements => Volatile.Read(ref announcements) ?? LocalAnnouncements.None;

@@ -36,6 +36,11 @@ internal static partial class Log
     [LoggerMessage(1362, LogLevel.Warning, "{Error} {Remedy}")]
     public static partial void HostProblem(ILogger logger, string error, string remedy);
 
+    [LoggerMessage(1365, LogLevel.Warning,
+        "Cannot read the routing tables ({Errno}), so gateways and on-link routes are unknown. Check that the speaker "
+        + "may open netlink sockets")]
+    public static partial void RoutesUnreadable(ILogger logger, Errno errno);
+
     [LoggerMessage(1355, LogLevel.Warning,
         "Announcing {Address} on {Interface}, but another node in the cluster ({Mac}) still responds for it")]
     public static partial void AddressInUseByNode(ILogger logger, IpAddress address, MacAddress mac, string @interface);

@@ -1,15 +1,23 @@
 using System.Net;
 using Clarion.Hosting.Loops;
+using Clarion.Membership;
+using Clarion.Membership.Interfaces;
 using Clarion.Placement.Cluster;
+using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Observers;
 
 /// <summary>Monitors this node's local health: its usable interfaces and the health of its kube-proxy.</summary>
+/// <param name="gossip">Publishes the usable interfaces and their subnets to the other speakers.</param>
 /// <param name="onChange">Called with each change.</param>
 internal sealed class NodeHealthMonitor(
-    Layer2Protocol layer2, Action<PlacementInput.HealthUpdated> onChange, TimeProvider time, ILogger logger)
+    Layer2Protocol layer2,
+    IGossip gossip,
+    Action<PlacementInput.HealthUpdated> onChange,
+    TimeProvider time,
+    ILogger logger)
 {
     /// <summary>
     /// The number of consecutive 503 responses that mark kube-proxy as unhealthy. A single 503 is not enough, because
@@ -33,25 +41,47 @@ internal sealed class NodeHealthMonitor(
     {
         using var signal = new LoopSignal(time);
         layer2.OnChange = signal.Set;
-        PlacementInput.HealthUpdated? lastReportedHealth = null;
+        layer2.Host.OnChecked = signal.Set;
+        PlacementInput.HealthUpdated? reportedHealth = null;
+        NodeInterfaces? published = null;
         while (true)
         {
-            var interfaces = layer2.AnnouncerView.Interfaces;
-            var isUnchanged =
-                lastReportedHealth?.IsKubeProxyUnhealthy == isKubeProxyUnhealthy
-                    && lastReportedHealth.Interfaces.SequenceEqual(interfaces);
-            if (!isUnchanged)
+            var names = layer2.AnnouncerView.Interfaces;
+            var interfaces = FindInterfaces(names) ?? published;
+            var hasHealthChanged = reportedHealth?.IsKubeProxyUnhealthy != isKubeProxyUnhealthy
+                || !reportedHealth.Interfaces.SequenceEqual(names);
+            if (!hasHealthChanged && Equals(interfaces, published))
             {
-                await Task.Delay(CarrierDebounceInterval, time, cancellationToken);
-                if (interfaces.SequenceEqual(layer2.AnnouncerView.Interfaces))
-                {
-                    lastReportedHealth = new PlacementInput.HealthUpdated(interfaces, isKubeProxyUnhealthy);
-                    onChange(lastReportedHealth);
-                }
+                await signal.WaitAsync(null, cancellationToken);
+                continue;
             }
 
-            await signal.WaitAsync(null, cancellationToken);
+            await Task.Delay(CarrierDebounceInterval, time, cancellationToken);
+            if (!names.SequenceEqual(layer2.AnnouncerView.Interfaces))
+                continue;
+            if (FindInterfaces(names) is { } current)
+            {
+                published = current;
+                gossip.Post(new MembershipInput.InterfacesChanged(current));
+            }
+
+            if (hasHealthChanged)
+            {
+                reportedHealth = new PlacementInput.HealthUpdated(names, isKubeProxyUnhealthy);
+                onChange(reportedHealth);
+            }
         }
+    }
+
+    /// <summary>
+    /// Adds the subnets to the usable interfaces. Returns null while the speaker starts, because an incomplete list
+    /// would move IPs, and if no interface is usable, because the speaker then sends leave messages.
+    /// </summary>
+    private NodeInterfaces? FindInterfaces(ImmutableArray<string> names)
+    {
+        if (names.IsEmpty || layer2.Host.Network is not { } network)
+            return null;
+        return new NodeInterfaces(names.Select(name => new UsableInterface(name, [.. network.GetSubnets(name)])));
     }
 
     private async Task ProbeKubeProxyAsync(CancellationToken cancellationToken)

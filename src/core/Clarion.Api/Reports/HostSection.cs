@@ -40,6 +40,14 @@ public sealed record HostInterface
     /// The addresses with their prefix lengths, such as 192.0.2.11/24. Link-local addresses are left out.
     /// </summary>
     public IReadOnlyList<string> Addresses { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// The on-link prefixes other than the subnets of the addresses, such as a prefix from a router advertisement.
+    /// </summary>
+    public IReadOnlyList<string> OnLinkPrefixes { get; init => field = value ?? []; } = [];
+
+    /// <summary>The interface below this one, such as the parent of a VLAN. It is absent if there is none.</summary>
+    public string? Parent { get; init; }
 }
 
 /// <summary>A node setting that interferes with layer 2 announcements.</summary>
@@ -47,6 +55,9 @@ public sealed record HostSettingProblem
 {
     /// <summary>The reason code, such as StrictArpOff.</summary>
     public string Reason { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The affected interface. It is absent if the problem affects the whole node.</summary>
+    public string? Interface { get; init; }
 
     /// <summary>The location and the value of the setting.</summary>
     public string Detail { get; init => field = value ?? ""; } = "";

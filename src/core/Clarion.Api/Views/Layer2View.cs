@@ -18,9 +18,6 @@ public sealed record Layer2View : SpeakerView
     /// <summary>The load balancer IPs that the speaker should announce, in sorted order.</summary>
     public IReadOnlyList<AddressView> Addresses { get; init => field = value ?? []; } = [];
 
-    /// <summary>The node settings that interfere with layer 2 announcements.</summary>
-    public IReadOnlyList<HostProblemView> HostProblems { get; init => field = value ?? []; } = [];
-
     /// <summary>
     /// The number of request frames dropped since the announcer started. Frames are dropped when they arrive faster
     /// than the announcer can process them.
@@ -64,16 +61,6 @@ public sealed record RejectedInterfaceView
     /// Why the interface is not used, as the name of an <see cref="Neighbors.Interfaces.InterfaceVerdict"/> member.
     /// </summary>
     public string Verdict { get; init => field = value ?? ""; } = "";
-}
-
-/// <summary>A node setting that interferes with layer 2 announcements.</summary>
-public sealed record HostProblemView
-{
-    /// <summary>The kind of problem, as the name of a <see cref="Neighbors.Interfaces.HostProblem"/> member.</summary>
-    public string Problem { get; init => field = value ?? ""; } = "";
-
-    /// <summary>The location and value of the setting.</summary>
-    public string Detail { get; init => field = value ?? ""; } = "";
 }
 
 /// <summary>An IP conflict: another host replies for one of this speaker's load balancer IPs.</summary>

@@ -52,6 +52,14 @@ internal sealed class ObservedCluster
     /// <summary>The managed LoadBalancer Services, sorted by name.</summary>
     public ImmutableArray<ObservedService> Services { get; }
 
+    /// <summary>The nodes that have each subnet on an interface, even if the node or the interface is down.</summary>
+    public ILookup<Prefix, NodeName> NodesBySubnet => field ??= (
+        from node in Nodes
+        from item in node.Network.Interfaces
+        where item.IsUsable || item.IsDown
+        from subnet in item.Subnets
+        select (Subnet: subnet, Node: node.Name)).ToLookup(entry => entry.Subnet, entry => entry.Node);
+
     /// <summary>Computes the facts of each assigned IP in turn, so that they need not all be in memory.</summary>
     public IEnumerable<AddressFacts> GetAddresses()
     {

@@ -1,5 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Api.Reports;
+using Clarion.Health.Layer2;
 
 namespace Clarion.Health.Facts;
 
@@ -12,6 +13,9 @@ public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastRe
 
     /// <summary>The report if it describes the present, and otherwise null.</summary>
     public SpeakerReport? Report => State == ReportState.Current ? LastReport : null;
+
+    /// <summary>The interfaces in the stored report, which may be stale. There are none without a report.</summary>
+    public ReportedNetwork Network { get; } = new(LastReport?.Host ?? new HostSection());
 
     /// <summary>Whether a speaker may be announcing IPs on the node without a current report that shows them.</summary>
     public bool IsUnobserved => State is ReportState.Missing or ReportState.Outdated or ReportState.SpeakerNotReady

@@ -7,6 +7,9 @@ public enum Layer2HealthReason
     AddressInUse,
     AddressContested,
     AddressAnsweredTwice,
+    NoNodeOnSubnet,
+    OwnerNotOnSubnet,
+    SubnetInterfaceDown,
 }
 
 /// <summary>The messages for <see cref="Layer2HealthReason"/>.</summary>
@@ -23,7 +26,7 @@ public static class Layer2HealthReasons
     private static (string Sentence, string Remedy) Describe(Layer2HealthReason reason) => reason switch
     {
         Layer2HealthReason.InterfaceUnusable => (
-            "An L2Advertisement lists an interface that the announcing node cannot use.",
+            "An L2Advertisement lists an interface that a node cannot use.",
             "Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."),
         Layer2HealthReason.AddressInUse => (
             "A host outside the cluster is using a Service's address, so the address is not announced.",
@@ -37,6 +40,17 @@ public static class Layer2HealthReasons
             + "announce.",
             "On that node, look for a running MetalLB speaker, the address configured on an interface, or kube- "
             + "proxy without strictARP."),
+        Layer2HealthReason.NoNodeOnSubnet => (
+            "No node has an interface in the subnet of an IP that is announced on layer 2.",
+            "Correct the addresses of the IPAddressPool, unless a router has an on-link route for the pool or the "
+            + "nodes are attached to its network without an address."),
+        Layer2HealthReason.OwnerNotOnSubnet => (
+            "The announcing node has no interface in the IP's subnet, and no node that has one is available.",
+            "Make a node in that subnet eligible, or list an interface on that network in the L2Advertisement's "
+            + "spec.interfaces."),
+        Layer2HealthReason.SubnetInterfaceDown => (
+            "The announcing node's interface in the IP's subnet is down, and no other node can take over.",
+            "Bring the interface up, and check its cable and switch port."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

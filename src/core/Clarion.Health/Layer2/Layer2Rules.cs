@@ -1,32 +1,12 @@
 using Clarion.Api.Reports;
 using Clarion.Api.Vocabulary;
 using Clarion.Health.Facts;
-using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Health.Layer2;
 
-/// <summary>Checks the settings, interfaces and address conflicts of the nodes that announce on layer 2.</summary>
+/// <summary>Checks the listed interfaces and address conflicts of the nodes that announce on layer 2.</summary>
 internal sealed class Layer2Rules : HealthRules
 {
-    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
-    {
-        foreach (var (node, report) in cluster.Reporting)
-        {
-            foreach (var entry in report.Host.Problems)
-            {
-                // Skip unknown problems, which a newer speaker may report.
-                if (!Enum.TryParse<HostProblem>(entry.Reason, out var problem) || !Enum.IsDefined(problem))
-                    continue;
-                var reason = HostProblems.Catalog[problem];
-                yield return HealthFinding.Create(Impact.Notice, CauseRank.Node, reason, entry.Detail) with
-                {
-                    Node = node.Name,
-                    Affects = address => address.Layer2Nodes.Contains(node.Name),
-                };
-            }
-        }
-    }
-
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
     {
         // Routed clients still reach an IP that is also advertised over BGP.

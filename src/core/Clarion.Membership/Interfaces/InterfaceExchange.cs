@@ -25,7 +25,7 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
     /// <summary>The queries in progress, at most one per peer.</summary>
     private readonly Dictionary<NodeName, PendingQuery> queries = [];
 
-    /// <summary>The earliest time of the next response to each peer. It limits the effect of replayed queries.</summary>
+    /// <summary>The earliest time of the next response to each peer. It limits the effect of replays.</summary>
     private readonly Dictionary<NodeName, Instant> nextResponseAt = [];
 
     private GossipMessage.Digest? cachedDigest;
@@ -194,7 +194,7 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
 
         public int Attempts { get; set; }
 
-        /// <summary>Whether the peer signaled a change during the query, so that the response may be outdated.</summary>
+        /// <summary>Whether the peer signaled a change during the query, which may outdate the response.</summary>
         public bool MustRepeat { get; set; }
 
         /// <returns>The interfaces, or null while parts are missing.</returns>

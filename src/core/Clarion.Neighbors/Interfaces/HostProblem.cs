@@ -8,6 +8,10 @@ public enum HostProblem
     StrictArpOff,
     ReversePathStrict,
     AddressOnInterface,
+    ReversePathWithoutAddress,
+    Ipv4ForwardingOff,
+    Ipv6ForwardingOff,
+    Ipv6Disabled,
 }
 
 /// <summary>The messages for <see cref="HostProblem"/>.</summary>
@@ -22,10 +26,22 @@ public static class HostProblems
             + "balancer IP.",
             "Set ipvs.strictARP to true in ConfigMap kube-system/kube-proxy and restart kube-proxy."),
         HostProblem.ReversePathStrict => (
-            "The node has several network interfaces and uses strict reverse path filtering, which drops requests "
-            + "if the reply would leave through a different interface.",
-            "Set net.ipv4.conf.all.rp_filter and the rp_filter of each interface to 2 or 0, or list the interface to "
-            + "use in spec.interfaces of the L2Advertisements."),
+            "Strict reverse path filtering drops requests from other subnets, because the reply would leave through a "
+            + "different interface.",
+            "Set the interface's rp_filter to 2."),
+        HostProblem.ReversePathWithoutAddress => (
+            "Reverse path filtering drops requests on an interface without an IPv4 address, even in loose mode.",
+            "Give the interface an IPv4 address and set its rp_filter to 2, or set both its rp_filter and "
+            + "net.ipv4.conf.all.rp_filter to 0."),
+        HostProblem.Ipv4ForwardingOff => (
+            "IPv4 forwarding is disabled, so the node drops requests instead of passing them to the Service's pods.",
+            "Set net.ipv4.ip_forward and the interface's forwarding setting to 1."),
+        HostProblem.Ipv6ForwardingOff => (
+            "IPv6 forwarding is disabled, so the node drops requests instead of passing them to the Service's pods.",
+            "Set net.ipv6.conf.all.forwarding to 1."),
+        HostProblem.Ipv6Disabled => (
+            "IPv6 is disabled on the interface, so the node drops all requests to an IPv6 address.",
+            "Set the interface's disable_ipv6 to 0."),
         HostProblem.AddressOnInterface => (
             "A load balancer IP is configured on a network interface, so the node replies for it even when another "
             + "node announces it.",

@@ -14,42 +14,78 @@ public sealed record HostSettings(
     /// and values.
     /// </summary>
     /// <param name="announced">The load balancer IPs that this node announces.</param>
-    public IEnumerable<(HostProblem Problem, string Detail)> FindProblems(IReadOnlySet<IpAddress> announced)
+    public IEnumerable<HostFinding> FindProblems(IReadOnlySet<IpAddress> announced)
     {
         var uplinksWithoutStrictArp = Uplinks.Where(uplink => uplink.ArpIgnore == 0 || uplink.ArpAnnounce < 2).ToList();
         if (uplinksWithoutStrictArp.Count > 0 && Addresses.Any(entry => entry.Interface == IpvsInterface))
         {
             var values = string.Join(", ", uplinksWithoutStrictArp.Select(uplink =>
                 $"{uplink.Name} has arp_ignore={uplink.ArpIgnore} and arp_announce={uplink.ArpAnnounce}"));
-            yield return (HostProblem.StrictArpOff,
+            yield return new HostFinding(HostProblem.StrictArpOff, null,
                 $"kube-proxy runs in IPVS mode without strictARP ({values}), so the node replies to ARP requests for "
                 + "every load balancer IP");
         }
 
-        var withStrictFilter = Uplinks.Where(uplink => uplink.ReversePathFilter == 1).Select(uplink => uplink.Name)
-            .ToList();
-        if (withStrictFilter.Count > 0 && Uplinks.Length > 1)
-        {
-            yield return (HostProblem.ReversePathStrict,
-                $"Strict reverse path filtering (rp_filter=1 on {string.Join(", ", withStrictFilter)}) drops requests "
-                + "whose responses leave on another interface");
-        }
+        foreach (var finding in Uplinks.SelectMany(FindInterfaceProblems))
+            yield return finding;
 
         foreach (var (name, address) in Addresses.Where(entry => entry.Interface != IpvsInterface))
         {
             if (announced.Contains(address))
             {
-                yield return (HostProblem.AddressOnInterface,
+                yield return new HostFinding(HostProblem.AddressOnInterface, null,
                     $"Load balancer IP {address} is configured on {name}, so the node replies for it even when "
                     + "another node announces it");
             }
         }
     }
+
+    private static IEnumerable<HostFinding> FindInterfaceProblems(UplinkSettings uplink)
+    {
+        var name = uplink.Name;
+        var filterSetting = $"rp_filter={uplink.ReversePathFilter} on {name}";
+        if (uplink is { DropsRemoteClients: true, HasIpv4Address: true })
+        {
+            yield return new HostFinding(HostProblem.ReversePathStrict, name,
+                $"{filterSetting} drops requests from other subnets, because replies leave on another interface");
+        }
+        else if (uplink.DropsRemoteClients)
+        {
+            yield return new HostFinding(HostProblem.ReversePathWithoutAddress, name,
+                $"{filterSetting} drops requests, because {name} has no IPv4 address");
+        }
+
+        if (!uplink.ForwardsIpv4)
+        {
+            yield return new HostFinding(HostProblem.Ipv4ForwardingOff, name,
+                $"net.ipv4.conf.{name}.forwarding=0 prevents requests from reaching the pods");
+        }
+
+        if (!uplink.IsIpv6Enabled)
+        {
+            yield return new HostFinding(HostProblem.Ipv6Disabled, name,
+                $"net.ipv6.conf.{name}.disable_ipv6=1 drops all IPv6 requests");
+        }
+        else if (!uplink.ForwardsIpv6)
+        {
+            yield return new HostFinding(HostProblem.Ipv6ForwardingOff, name,
+                "net.ipv6.conf.all.forwarding=0 prevents requests from reaching the pods");
+        }
+    }
 }
 
+/// <summary>A setting of a node that can break layer 2 mode.</summary>
+/// <param name="Problem">The kind of problem.</param>
+/// <param name="Interface">
+/// The interface whose traffic is affected, or null for the whole node. A problem of one interface matters only if
+/// clients reach an IP through that interface, which the health rules decide.
+/// </param>
+/// <param name="Detail">A sentence that names the setting and its value.</param>
+public readonly record struct HostFinding(HostProblem Problem, string? Interface, string Detail);
+
 /// <summary>
-/// The effective <c>net.ipv4.conf</c> settings of an interface. Each is the higher of the interface's value and the
-/// value for <c>all</c>.
+/// The effective kernel settings of an interface. Each number is the higher of the interface's value and the value for
+/// <c>all</c> in <c>net.ipv4.conf</c>.
 /// </summary>
 /// <param name="Name">The interface name.</param>
 /// <param name="ArpIgnore">
@@ -59,4 +95,18 @@ public sealed record HostSettings(
 /// The <c>arp_announce</c> value. Below 2, ARP requests may use any address of the node as their source.
 /// </param>
 /// <param name="ReversePathFilter">The <c>rp_filter</c> value: 0 is off, 1 is strict and 2 is loose (RFC 3704).</param>
-public readonly record struct UplinkSettings(string Name, int ArpIgnore, int ArpAnnounce, int ReversePathFilter);
+public sealed record UplinkSettings(string Name, int ArpIgnore, int ArpAnnounce, int ReversePathFilter)
+{
+    /// <summary>Whether the kernel's reverse path check fails on this interface for a client behind a router.</summary>
+    public bool DropsRemoteClients { get; init; }
+
+    public bool HasIpv4Address { get; init; } = true;
+
+    /// <summary>Whether the kernel forwards IPv4 packets that arrive on this interface.</summary>
+    public bool ForwardsIpv4 { get; init; } = true;
+
+    /// <summary>Whether the kernel forwards IPv6 packets that arrive on this interface.</summary>
+    public bool ForwardsIpv6 { get; init; } = true;
+
+    public bool IsIpv6Enabled { get; init; } = true;
+}

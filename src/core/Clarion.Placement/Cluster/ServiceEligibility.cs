@@ -42,6 +42,10 @@ public sealed class ServiceEligibility
         ? []
         : layer2.Value.Group.Eligible.Select(node => node.Node);
 
+    /// <summary>Whether the otherwise eligible nodes can use none of the interfaces in the L2Advertisements.</summary>
+    public bool LacksListedInterface => !Layer2Rules.IsEmpty
+        && layer2.Value.Excluded.GetValueOrDefault(name) == PlacementReason.NoListedInterface;
+
     /// <summary>Returns why no node can announce the Service with either protocol, or null if a node can.</summary>
     public PlacementReason? FindObstacle()
     {

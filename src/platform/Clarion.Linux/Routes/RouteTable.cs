@@ -88,7 +88,8 @@ public static class RouteTable
             var length = MemoryMarshal.Read<ushort>(nextHops);
             if (length < NextHopHeaderLength || length > nextHops.Length)
                 return;
-            AddRoute(destination, MemoryMarshal.Read<int>(nextHops[4..]), nextHops[NextHopHeaderLength..length], routes);
+            var index = MemoryMarshal.Read<int>(nextHops[4..]);
+            AddRoute(destination, index, nextHops[NextHopHeaderLength..length], routes);
             nextHops = nextHops[length..];
         }
     }

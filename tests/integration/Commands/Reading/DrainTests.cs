@@ -8,6 +8,10 @@ public sealed class DrainTests
 {
     private const string OtherSubnet = "{interfaces: [{name: eth0, hasCarrier: true, addresses: [10.0.0.9/24]}]}";
 
+    /// <summary>The IPs that the speakers move to n2 if it is the only node on their network.</summary>
+    private static readonly string[] AddressesEligibleOnN2 =
+        ["192.0.2.1", "192.0.2.2", "192.0.2.4", "192.0.2.5", "192.0.2.6"];
+
     [Fact]
     public async Task Plan_succeeds_when_another_node_can_serve_every_IP()
     {
@@ -27,7 +31,7 @@ public sealed class DrainTests
     {
         await using var api = await RecordedApiServer.StartAsync("uneven");
         api.SetReport("n1", "host", OtherSubnet).SetReport("n3", "host", OtherSubnet);
-        await AssertRejectedAsync(api, "n2", "192.0.2.5", "192.0.2.6");
+        await AssertRejectedAsync(api, "n2", AddressesEligibleOnN2);
     }
 
     [Fact]
@@ -36,7 +40,7 @@ public sealed class DrainTests
         await using var api = await RecordedApiServer.StartAsync("uneven");
         api.Modify("L2Advertisement", "all", rule => rule["spec"] = JsonNode.Parse("""{"interfaces": ["eth1"]}"""))
             .SetReport("n2", "host", "{interfaces: [{name: eth1, hasCarrier: true}]}");
-        await AssertRejectedAsync(api, "n2", "192.0.2.5", "192.0.2.6");
+        await AssertRejectedAsync(api, "n2", AddressesEligibleOnN2);
     }
 
     [Fact]

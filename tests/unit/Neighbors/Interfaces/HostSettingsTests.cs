@@ -17,9 +17,6 @@ public sealed class HostSettingsTests
         + "the node replies to ARP requests for every load balancer IP")]
     [InlineData("eth0 0 0 2", "eth0 10.9.0.1", "")]
     [InlineData("eth0 0 0 1", "eth0 10.9.0.1", "")]
-    [InlineData("eth0 0 0 1;eth1 0 0 2", "eth0 10.9.0.1",
-        "ReversePathStrict Strict reverse path filtering (rp_filter=1 on eth0) drops requests whose responses leave "
-        + "on another interface")]
     [InlineData("eth0 0 0 0;eth1 0 0 2", "eth0 10.9.0.1", "")]
     [InlineData("eth0 0 0 2", "eth0 10.9.0.200",
         "AddressOnInterface Load balancer IP 10.9.0.200 is configured on eth0, so the node replies for it even when "

@@ -4,65 +4,38 @@ using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Speaker.Layer2.Reporting;
 
-/// <summary>Builds the host section of the speaker's report. The report writer's loop owns it.</summary>
-/// <param name="linkMonitor">Provides the interfaces. It is null on a simulated network.</param>
-internal sealed class HostSectionBuilder(Layer2Protocol layer2, LinkMonitor? linkMonitor, TimeProvider time)
+/// <summary>Builds the host section of the speaker's report.</summary>
+public static class HostSectionBuilder
 {
     /// <summary>The maximum number of interfaces in a report. A node may have one for each VLAN.</summary>
     private const int MaxInterfaces = 200;
 
-    /// <summary>How often addresses and routes are read again while the interfaces do not change.</summary>
-    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(10);
+    /// <summary>The maximum number of addresses, and of on-link prefixes, for one interface.</summary>
+    private const int MaxAddresses = 64;
 
-    private LinkSnapshot? links;
-    private ImmutableArray<UnusableInterface> unusable = [];
-    private Instant refreshAt;
-    private HostSection section = new();
+    /// <summary>
+    /// The maximum number of gateways. Some CNI plugins add a route through every other node, so the gateways of the
+    /// shortest prefixes are kept.
+    /// </summary>
+    private const int MaxGateways = 32;
 
-    public HostSection Build()
-    {
-        var now = Instant.Now(time);
-        var view = layer2.AnnouncerView;
-        var currentLinks = linkMonitor?.Current;
-        var hasChanged = !ReferenceEquals(currentLinks, links) || !view.UnusableInterfaces.SequenceEqual(unusable);
-        if (currentLinks is not null && (hasChanged || now >= refreshAt || section.Interfaces.Count == 0))
-        {
-            links = currentLinks;
-            unusable = view.UnusableInterfaces;
-            refreshAt = now + RefreshInterval;
-            section = ReadInterfaces(currentLinks, view);
-        }
-
-        return section with
-        {
-            Problems =
-            [
-                .. layer2.HostFindings.Select(
-                    finding => new HostSettingProblem { Reason = finding.Problem.ToString(), Detail = finding.Detail }),
-            ],
-        };
-    }
-
-    private static HostSection ReadInterfaces(LinkSnapshot links, AnnouncerView view)
+    public static HostSection Build(HostNetwork network, AnnouncerView view, ImmutableArray<HostFinding> findings)
     {
         var verdicts = view.UnusableInterfaces.ToDictionary(entry => entry.Name, entry => entry.Verdict);
         foreach (var name in view.Interfaces)
             verdicts[name] = InterfaceVerdict.Usable;
-        var addresses = AddressTable.Read().Where(entry => !entry.Address.IsLinkLocal)
-            .ToLookup(entry => entry.Interface, entry => $"{entry.Address}/{entry.Subnet.Length}");
-        var interfaces = links.Links
+        var links = network.Links.Values
             .Where(link => verdicts.TryGetValue(link.Name, out var verdict)
-                && IsReported(verdict, addresses.Contains(link.Name)))
+                && IsReported(verdict, network.GetAddresses(link.Name).Any()))
             .OrderBy(link => link.Name, StringComparer.Ordinal)
-            .Select(link => CreateInterface(link, verdicts[link.Name], addresses[link.Name]))
             .ToList();
-        var gateways = interfaces.Where(entry => entry.Addresses.Count > 0)
-            .Select(entry => DefaultGateway.Find(entry.Name)).OfType<IpAddress>().Distinct().Order();
         return new HostSection
         {
-            Interfaces = [.. interfaces.Take(MaxInterfaces)],
-            OmittedInterfaces = Math.Max(0, interfaces.Count - MaxInterfaces),
-            Gateways = [.. gateways.Select(gateway => gateway.ToString())],
+            Interfaces =
+                [.. links.Take(MaxInterfaces).Select(link => CreateInterface(network, link, verdicts[link.Name]))],
+            OmittedInterfaces = Math.Max(0, links.Count - MaxInterfaces),
+            Gateways = [.. FindGateways(network, links).Select(gateway => gateway.ToString())],
+            Problems = [.. findings.Select(CreateProblem)],
         };
     }
 
@@ -77,13 +50,38 @@ internal sealed class HostSectionBuilder(Layer2Protocol layer2, LinkMonitor? lin
         _ => hasAddress,
     };
 
-    private static HostInterface CreateInterface(Link link, InterfaceVerdict verdict, IEnumerable<string> addresses) =>
-        new()
+    private static IEnumerable<IpAddress> FindGateways(HostNetwork network, List<Link> links) => links
+        .SelectMany(link => network.GetRoutes(link.Name))
+        .OrderBy(route => route.Destination.Length)
+        .ThenBy(route => route.Gateway)
+        .Select(route => route.Gateway)
+        .OfType<IpAddress>()
+        .Distinct()
+        .Take(MaxGateways)
+        .Order();
+
+    private static HostInterface CreateInterface(HostNetwork network, Link link, InterfaceVerdict verdict)
+    {
+        var addresses = network.GetAddresses(link.Name).Take(MaxAddresses).ToList();
+        var impliedSubnets = addresses.Select(entry => Prefix.Create(entry.Address, entry.Subnet.Length));
+        var otherPrefixes = network.GetSubnets(link.Name).Except(impliedSubnets).Take(MaxAddresses);
+        return new HostInterface
         {
             Name = link.Name,
             Mac = link.Mac?.ToString(),
             HasCarrier = link.Flags.HasFlag(LinkFlags.Running),
             UnusableReason = verdict == InterfaceVerdict.Usable ? null : verdict.ToString(),
-            Addresses = [.. addresses.Order(StringComparer.Ordinal)],
+            Addresses =
+                [.. addresses.Select(entry => $"{entry.Address}/{entry.Subnet.Length}").Order(StringComparer.Ordinal)],
+            OnLinkPrefixes = [.. otherPrefixes.Select(prefix => prefix.ToString()).Order(StringComparer.Ordinal)],
+            Parent = link.Parent is { } parent ? network.Links.GetValueOrDefault(parent)?.Name : null,
         };
+    }
+
+    private static HostSettingProblem CreateProblem(HostFinding finding) => new()
+    {
+        Reason = finding.Problem.ToString(),
+        Interface = finding.Interface,
+        Detail = finding.Detail,
+    };
 }

@@ -1,0 +1,77 @@
+using Clarion.Linux.Interop;
+using Clarion.Linux.Links;
+using Clarion.Linux.Routes;
+using Clarion.Neighbors.Interfaces;
+
+namespace Clarion.Speaker.Layer2.Reporting;
+
+/// <summary>A snapshot of this node's interfaces, addresses and routes.</summary>
+public sealed class HostNetwork
+{
+    private readonly ImmutableArray<InterfaceSubnet> allAddresses;
+    private readonly ILookup<string, InterfaceSubnet> addresses;
+    private readonly ILookup<string, KernelRoute> routes;
+
+    private HostNetwork(
+        ImmutableArray<Link> links, ImmutableArray<InterfaceSubnet> addresses, ImmutableArray<KernelRoute> routes)
+    {
+        Links = links.ToDictionary(link => link.Index);
+        allAddresses = addresses;
+        this.addresses = addresses.Where(entry => !entry.Address.IsLinkLocal).ToLookup(entry => entry.Interface);
+        this.routes = routes.Where(route => Links.ContainsKey(route.Interface))
+            .ToLookup(route => Links[route.Interface].Name);
+    }
+
+    public IReadOnlyDictionary<InterfaceIndex, Link> Links { get; }
+
+    /// <summary>Reads the addresses and routes from the kernel. Returns <c>null</c> on failure.</summary>
+    /// <param name="links">The current interfaces.</param>
+    /// <param name="routeError">Why the routes are incomplete, or <see cref="Errno.None"/>.</param>
+    public static HostNetwork? Read(LinkSnapshot links, out Errno routeError)
+    {
+        var addresses = AddressTable.Read();
+        routeError = RouteTable.Read(out var routes);
+        return addresses.IsEmpty ? null : new HostNetwork(links.Links, addresses, routes);
+    }
+
+    /// <summary>Returns the addresses of an interface, without link-local IPv6 addresses.</summary>
+    public IEnumerable<InterfaceSubnet> GetAddresses(string name) => addresses[name];
+
+    /// <summary>Returns the routes through an interface.</summary>
+    public IEnumerable<KernelRoute> GetRoutes(string name) => routes[name];
+
+    /// <summary>
+    /// Returns the on-link prefixes of an interface: the subnets of its addresses and its routes without a gateway. An
+    /// interface that is configured by DHCPv6 has a /128 address and learns its prefix from a router advertisement.
+    /// </summary>
+    public IEnumerable<Prefix> GetSubnets(string name)
+    {
+        var onLinkRoutes = routes[name].Where(route => route is { Gateway: null, Destination.Length: > 0 });
+        return addresses[name].Select(entry => entry.Subnet)
+            .Union(onLinkRoutes.Select(route => route.Destination))
+            .Where(subnet => subnet.Length < subnet.Network.BitCount && !subnet.Network.IsLinkLocal);
+    }
+
+    /// <summary>Reads the kernel settings of the interfaces in use and returns the problems found.</summary>
+    public ImmutableArray<HostFinding> FindProblems(AnnouncerView view)
+    {
+        var settings = new HostSettings(
+            [.. view.Interfaces.Select(ReadSettings)],
+            [.. allAddresses.Select(entry => (entry.Interface, entry.Address))]);
+        return [.. settings.FindProblems(view.Outcomes.Select(outcome => outcome.Address).ToHashSet())];
+    }
+
+    private UplinkSettings ReadSettings(string name) => new(
+        name,
+        InterfaceSetting.GetEffectiveValue(name, "arp_ignore"),
+        InterfaceSetting.GetEffectiveValue(name, "arp_announce"),
+        InterfaceSetting.GetEffectiveValue(name, "rp_filter"))
+    {
+        DropsRemoteClients = ReversePath.DropsRemoteClients(name),
+        HasIpv4Address = addresses[name].Any(entry => entry.Address.Family == IpFamily.IPv4),
+        ForwardsIpv4 = InterfaceSetting.Find(IpFamily.IPv4, name, "forwarding") != 0,
+        ForwardsIpv6 = InterfaceSetting.Find(IpFamily.IPv6, "all", "forwarding") != 0
+            || InterfaceSetting.Find(IpFamily.IPv6, name, "force_forwarding") == 1,
+        IsIpv6Enabled = InterfaceSetting.Find(IpFamily.IPv6, name, "disable_ipv6") != 1,
+    };
+}

@@ -1,0 +1,151 @@
+using Clarion.Health.Facts;
+using Clarion.Model.Advertisements;
+using Clarion.Neighbors.Interfaces;
+
+namespace Clarion.Health.Layer2;
+
+/// <summary>
+/// Checks whether the owner of an IP is attached to the IP's network, and whether its kernel accepts the traffic that
+/// arrives there.
+/// </summary>
+internal sealed class NetworkRules : HealthRules
+{
+    /// <summary>Reports the settings that affect a whole node, if the cluster uses layer 2 mode.</summary>
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
+        from entry in cluster.Reporting
+        where !cluster.Configuration.L2Rules.IsEmpty
+        from setting in entry.Report.Host.Problems
+        let problem = ParseProblem(setting.Reason)
+        where setting.Interface is null && problem is not null
+        select DescribeNodeProblem(entry.Node.Name, problem.Value, setting.Detail, cluster);
+
+    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
+    {
+        if (address.Owners.Count == 0)
+            return CheckListedInterfaces(address, cluster);
+        return
+            from owner in address.Owners
+            where owner.Entry.Interfaces.Count > 0 && owner.Node.Network.IsKnown
+            from finding in CheckOwner(address, owner, cluster)
+            select finding with { Node = owner.Node.Name };
+    }
+
+    /// <summary>Returns null for an unknown problem, which a newer speaker may report.</summary>
+    private static HostProblem? ParseProblem(string code) =>
+        Enum.TryParse<HostProblem>(code, out var problem) && Enum.IsDefined(problem) ? problem : null;
+
+    private static HealthFinding DescribeNodeProblem(
+        NodeName node, HostProblem problem, string detail, ObservedCluster cluster)
+    {
+        var finding = DescribeSetting(Impact.Notice, node, problem, detail) with { Node = node };
+        if (problem != HostProblem.StrictArpOff || cluster.Nodes.Length == 1)
+            return finding;
+
+        // The node attracts traffic for IPs that it does not own, and nothing moves that traffic when the node fails.
+        return finding with
+        {
+            Impact = Impact.Degraded,
+            Affects = address => address.UsesLayer2 && address.Address.Family == IpFamily.IPv4,
+        };
+    }
+
+    private static HealthFinding DescribeSetting(Impact impact, NodeName node, HostProblem problem, string detail) =>
+        HealthFinding.Create(impact, CauseRank.Node, HostProblems.Catalog[problem], $"Node {node}: {detail}");
+
+    /// <summary>Routed clients still reach an IP that is also advertised over BGP.</summary>
+    private static Impact GetOutageImpact(AddressFacts address) =>
+        address.BgpNodes.IsEmpty ? Impact.Down : Impact.Degraded;
+
+    private static ImmutableArray<string> GetListedInterfaces(
+        AddressFacts address, NodeName node, ObservedCluster cluster) => L2Rule.GetInterfaces(
+            [.. address.Services.SelectMany(service => service.Eligibility.Layer2Rules)],
+            cluster.State.Nodes[node].Labels);
+
+    /// <summary>Names the state of each listed interface if no selected node can use any of them.</summary>
+    private static IEnumerable<HealthFinding> CheckListedInterfaces(AddressFacts address, ObservedCluster cluster)
+    {
+        if (!address.Services.All(service => service.Eligibility.LacksListedInterface))
+            yield break;
+        var states =
+            from entry in cluster.Reporting
+            from name in GetListedInterfaces(address, entry.Node.Name, cluster)
+            let item = entry.Node.Network.Interfaces.FirstOrDefault(item => item.Name == name)
+            where item?.IsUsable != true
+            select $"{name} on node {entry.Node.Name} ({item?.UnusableReason ?? nameof(InterfaceVerdict.Missing)})";
+        yield return Layer2HealthReason.InterfaceUnusable.ToFinding(GetOutageImpact(address), CauseRank.Configuration,
+            $"No eligible node can announce {address.Address} on a listed interface: {NameList.Format(states)}");
+    }
+
+    private static IEnumerable<HealthFinding> CheckOwner(
+        AddressFacts address, Layer2Owner owner, ObservedCluster cluster)
+    {
+        var replying = owner.Node.Network.Interfaces.Where(item => owner.Entry.Interfaces.Contains(item.Name)).ToList();
+        var onLink = replying.FindAll(item => item.IsOnLink(address.Address));
+        if (onLink.Count > 0)
+            return CheckSettings(address.Address, owner.Node, onLink);
+
+        // No interface is in the subnet, so the traffic arrives on one without an address or comes from a router.
+        var listed = GetListedInterfaces(address, owner.Node.Name, cluster);
+        var addressless = replying.FindAll(item => item.MayServeWithoutAddress(address.Address, listed));
+        return
+        [
+            DescribeMissingSubnet(address, owner.Node, listed, addressless.Count > 0, cluster),
+            .. CheckSettings(address.Address, owner.Node, addressless.Count > 0 ? addressless : replying),
+        ];
+    }
+
+    private static HealthFinding DescribeMissingSubnet(
+        AddressFacts address,
+        ObservedNode owner,
+        ImmutableArray<string> listed,
+        bool hasAddresslessInterface,
+        ObservedCluster cluster)
+    {
+        var ip = address.Address;
+        if (owner.Network.Interfaces.FirstOrDefault(item => item.IsDown && item.IsOnLink(ip)) is { } down)
+        {
+            return Layer2HealthReason.SubnetInterfaceDown.ToFinding(
+                hasAddresslessInterface ? Impact.Degraded : GetOutageImpact(address), CauseRank.Node,
+                $"Node {owner.Name} announces {ip}, but its interface {down.Name} in that subnet has no carrier");
+        }
+
+        if (cluster.NodesBySubnet.FirstOrDefault(nodes => nodes.Key.Contains(ip)) is not { } subnet)
+        {
+            return Layer2HealthReason.NoNodeOnSubnet.ToFinding(Impact.Notice, CauseRank.Configuration,
+                $"No node has an interface in a subnet that contains {ip}");
+        }
+
+        // Listing an interface without an address states that it is on the IP's network.
+        var impact = hasAddresslessInterface && !listed.IsEmpty ? Impact.Notice : Impact.Degraded;
+        var interfaces = listed.IsEmpty ? "no interface" : $"no listed interface ({NameList.Format(listed)})";
+        return Layer2HealthReason.OwnerNotOnSubnet.ToFinding(impact, CauseRank.Node,
+            $"Node {owner.Name} announces {ip}, but has {interfaces} in subnet {subnet.Key}, which is configured on "
+            + NameList.FormatNodes([.. subnet.Distinct()]));
+    }
+
+    /// <summary>
+    /// Reports the settings of the interfaces that receive an IP's traffic. The IP is never Down for this reason,
+    /// because eBPF data planes and pods in the host network bypass some of the settings.
+    /// </summary>
+    private static IEnumerable<HealthFinding> CheckSettings(
+        IpAddress address, ObservedNode owner, List<ReportedInterface> interfaces)
+    {
+        foreach (var setting in owner.Report!.Host.Problems)
+        {
+            if (interfaces.Find(item => item.Name == setting.Interface) is not { } affected
+                || ParseProblem(setting.Reason) is not { } problem)
+                continue;
+            var isIpv6Problem = problem is HostProblem.Ipv6Disabled or HostProblem.Ipv6ForwardingOff;
+            if (isIpv6Problem != (address.Family == IpFamily.IPv6))
+                continue;
+
+            // Clients in the interface's own subnet pass the reverse path check, and there may be no others.
+            var servesLocalClients = problem is HostProblem.ReversePathStrict or HostProblem.ReversePathWithoutAddress
+                && affected.IsOnLink(address);
+            // For a routed IP, strict filtering on a secondary interface matters only if the route leads there.
+            var mayBeUnused = problem == HostProblem.ReversePathStrict && interfaces.Count > 1;
+            var impact = servesLocalClients || mayBeUnused ? Impact.Notice : Impact.Degraded;
+            yield return DescribeSetting(impact, owner.Name, problem, setting.Detail);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using Clarion.Api.Reports;
+using Clarion.Health;
+using Clarion.Health.Layer2;
+using Clarion.Model.Services;
+using Clarion.Neighbors.Interfaces;
+using Clarion.Primitives;
+
+namespace Clarion.Tests.Unit.Health;
+
+/// <summary>Tests the rules about subnets and kernel settings. 203.0.113.0/24 is a second network.</summary>
+public sealed class NetworkRuleTests
+{
+    private const string LanIp = "192.0.2.100";
+    private const string DmzIp = "203.0.113.100";
+    private const string ListsEth1 = """{"interfaces":["eth1"]}""";
+
+    private static readonly HostInterface Addressless = new() { Name = "eth1", HasCarrier = true };
+    private static readonly HostInterface OnDmz = Addressless with { Addresses = ["203.0.113.11/24"] };
+
+    [Theory]
+    [InlineData(LanIp, "Healthy")]
+    [InlineData(DmzIp, "Healthy NoNodeOnSubnet")]
+    [InlineData("2001:db8::1", "Healthy NoNodeOnSubnet")]
+    public void IP_outside_all_subnets_gets_a_notice(string ip, string expected) =>
+        Assert.Equal(expected, Create(ip).Reply("n1", ip).Summarize(ip));
+
+    [Fact]
+    public void Prefix_from_a_router_advertisement_counts_as_a_subnet()
+    {
+        var cluster = Create("2001:db8::1");
+        AddInterface(cluster, "n1", Addressless with { OnLinkPrefixes = ["2001:db8::/64"] });
+
+        Assert.Equal("Healthy", ReplyOnBoth(cluster, "n1", "2001:db8::1").Summarize("2001:db8::1"));
+    }
+
+    [Fact]
+    public void IP_is_degraded_on_a_node_outside_the_subnet_of_another_node()
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", OnDmz).Reply("n2", DmzIp);
+
+        Assert.Equal("Degraded OwnerNotOnSubnet", cluster.Summarize(DmzIp));
+        Assert.Equal(
+            "Node n2 announces 203.0.113.100, but has no interface in subnet 203.0.113.0/24, which is configured on "
+            + "node n1.",
+            cluster.Evaluate(DmzIp).Findings[0].Message);
+    }
+
+    [Fact]
+    public void Listed_interface_without_an_address_is_healthy()
+    {
+        var cluster = AddInterface(AddInterface(Create(DmzIp, ListsEth1), "n1", OnDmz), "n2", Addressless);
+        cluster.Own("n2", new Layer2Address { Address = DmzIp, Interfaces = ["eth1"] });
+
+        FindingAssert.IsHealthy(cluster.Evaluate(DmzIp));
+    }
+
+    [Fact]
+    public void IP_is_down_when_the_only_interface_in_its_subnet_has_no_carrier()
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", OnDmz with { UnusableReason = "NotRunning" });
+
+        Assert.Equal("Down SubnetInterfaceDown", cluster.Reply("n1", DmzIp).Summarize(DmzIp));
+    }
+
+    [Fact]
+    public void IP_is_down_when_no_node_can_use_a_listed_interface()
+    {
+        var cluster = AddInterface(Create(DmzIp, ListsEth1), "n1", OnDmz with { UnusableReason = "Down" });
+
+        var finding = FindingAssert.HasCause(
+            cluster.Evaluate(DmzIp), HealthState.Down, "InterfaceUnusable");
+        Assert.EndsWith(
+            "eth1 on node n1 (Down), eth1 on node n2 (Missing).", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(DmzIp, false, HostProblem.ReversePathWithoutAddress,
+        "Degraded ReversePathWithoutAddress NoNodeOnSubnet")]
+    [InlineData(LanIp, false, HostProblem.ReversePathWithoutAddress, "Healthy")]
+    [InlineData(DmzIp, true, HostProblem.ReversePathStrict, "Healthy ReversePathStrict")]
+    [InlineData(DmzIp, true, HostProblem.Ipv4ForwardingOff, "Degraded Ipv4ForwardingOff")]
+    [InlineData(DmzIp, true, HostProblem.Ipv6ForwardingOff, "Healthy")]
+    [InlineData("2001:db8::1", true, HostProblem.Ipv6Disabled, "Degraded Ipv6Disabled NoNodeOnSubnet")]
+    public void Setting_of_an_interface_affects_only_the_IPs_that_it_serves(
+        string ip, bool hasAddress, HostProblem problem, string expected)
+    {
+        var cluster = AddInterface(Create(ip), "n1", hasAddress ? OnDmz : Addressless);
+        AddProblem(cluster, "n1", problem, "eth1");
+
+        Assert.Equal(expected, ReplyOnBoth(cluster, "n1", ip).Summarize(ip));
+    }
+
+    [Theory]
+    [InlineData(LanIp, "Degraded StrictArpOff")]
+    [InlineData("2001:db8::1", "Healthy NoNodeOnSubnet")]
+    public void Missing_strictARP_on_any_node_degrades_IPv4_addresses(string ip, string expected)
+    {
+        var cluster = Create(ip).Reply("n1", ip);
+        AddProblem(cluster, "n2", HostProblem.StrictArpOff, null);
+
+        Assert.Equal(expected, cluster.Summarize(ip));
+    }
+
+    [Fact]
+    public void Missing_strictARP_is_not_reported_without_an_L2Advertisement()
+    {
+        var cluster = new TestCluster("n1", "n2");
+        AddProblem(cluster, "n2", HostProblem.StrictArpOff, null);
+
+        Assert.DoesNotContain(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "StrictArpOff");
+    }
+
+    [Theory]
+    [InlineData("none", true)]
+    [InlineData("trunk", true)]
+    [InlineData("without address", false)]
+    [InlineData("in subnet", false)]
+    public void Move_leaves_the_subnet_unless_the_new_node_may_be_attached(string secondInterface, bool expected)
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", OnDmz);
+        if (secondInterface != "none")
+            AddInterface(cluster, "n2", secondInterface == "in subnet" ? OnDmz : Addressless);
+        if (secondInterface == "trunk")
+            AddInterface(cluster, "n2", new() { Name = "eth1.5", Parent = "eth1", Addresses = ["10.5.0.2/24"] });
+
+        var nodes = cluster.Evaluate().Nodes;
+        var subnet = ReportedNetwork.FindLostSubnet(
+            cluster.CreateInput().Cluster, new ServiceName("default", "web"), IpAddress.ParseOrThrow(DmzIp),
+            nodes[new NodeName("n1")], nodes[new NodeName("n2")]);
+
+        Assert.Equal(expected ? "203.0.113.0/24" : null, subnet?.ToString());
+    }
+
+    private static TestCluster Create(string ip, string advertisement = "{}") =>
+        new TestCluster("n1", "n2").AddL2Advertisement(advertisement).AddService("web", ip, "n1", "n2");
+
+    private static TestCluster ReplyOnBoth(TestCluster cluster, string node, string ip) =>
+        cluster.Own(node, new Layer2Address { Address = ip, Interfaces = ["eth0", "eth1"] });
+
+    private static TestCluster AddInterface(TestCluster cluster, string node, HostInterface item) =>
+        cluster.ChangeReport(
+            node, report => report with { Host = report.Host with { Interfaces = [.. report.Host.Interfaces, item] } });
+
+    private static void AddProblem(TestCluster cluster, string node, HostProblem problem, string? interfaceName)
+    {
+        var setting = new HostSettingProblem { Reason = $"{problem}", Interface = interfaceName, Detail = "a detail" };
+        cluster.ChangeReport(node, report => report with { Host = report.Host with { Problems = [setting] } });
+    }
+}
