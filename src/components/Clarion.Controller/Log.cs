@@ -41,10 +41,8 @@ internal static partial class Log
         "Cannot list all Services, retrying; no addresses are assigned until then: {Error}")]
     public static partial void ServiceListFailed(ILogger logger, string error);
 
-    [LoggerMessage(1210, LogLevel.Warning,
-        "Another controller also writes the status of {Service}; backing off. Set the Service's "
-        + "spec.loadBalancerClass, or disable the other controller (K3s: --disable=servicelb)")]
-    public static partial void CompetingControllerDetected(ILogger logger, ServiceName service);
+    [LoggerMessage(1210, LogLevel.Warning, "{Service}: {Conflict}")]
+    public static partial void CompetingControllerDetected(ILogger logger, ServiceName service, string conflict);
 
     [LoggerMessage(1211, LogLevel.Warning,
         "Cannot create Secret {Namespace}/{Name} for the speakers' gossip encryption key, retrying: {Error}")]

@@ -1,4 +1,5 @@
 using Clarion.Health;
+using Clarion.Health.Addresses;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Placement.Reasons;
@@ -34,7 +35,10 @@ internal static class ServiceFindings
     public static Finding? CheckAllocation(DryRun dryRun, ServiceView service)
     {
         var subject = $"Service/{service.Name}";
-        if (service.Outcome is not { } outcome)
+        // A status that another controller has written does not show what Clarion's controller has allocated.
+        var hasOtherWriter = service.Health.Findings.Any(
+            finding => finding.Reason.Code == nameof(AddressHealthReason.OtherStatusWriter));
+        if (service.Outcome is not { } outcome || (hasOtherWriter && !service.IsStatusCurrent))
             return null;
         if (FindAddressConflict(dryRun, service, outcome) is { } conflict)
             return Finding.Create(FindingLevel.Problem, FindingReason.AddressHeldTwice, subject, conflict);

@@ -37,7 +37,14 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
         var previousHealth = HealthConditions.Read(write.Service);
         if (current.Count > 0 && current.SequenceEqual(previous))
             RecordHealthChange(write.Service, previousHealth, write.Desired.Health);
-        if (!(write.Desired with { Health = previousHealth }).Matches(write.Service))
+        var previousConflict = DesiredServiceStatus.FindCondition(write.Service, ConditionTypes.StatusConflict);
+        if (write.Desired.Conflict?.Message is { } conflict && conflict != previousConflict?.Message)
+        {
+            RecordEvent(write.Service, EventSeverity.Warning, "StatusConflict", conflict);
+            Log.CompetingControllerDetected(logger, write.Outcome.Service, conflict);
+        }
+
+        if (!(write.Desired with { Health = previousHealth, Conflict = previousConflict }).Matches(write.Service))
             Log.AllocationChanged(logger, write.Outcome.Service, DesiredServiceStatus.Describe(write.Outcome));
     }
 

@@ -20,6 +20,9 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
     /// <summary>Gets the conditions that show the health of the Service.</summary>
     public HealthConditions Health { get; init; } = HealthConditions.None;
 
+    /// <summary>Gets the StatusConflict condition, or null to remove it.</summary>
+    public Condition? Conflict { get; init; }
+
     /// <summary>Gets the value of the address record annotation, or null to remove it.</summary>
     public string? Record { get; init; }
 
@@ -70,6 +73,7 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
         && (!ManagesRecord || service.Metadata.Annotations?.GetValueOrDefault(Annotations.AddressRecord) == Record)
         && (Ingress is null || Ingress.SequenceEqual(GetIngressAddresses(service)))
         && AreEquivalent(FindAllocatedCondition(service), Condition)
+        && AreEquivalent(FindCondition(service, ConditionTypes.StatusConflict), Conflict)
         && HealthConditions.Read(service) == Health;
 
     /// <summary>Returns the Service's AddressAllocated condition, or null.</summary>

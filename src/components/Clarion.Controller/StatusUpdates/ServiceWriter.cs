@@ -133,16 +133,23 @@ internal sealed class ServiceWriter(
         if (inFlight.Contains(name) || !services.TryGetValue(name, out var service)
             || service.Outcome is not { } outcome)
             return;
-        var desired = DesiredServiceStatus.FromOutcome(outcome)
-            with { Health = GetDesiredHealth(name, service.Latest) };
+        var desired = DesiredServiceStatus.FromOutcome(outcome);
+        desired = desired with
+        {
+            Health = GetDesiredHealth(name, service.Latest),
+            Conflict = service.Conflicts.Update(service.Latest, desired.Ingress, now),
+        };
         if (desired.Matches(service.Latest))
+        {
+            if (service.Conflicts.EndsAt is { } conflictEnd)
+                queue.AddAt(name, conflictEnd);
             return;
+        }
+
         if (service.ShouldBackOff(now, out var startedBackoff))
         {
             if (startedBackoff)
                 queue.AddAt(name, service.BackoffUntil!.Value);
-            if (startedBackoff && service.RevertCount == 1)
-                Log.CompetingControllerDetected(logger, name);
             return;
         }
 

@@ -76,6 +76,8 @@ internal static class StatusPatch
             desired.Health.Announced, resetTransitionTime: false);
         Add(ConditionTypes.Healthy, DesiredServiceStatus.FindCondition(service, ConditionTypes.Healthy),
             desired.Health.Healthy, resetTransitionTime: false);
+        Add(ConditionTypes.StatusConflict, DesiredServiceStatus.FindCondition(service, ConditionTypes.StatusConflict),
+            desired.Conflict, resetTransitionTime: false);
         return result;
 
         void Add(string type, Condition? current, Condition? desiredCondition, bool resetTransitionTime)

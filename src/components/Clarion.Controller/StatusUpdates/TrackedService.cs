@@ -31,6 +31,8 @@ internal sealed class TrackedService(Service initial)
     /// </summary>
     public AllocationOutcome? Outcome { get; set; }
 
+    public StatusConflictDetector Conflicts { get; } = new(initial);
+
     /// <summary>Gets the time before which the next write must not start, or null if there is no backoff.</summary>
     public Instant? BackoffUntil { get; private set; }
 
@@ -50,6 +52,7 @@ internal sealed class TrackedService(Service initial)
     {
         lastWrittenOutcome = write.Outcome;
         lastWriteTime = now;
+        Conflicts.OnWritten(write.Desired.Ingress);
         BackoffUntil = null;
         var version = write.Service.Metadata.ResourceVersion;
         if (Latest.Metadata.ResourceVersion == version)

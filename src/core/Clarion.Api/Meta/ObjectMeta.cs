@@ -39,6 +39,15 @@ public sealed record ObjectMeta
     public IReadOnlyList<OwnerReference>? OwnerReferences { get; init; }
 
     /// <summary>
+    /// The field manager that last changed a Service's <c>status.loadBalancer.ingress</c>, or null if it is unknown.
+    /// The value comes from <c>managedFields</c> and is never serialized.
+    /// </summary>
+    [JsonPropertyName("managedFields")]
+    [JsonConverter(typeof(IngressManagerConverter))]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)]
+    public string? IngressManager { get; init; }
+
+    /// <summary>
     /// The path of a field that failed to deserialize and is therefore missing from this object, or null if the object
     /// was read completely.
     /// </summary>

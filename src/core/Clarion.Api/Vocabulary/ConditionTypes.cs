@@ -27,6 +27,12 @@ public static class ConditionTypes
     public const string Healthy = Annotations.ClarionPrefix + "Healthy";
 
     /// <summary>
+    /// The Service condition that the controller sets to True while another controller overwrites the load balancer
+    /// IPs in the status. The condition is absent otherwise.
+    /// </summary>
+    public const string StatusConflict = Annotations.ClarionPrefix + "StatusConflict";
+
+    /// <summary>
     /// On a Service that requests stable flows, this condition shows whether the feature is active. On a speaker's
     /// ConfigurationState, it shows whether the node supports the feature.
     /// </summary>

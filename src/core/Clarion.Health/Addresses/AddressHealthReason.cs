@@ -4,6 +4,8 @@ namespace Clarion.Health.Addresses;
 public enum AddressHealthReason
 {
     FamilyMissing,
+    OtherStatusWriter,
+    AddressReservedInSubnet,
 }
 
 /// <summary>The messages for <see cref="AddressHealthReason"/>.</summary>
@@ -23,6 +25,14 @@ public static class AddressHealthReasons
             "The Service prefers dual stack (PreferDualStack) but has an address of only one family.",
             "Add addresses of the other family to the pool. The Service then gets one and keeps its current "
             + "address."),
+        AddressHealthReason.OtherStatusWriter => (
+            "Another controller overwrites the load balancer IPs in the Service's status.",
+            "Disable the other load balancer (for K3s ServiceLB, start K3s with --disable=servicelb), or separate the "
+            + "two load balancers with spec.loadBalancerClass."),
+        AddressHealthReason.AddressReservedInSubnet => (
+            "The Service's IP is the network, broadcast or subnet-router anycast address of a node's subnet, so some "
+            + "clients cannot reach it.",
+            "Request another IP with the metallb.io/loadBalancerIPs annotation."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -1,14 +1,68 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Health.Facts;
+using Clarion.Model.Hosts;
 
 namespace Clarion.Health.Addresses;
 
 /// <summary>Checks the IPs that Services have or request.</summary>
 internal sealed class AddressRules : HealthRules
 {
+    /// <summary>
+    /// Reports the assigned IPs that a node's subnet reserves. The allocator does not withdraw them, because routed
+    /// clients may be using them.
+    /// </summary>
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
+    {
+        var reserved = cluster.Reporting.SelectMany(entry => SubnetAddresses.Read(entry.Report.Host))
+            .Select(address => address.Subnet).Distinct().SelectMany(SubnetAddresses.GetReserved)
+            .ToLookup(host => host.Address);
+        return
+            from service in cluster.Services
+            from address in service.Request.AssignedAddresses
+            from host in reserved[address].Take(1)
+            select AddressHealthReason.AddressReservedInSubnet.ToFinding(
+                GetReservedImpact(address), CauseRank.Allocation, $"Load balancer IP {host}") with
+            {
+                Service = service.Name,
+                Subject = $"Service/{service.Name}",
+                Affects = facts => facts.Address == address,
+            };
+    }
+
     public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
     {
         if (CheckMissingFamily(service, cluster) is { } finding)
             yield return finding;
+        if (CheckOtherWriter(service) is { } writerFinding)
+            yield return writerFinding;
+    }
+
+    /// <summary>
+    /// Returns only a notice for an IPv4 network address, which most clients can reach. A network address is always
+    /// even, and a broadcast address is always odd.
+    /// </summary>
+    private static Impact GetReservedImpact(IpAddress address) =>
+        address.Family == IpFamily.IPv4 && address.Value % 2 == 0 ? Impact.Notice : Impact.Degraded;
+
+    /// <summary>
+    /// Reports another controller that writes the status. The field manager identifies that controller only until
+    /// Clarion writes the status again, so the StatusConflict condition covers the time in between.
+    /// </summary>
+    private static HealthFinding? CheckOtherWriter(ObservedService service)
+    {
+        var request = service.Request;
+        var isOverwritten = request.Record.HasAddresses && !request.AssignedAddresses.Any(request.Record.Contains);
+        var manager = service.Resource.Metadata.IngressManager;
+        var condition = service.Resource.Status.Conditions?.FirstOrDefault(
+            item => item is { Type: ConditionTypes.StatusConflict, Status: ConditionTypes.True });
+        var message = isOverwritten && StatusWriters.IsOtherController(manager)
+            ? StatusWriters.Describe(manager)
+            : condition?.Message;
+        if (message is null)
+            return null;
+        var reason = AddressHealthReasons.Catalog[AddressHealthReason.OtherStatusWriter];
+        var impact = isOverwritten ? Impact.Down : Impact.Degraded;
+        return new HealthFinding(impact, CauseRank.Allocation, reason, message) { Fix = "" };
     }
 
     /// <summary>Reports a dual-stack Service that has only one IP. The second must come from the same pool.</summary>

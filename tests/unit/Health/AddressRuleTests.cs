@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Clarion.Api;
+using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
+using Clarion.Health;
+using Clarion.Model.Services;
+
+namespace Clarion.Tests.Unit.Health;
+
+public sealed class AddressRuleTests
+{
+    private readonly TestCluster cluster = new("n1");
+
+    [Theory]
+    [InlineData("k3s", "192.0.2.11", "Start K3s with --disable=servicelb.")]
+    [InlineData("other-lb", "192.0.2.11", "Another controller (field manager \"other-lb\")")]
+    [InlineData("velero", "192.0.2.100", null)]
+    [InlineData("clarion-controller", "192.0.2.101", null)]
+    public void Other_controller_is_named_if_it_replaced_the_recorded_IP(string manager, string ip, string? expected)
+    {
+        var service = cluster.AddService("web", ip, "n1").Services["web"];
+        var annotations =
+            new Dictionary<string, string> { [Annotations.AddressRecord] = "service=default/web ips=192.0.2.100" };
+        cluster.Services["web"] =
+            service with { Metadata = service.Metadata with { IngressManager = manager, Annotations = annotations } };
+
+        if (expected is null)
+            Assert.Null(Find("OtherStatusWriter"));
+        else
+            Assert.Contains(expected, GetFindings()[0].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Status_conflict_is_reported_while_the_status_has_the_assigned_IP()
+    {
+        var service = cluster.AddService("web", "192.0.2.100", "n1").Services["web"];
+        var condition = new Condition { Type = ConditionTypes.StatusConflict, Status = "True", Message = "Named." };
+        cluster.Services["web"] = service with { Status = service.Status with { Conditions = [condition] } };
+
+        var finding = Find("OtherStatusWriter");
+        Assert.Equal((Impact.Degraded, "Named."), (finding?.Impact, finding?.Text));
+    }
+
+    [Theory]
+    [InlineData("192.0.2.255", Impact.Degraded)]
+    [InlineData("192.0.2.0", Impact.Notice)]
+    [InlineData("203.0.113.255", null)]
+    public void Assigned_IP_that_a_subnet_of_a_node_reserves_is_reported(string ip, Impact? expected)
+    {
+        cluster.AddService("web", ip, "n1");
+        Assert.Equal(expected, Find("AddressReservedInSubnet")?.Impact);
+    }
+
+    [Fact]
+    public void Manager_of_the_ingress_field_is_read_from_the_managed_fields_and_never_written()
+    {
+        var service = JsonSerializer.Deserialize("""
+            {"metadata": {"managedFields": [
+              {"fieldsV1": {"f:status": {"f:loadBalancer": {"f:ingress": {}}}}, "manager": "k3s"},
+              {"manager": "helm", "fieldsV1": {"f:metadata": {"f:labels": {"f:app": {}}}, "f:ingress": {}}},
+              {"manager": "clarion-controller", "fieldsV1": {"f:status": {"f:conditions": {}}}}], "name": "web"}}
+            """, Kinds.Service.Json)!;
+        Assert.Equal(("k3s", "web"), (service.Metadata.IngressManager, service.Metadata.Name));
+        Assert.DoesNotContain("k3s", JsonSerializer.Serialize(service, Kinds.Service.Json), StringComparison.Ordinal);
+    }
+
+    private HealthFinding? Find(string reason) => GetFindings().Find(finding => finding.Reason.Code == reason);
+
+    private List<HealthFinding> GetFindings() =>
+        [.. cluster.Evaluate().Services[new ServiceName("default", "web")].Findings];
+}
