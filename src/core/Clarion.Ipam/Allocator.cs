@@ -49,7 +49,7 @@ namespace Clarion.Ipam;
 /// </remarks>
 public sealed class Allocator
 {
-    /// <summary>The number of withdrawn addresses after which a Service gets no further address automatically.</summary>
+    /// <summary>The number of withdrawals after which a Service gets no further address automatically.</summary>
     public const int MaxConflicts = 3;
 
     /// <summary>
@@ -86,13 +86,10 @@ public sealed class Allocator
         reservations = new Reservations(pools, clock);
         addresses = new AddressTable(pools, reservations);
         assignments = new Assignments(addresses, reservations, waitIndex);
-        var previous = new PreviousAddresses(pools, addresses, reservations);
-        selector = new AddressSelector(pools, addresses, previous, clock);
+        selector = new AddressSelector(pools, addresses, reservations, clock);
         missingPools = new MissingPoolTracker(pools, clock, orphanGracePeriod);
         publisher = new OutcomePublisher(pools, missingPools);
-        assigner = new Assigner(
-            pools, addresses, waitIndex, assignments, selector, new WaitRegistrar(pools, previous, waitIndex),
-            missingPools, publisher, clock, orphanGracePeriod);
+        assigner = new Assigner(pools, addresses, waitIndex, assignments, selector, missingPools, publisher);
         network = new NetworkTracker(clock);
         withdrawer = new AddressWithdrawer(network, addresses, assignments);
     }

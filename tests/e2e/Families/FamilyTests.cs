@@ -58,6 +58,7 @@ public sealed class FamilyTests(ClusterFixture fixture) : InstalledClusterTest(f
         await WaitForAddresses("brief", SecondAddress);
         await WaitForResponse(Client, SecondAddress);
         await RunShell("kubectl delete svc -n web brief");
+        ExpectHeldAddresses();
         await WaitUntilUnannounced(SecondAddress);
     }
 }

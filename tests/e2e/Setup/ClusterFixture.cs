@@ -23,6 +23,9 @@ public sealed class ClusterFixture : IAsyncDisposable
     /// <summary>Whether the objects that all <see cref="InstalledClusterTest"/> classes share may exist.</summary>
     public bool HasSharedObjects { get; set; }
 
+    /// <summary>Whether the controller may still hold an IP for a Service that an earlier test deleted.</summary>
+    public bool MayHaveHeldAddresses { get; set; }
+
     /// <summary>Makes the next test start with a new cluster. This has no effect on an external cluster.</summary>
     public void RequestReplacement() => needsReplacement = true;
 

@@ -60,6 +60,9 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         {
             if (fixture.HasSharedObjects && !UsesSharedObjects)
                 await RemoveSharedObjectsAsync();
+            if (fixture.MayHaveHeldAddresses || !UsesSharedObjects)
+                await EndAddressHoldsAsync();
+            fixture.MayHaveHeldAddresses = !UsesSharedObjects;
             fixture.HasSharedObjects = UsesSharedObjects;
             await PrepareAsync();
         });
@@ -179,6 +182,20 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
             await WaitForOutput("1", $"zcat {file} | grep -c {marker}", seconds: 30);
         }
     }
+
+    /// <summary>Records that this test may release an IP, which the controller then holds for five minutes.</summary>
+    protected void ExpectHeldAddresses() => fixture.MayHaveHeldAddresses = true;
+
+    /// <summary>Restarts the controller, if there is one, so that a test can predict the IPs of its Services.</summary>
+    private Task<string> EndAddressHoldsAsync() => RunShell(
+        """
+        set -e
+        pods="-n metallb-system -l app=metallb,component=controller"
+        if [ -n "$(kubectl get pods $pods -o name)" ] && kubectl get -n metallb-system deploy/controller; then
+          kubectl delete pods $pods
+          kubectl rollout status -n metallb-system deploy/controller --timeout=90s
+        fi
+        """);
 
     private Task<string> RemoveSharedObjectsAsync() => RunShell(
         """

@@ -69,7 +69,9 @@ public abstract class InstalledClusterTest(ClusterFixture fixture) : ClusterTest
     protected override async Task CleanUpAsync()
     {
         await base.CleanUpAsync();
-        await RunShell("kubectl delete svc -n web --field-selector metadata.name!=page");
+        var deleted = await RunShell("kubectl delete svc -n web --field-selector metadata.name!=page");
+        if (deleted.Contains("deleted", StringComparison.Ordinal))
+            ExpectHeldAddresses();
     }
 
     /// <summary>

@@ -125,7 +125,9 @@ public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(
         await RunShell("kubectl delete ns test-loadbalancer");
         await WaitUntilUnannounced(FirstAddress);
 
+        // The released IP is held for the deleted Service, so another Service gets it only by request.
         await RunShell("kubectl create service loadbalancer next -n default --tcp=80");
+        await RunShell($"kubectl annotate service next -n default metallb.io/loadBalancerIPs={FirstAddress}");
         await WaitForOutput(
             FirstAddress, "kubectl get svc next -n default -o jsonpath={.status.loadBalancer.ingress[*].ip}");
         await RunShell("kubectl delete service next -n default");

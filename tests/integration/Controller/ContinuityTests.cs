@@ -141,7 +141,8 @@ public abstract class ContinuityTests(ServerFixture api)
         await harness.PatchServiceStatusAsync(
             "web", """{"status": {"loadBalancer": {"ingress": [{"ip": "10.89.0.7"}]}}}""");
         harness.StartController(orphanGracePeriod: TimeSpan.Zero);
-        Assert.Contains("keeps 10.89.0.7", await harness.WaitForReasonAsync("web", "NoPools"), StringComparison.Ordinal);
+        Assert.Contains(
+            "keeps 10.89.0.7", await harness.WaitForReasonAsync("web", "NoPools"), StringComparison.Ordinal);
 
         await harness.CreatePoolAsync("first", "10.89.0.0/24");
         Assert.Equal("Assigned 10.89.0.7 from pool \"first\".", await harness.WaitForReasonAsync("web", "Allocated"));

@@ -71,7 +71,7 @@ public sealed class DecisionTests
         PlacementReason[] uncoveredReasons =
         [
             PlacementReason.Claimed, PlacementReason.Rebalanced, PlacementReason.NoAddress,
-            PlacementReason.NodeNetworkUnavailable,
+            PlacementReason.NodeNetworkUnavailable, PlacementReason.NoListedInterface,
         ];
         Assert.Empty(Enum.GetValues<PlacementReason>().Except([.. reasons, .. uncoveredReasons]));
     }
@@ -98,7 +98,7 @@ public sealed class DecisionTests
                 select (service, speaker.Key.Value));
             foreach (var (node, routes) in actual)
                 Assert.Equal(NodeRoutes.Compute(expected.Planner.ClusterState, node).All.ToHashSet(), [.. routes.All]);
-            advertisingNodeCounts.UnionWith(expected.Services.Select(service => service.BgpNodes.Count));
+            advertisingNodeCounts.UnionWith(expected.Services.Select(service => service.PlannedBgpNodes.Count));
             return Task.CompletedTask;
         });
         // The random clusters must cover Services that are advertised from zero, one and several nodes.

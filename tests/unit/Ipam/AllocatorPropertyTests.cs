@@ -115,7 +115,8 @@ public sealed class AllocatorPropertyTests
     public void Restore_in_any_order_returns_the_recorded_addresses(bool arePoolsRestoredLast) =>
         ForAllFinalStates((original, random) =>
         {
-            var expected = GetSatisfiedServices(original).FindAll(request => MayRegain(request, original.Configuration));
+            var expected = GetSatisfiedServices(original)
+                .FindAll(request => MayRegain(request, original.Configuration));
             var backup = expected.Select(request => request with { ExternalAddresses = [] }).ToArray();
             random.Shuffle(backup);
             var cluster = Cluster.Create();

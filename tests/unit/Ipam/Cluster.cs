@@ -137,7 +137,7 @@ internal sealed class Cluster
         Restart(random);
     }
 
-    /// <summary>Creates a Service from a backup, which has the annotations but neither the status nor the UID.</summary>
+    /// <summary>Creates a Service from a backup, which has the annotations but no status or UID.</summary>
     public void Restore(ServiceRequest backup) => Put(backup with
     {
         Uid = $"restored-{createdCount}",

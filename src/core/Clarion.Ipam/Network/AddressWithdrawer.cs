@@ -5,8 +5,8 @@ using Clarion.Ipam.Services;
 namespace Clarion.Ipam.Network;
 
 /// <summary>
-/// Withdraws assigned addresses that the speakers' reports show to be unusable. ARP and NDP can be forged, so a conflict
-/// withdraws only a provisional address (<see cref="Assignments.ProvisionalAddresses"/>).
+/// Withdraws assigned addresses that the speakers' reports show to be unusable. ARP and NDP can be forged, so a
+/// conflict withdraws only a provisional address (<see cref="Assignments.ProvisionalAddresses"/>).
 /// </summary>
 internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable addresses, Assignments assignments)
 {

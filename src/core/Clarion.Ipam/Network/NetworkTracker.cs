@@ -42,9 +42,9 @@ internal sealed class NetworkTracker(EventClock clock)
             nodes[node.Value] = network;
         if (!previous.Conflicts.SequenceEqual(network.Conflicts))
         {
+            var timeForNewConflicts = clock.Now + Allocator.ConflictConfirmationTime;
             confirmationTimes = nodes.Values.SelectMany(facts => facts.Conflicts).Distinct().ToDictionary(
-                address => address,
-                address => confirmationTimes.GetValueOrDefault(address, clock.Now + Allocator.ConflictConfirmationTime));
+                address => address, address => confirmationTimes.GetValueOrDefault(address, timeForNewConflicts));
         }
 
         if (previous.Gateways.SequenceEqual(network.Gateways)

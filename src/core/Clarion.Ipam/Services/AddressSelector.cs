@@ -13,7 +13,7 @@ namespace Clarion.Ipam.Services;
 /// <see cref="WaitRegistrar"/> registers what the Service waits for.
 /// </summary>
 internal sealed class AddressSelector(
-    PoolTable pools, AddressTable addresses, PreviousAddresses previous, EventClock clock)
+    PoolTable pools, AddressTable addresses, Reservations reservations, EventClock clock)
 {
     private static readonly IpFamily[] FamilyOrder = [IpFamily.IPv4, IpFamily.IPv6];
 
@@ -21,6 +21,8 @@ internal sealed class AddressSelector(
     private static readonly bool[] ReservedLast = [false, true];
 
     private Instant? restoreEndsAt;
+
+    public PreviousAddresses Previous { get; } = new(pools, addresses, reservations);
 
     /// <summary>
     /// Records that a Service was restored from a backup, so more Services may follow. Their records are still unknown
@@ -49,7 +51,7 @@ internal sealed class AddressSelector(
         var selected = selection.Addresses;
         for (var i = 0; i < selected.Count; i++)
         {
-            if (previous.Find(service, selected[i].Family, pools.Find(selection.Pool)) is null)
+            if (Previous.Find(service, selected[i].Family, pools.Find(selection.Pool)) is null)
                 selection = selection with { Addresses = selection.Addresses.Without(selected[i]) };
         }
 
@@ -92,7 +94,7 @@ internal sealed class AddressSelector(
         AddressSelection? singleAddress = null;
         foreach (var family in service.Request.Families)
         {
-            if (previous.Find(service, family, requiredPool: null) is not { } address)
+            if (Previous.Find(service, family, requiredPool: null) is not { } address)
                 continue;
             var pool = pools.Find(address)!;
             if (TrySelectAllFamilies(service, pool, canTakeReserved: true, out selection))
@@ -208,7 +210,7 @@ internal sealed class AddressSelector(
     /// <param name="canTakeReserved">Whether a reserved address may be selected if the pool is otherwise full.</param>
     private IpAddress? SelectAddress(ServiceState service, PoolState pool, IpFamily family, bool canTakeReserved)
     {
-        if (previous.Find(service, family, pool) is { } previousAddress)
+        if (Previous.Find(service, family, pool) is { } previousAddress)
             return previousAddress;
         if (HasTooManyConflicts(service))
             return null;

@@ -15,14 +15,12 @@ internal sealed class Assigner(
     WaitIndex waitIndex,
     Assignments assignments,
     AddressSelector selector,
-    WaitRegistrar registrar,
     MissingPoolTracker missingPools,
-    OutcomePublisher publisher,
-    EventClock clock,
-    TimeSpan orphanGracePeriod)
+    OutcomePublisher publisher)
 {
     private readonly AssignmentChecker checker = new(pools);
     private readonly AllocationFailureExplainer explainer = new(pools, addresses);
+    private readonly WaitRegistrar registrar = new(pools, selector.Previous, waitIndex);
 
     /// <summary>Gets a cached delegate, to avoid allocating one for each offer.</summary>
     private Func<ServiceState, bool> TryAssignWaitingCallback => field ??= TryAssignWaiting;
@@ -69,7 +67,7 @@ internal sealed class Assigner(
         var state = checker.GetState(service, out var pool);
         if (state == AssignmentState.Orphaned)
         {
-            if (!missingPools.HasSeenPool || clock.Now < UpdateOrphanDeadline(service))
+            if (missingPools.KeepsOrphanedAddresses(service))
                 return state;
             ReleaseOrphanedAddresses(service);
             state = checker.GetState(service, out pool);
@@ -127,17 +125,6 @@ internal sealed class Assigner(
     }
 
     /// <summary>
-    /// Returns the time until which the Service keeps addresses that are in no pool. If this allocator has never seen
-    /// their pool, as after a reinstallation, the Service keeps them for as long as it waits for that pool.
-    /// </summary>
-    private Instant UpdateOrphanDeadline(ServiceState service)
-    {
-        var graceDeadline = service.GraceDeadline ??= clock.Now + orphanGracePeriod;
-        var waitEnd = missingPools.UpdateWait(service);
-        return service.NewPoolCountAtAssignment is null && waitEnd > graceDeadline ? waitEnd.Value : graceDeadline;
-    }
-
-    /// <summary>
     /// Returns the time until which a Service without addresses must not take one from another pool, or null. A Service
     /// with an explicit request does not need to wait, because it cannot get an address from another pool.
     /// </summary>
@@ -155,7 +142,7 @@ internal sealed class Assigner(
             return null;
         }
 
-        var deadline = UpdateOrphanDeadline(service);
+        var deadline = missingPools.UpdateOrphanDeadline(service);
         if (deadline > service.GraceDeadline)
             PublishMissingPool(service);
         else

@@ -75,6 +75,21 @@ internal sealed class MissingPoolTracker(PoolTable pools, EventClock clock, Time
         return clock.Now < end ? end : null;
     }
 
+    /// <summary>Returns whether the Service still keeps its addresses that are in no pool.</summary>
+    public bool KeepsOrphanedAddresses(ServiceState service) =>
+        !HasSeenPool || clock.Now < UpdateOrphanDeadline(service);
+
+    /// <summary>
+    /// Returns the time until which the Service keeps addresses that are in no pool. If this allocator has never seen
+    /// their pool, as after a reinstallation, the Service keeps them for as long as it waits for that pool.
+    /// </summary>
+    public Instant UpdateOrphanDeadline(ServiceState service)
+    {
+        var graceDeadline = service.GraceDeadline ??= clock.Now + orphanGracePeriod;
+        var waitEnd = UpdateWait(service);
+        return service.NewPoolCountAtAssignment is null && waitEnd > graceDeadline ? waitEnd.Value : graceDeadline;
+    }
+
     /// <summary>Returns the pool of the Service's current addresses or, if it has none, of its record.</summary>
     public static PoolName? GetPreviousPool(ServiceState service) =>
         service.Addresses.Count > 0 ? service.Pool : service.Record.Pool;
