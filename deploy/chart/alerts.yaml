@@ -110,6 +110,13 @@ addressHealthUnknown:
   annotations:
     description: "The health of load balancer IP {{ $labels.ip }} is unknown. Run `clarion explain {{ $labels.service }}` for details."
     runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
+stableFlowsInactive:
+  alert: ClarionStableFlowsInactive
+  expr: clarion_services_stable_flows_inactive{reason!="NoCarrier"} > 0
+  for: 5m
+  annotations:
+    description: "Stable flows are not in effect for {{ $value }} Services that request them (reason: {{ $labels.reason }}). Run `clarion warnings` for details."
+    runbook_url: RUNBOOK#stable-flows-are-not-in-effect
 routeFailing:
   alert: ClarionRouteFailing
   expr: sum by (route) (rate(clarion_gateway_requests_total{code="5xx"}[5m])) / sum by (route) (rate(clarion_gateway_requests_total[5m])) > 0.05

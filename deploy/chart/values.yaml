@@ -80,6 +80,14 @@ speaker:
     enabled: true
   # Also announce from nodes with the label `node.kubernetes.io/exclude-from-external-load-balancers`.
   ignoreExcludeLB: false
+  # Stable flows, which keep connections open when nodes join or leave.
+  stableFlows:
+    # Run the speakers with `--stable-flows` and the `NET_ADMIN` capability. Each Service must also opt in with the
+    # annotation `clarion-lb.dev/stable-flows`.
+    enabled: false
+    # Interfaces that receive client traffic, if that is not only the interface with the node's InternalIP. Each node
+    # must have at least one of them.
+    interfaces: []
   # Update strategy of the speaker DaemonSet. By default, the new speaker on a node takes over before the old speaker
   # stops, so traffic is not interrupted.
   updateStrategy:
@@ -282,6 +290,8 @@ prometheus:
     addressDegraded: *warning
     # Alert `ClarionAddressHealthUnknown`: the speakers' reports about a load balancer IP are missing or out of date.
     addressHealthUnknown: *warning
+    # Alert `ClarionStableFlowsInactive`: a Service requests stable flows, but they are not in effect on every node.
+    stableFlowsInactive: *warning
     # Alert `ClarionRouteFailing`: more than 5% of the requests to a Gateway route fail with a 5xx status.
     routeFailing: *warning
     # Additional Prometheus alerting rules to include in the PrometheusRule.

@@ -2052,9 +2052,45 @@ spec:
           stableFlows:
             type: object
             properties:
+              addresses:
+                type: array
+                items:
+                  type: string
+                description: "The load balancer IPs for which the node has installed rules and probed its paths, sorted."
+              detail:
+                type: string
+                description: "The interface, data plane, chain or error that the reason refers to, if any."
+              interfaces:
+                type: array
+                items:
+                  type: string
+                description: "The interfaces on which the flow rules handle the packets of clients."
               isEnabled:
                 type: boolean
                 description: "Whether the speaker runs with stable flows enabled."
+              paths:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    address:
+                      type: string
+                      description: "The InternalIP of the other node."
+                    bytes:
+                      type: integer
+                      format: int32
+                      description: "The size in bytes of the lost IP packet or, for DontFragmentSet, the lowest MTU. Otherwise 0."
+                    port:
+                      type: integer
+                      format: int32
+                      description: "The UDP port that the state refers to: that of the tunnel or of gossip. Otherwise absent."
+                    state:
+                      type: string
+                      description: "Assumed (not probed), NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked or DontFragmentSet."
+                description: "The paths to other nodes that have failed or could not be probed. Working paths are left out."
+              reason:
+                type: string
+                description: "Stable if the node supports stable flows, and otherwise a reason code such as IpvsDataPlane. It is absent until the speaker has checked the node."
             description: "The node's support for stable flows."
           apiVersion:
             type: string

@@ -177,6 +177,14 @@ spec:
             {{- if .Values.speaker.ignoreExcludeLB }}
             - --ignore-exclude-lb
             {{- end }}
+            {{- if .Values.speaker.stableFlows.enabled }}
+            {{- if not (has "--stable-flows" .Values.speaker.extraArgs) }}
+            - --stable-flows
+            {{- end }}
+            {{- with .Values.speaker.stableFlows.interfaces }}
+            - --flow-interfaces={{ join "," . }}
+            {{- end }}
+            {{- end }}
             {{- include "clarion.options" (list . .Values.speaker) | nindent 12 }}
           env:
             # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
@@ -232,7 +240,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW{{ if or (has "--drop-unserved" .Values.speaker.extraArgs) (has "--stable-flows" .Values.speaker.extraArgs) }}, NET_ADMIN{{ end }}]
+              add: [NET_RAW{{ if or .Values.speaker.stableFlows.enabled (has "--drop-unserved" .Values.speaker.extraArgs) (has "--stable-flows" .Values.speaker.extraArgs) }}, NET_ADMIN{{ end }}]
           volumeMounts:
             - name: snapshot
               mountPath: /run/clarion

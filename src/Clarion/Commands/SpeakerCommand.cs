@@ -235,7 +235,8 @@ internal sealed class SpeakerCommand : ComponentCommand
             Timing = GetTiming(parsed),
             DropsUnservedPorts = parsed.GetValue(dropUnserved),
             IsStableFlowsEnabled = parsed.GetValue(stableFlows),
-            FlowInterfaces = parsed.GetValue(flowInterfaces)!.Split(',', StringSplitOptions.TrimEntries),
+            FlowInterfaces = parsed.GetValue(flowInterfaces)!
+                .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
             DrainDelay = parsed.GetValue(drainDelay),
             ExportsFrrK8sMetrics = parsed.GetValue(frrK8sMetrics),
             AnnounceRate = parsed.GetValue(announceRate),

@@ -88,6 +88,8 @@ public sealed class ControllerComponent : IDisposable
         ControllerMetrics.RegisterUnannouncedGauge(
             Meter, () => elector.IsLeader ? informers.Services.Store.Objects : []);
         ControllerMetrics.RegisterHealthGauge(Meter, () => Volatile.Read(ref allocationLoop)?.Health);
+        ControllerMetrics.RegisterStableFlowsGauge(
+            Meter, () => elector.IsLeader ? informers.Services.Store.Objects : []);
         ConfigurationMetrics.AddTo(Meter, () => configurations.Current);
         ControllerMetrics.Register(Meter, leaderClient, () => Volatile.Read(ref allocationLoop)?.Statistics);
     }

@@ -1,7 +1,6 @@
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
-using Clarion.Api.MetalLb;
 using Clarion.Api.Reports;
 using Clarion.Api.Vocabulary;
 using Clarion.Inputs;
@@ -25,8 +24,6 @@ internal sealed class ControllerInformers
         SpeakerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.SpeakerPodSelector }, time, logger);
         SpeakerReports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, ownScope, time, logger);
-        CreateStateInformer = () =>
-            new Informer<ConfigurationState>(client, Kinds.ConfigurationState, ownScope, time, logger);
         GossipSecret = new Informer<Secret>(
             client, Kinds.Secret, ownScope with { FieldSelector = $"metadata.name={GossipSecrets.ControllerManaged}" },
             time, logger);
@@ -62,12 +59,6 @@ internal sealed class ControllerInformers
     public Informer<Secret> GossipSecret { get; }
 
     public ConfigurationInformers Configuration { get; }
-
-    /// <summary>
-    /// Gets a factory for a ConfigurationState informer. The caller must run the informer. Most clusters never need it,
-    /// so it is created on demand.
-    /// </summary>
-    public Func<Informer<ConfigurationState>> CreateStateInformer { get; }
 
     /// <summary>Gets the informers that must be synced before addresses can be assigned.</summary>
     public IEnumerable<IInformer> Required =>

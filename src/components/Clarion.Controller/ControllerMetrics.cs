@@ -1,9 +1,11 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Core;
+using Clarion.Api.Vocabulary;
 using Clarion.Controller.Allocation;
 using Clarion.Controller.Conditions;
 using Clarion.Controller.StatusUpdates;
 using Clarion.Health;
+using Clarion.Inputs.Flows;
 using Clarion.Ipam.Outcomes;
 
 namespace Clarion.Controller;
@@ -23,6 +25,16 @@ internal static class ControllerMetrics
                 .CountBy(reason => reason).Select(count => new Measurement<long>(
                     count.Value, new KeyValuePair<string, object?>("reason", count.Key))),
             null, "Services with a load balancer IP that no node has announced for 10s.");
+
+    /// <param name="getServices">Returns all Services, or none if this controller is not the leader.</param>
+    public static void RegisterStableFlowsGauge(Meter meter, Func<IEnumerable<Service>> getServices) =>
+        meter.CreateObservableGauge(
+            "clarion_services_stable_flows_inactive",
+            () => getServices().Select(service => FlowNodes.FindCondition(service.Status.Conditions))
+                .Where(condition => condition is { Status: not ConditionTypes.True })
+                .CountBy(condition => condition!.Reason ?? "").Select(count => new Measurement<long>(
+                    count.Value, new KeyValuePair<string, object?>("reason", count.Key))),
+            null, "Services that request stable flows, but whose StableFlows condition is not True.");
 
     /// <param name="getHealth">Returns the latest verdict, or null if this controller is not the leader.</param>
     public static void RegisterHealthGauge(Meter meter, Func<ClusterHealth?> getHealth) => meter.CreateObservableGauge(

@@ -3,6 +3,7 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
 using Clarion.Health;
 using Clarion.Health.Layer2;
+using Clarion.Inputs.Flows;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
@@ -40,12 +41,17 @@ public static class HealthInputReader
                 .Select(slice => new PlacementInput.EndpointsUpdated(FactsReader.Read(slice)!)),
             .. managed.Select(service => converter.FromService(service.Resource, service.Request)),
         ]);
+        var flowServices = FlowServices.Read(
+            managed.Select(service => service.Resource), managed.SelectMany(service => service.Slices),
+            loadBalancerClass);
         return new HealthInput(cluster)
         {
             Services = managed,
             Nodes = nodes,
             SpeakerPods = speakerPods,
             Reports = reports,
+            FlowServices = flowServices,
+            FlowNodes = flowServices.Count > 0 ? new FlowNodes(speakerPods, []).GetReadyNodes(nodes) : [],
         };
     }
 }

@@ -137,7 +137,6 @@ public static class SpeakerFactory
     {
         var layer2Section = new Layer2SectionBuilder(layer2);
         var bgpSection = new BgpSectionBuilder(() => bgp.Statuses, time);
-        var flowsSection = new StableFlowsSectionBuilder(flows);
         return () => speaker.Configuration is null ? null : new SpeakerReport
         {
             Speaker = new SpeakerSection
@@ -149,7 +148,7 @@ public static class SpeakerFactory
             Layer2 = layer2Section.Build(),
             Membership = membershipSection.Build(),
             Bgp = bgpSection.Build(),
-            StableFlows = flowsSection.Build(),
+            StableFlows = flows?.Section ?? new StableFlowsSection(),
         };
     }
 }

@@ -1,4 +1,5 @@
 using Clarion.Health.Facts;
+using Clarion.Health.Flows;
 using Clarion.Model.Services;
 
 namespace Clarion.Health;
@@ -47,7 +48,11 @@ public sealed record ServiceHealth(
     ServiceName Name,
     HealthState State,
     ImmutableArray<HealthFinding> Findings,
-    ImmutableArray<AddressHealth> Addresses);
+    ImmutableArray<AddressHealth> Addresses)
+{
+    /// <summary>The state of stable flows, or null if the Service does not request them or has no IP.</summary>
+    public FlowHealth? Flows { get; init; }
+}
 
 /// <summary>The health of an IP or a Service, from the best to the worst. The names are metric label values.</summary>
 public enum HealthState

@@ -107,8 +107,11 @@ public sealed class HealthEvaluator
         var ownFindings = serviceFindings[service.Name];
         var findings = verdicts.Select(verdict => SelectForService(verdict.Findings, service.Name).ToList()).ToList();
         var state = verdicts.IsEmpty ? HealthState.Down : Combine([.. findings.Select(GetState)]);
-        return new ServiceHealth(
-            service.Name, state, Sort(ownFindings.Union(findings.SelectMany(list => list))), verdicts);
+        var allFindings = Sort(ownFindings.Union(findings.SelectMany(list => list)));
+        return new ServiceHealth(service.Name, state, allFindings, verdicts)
+        {
+            Flows = FlowHealth.Create(cluster.Flows.Plans.GetValueOrDefault(service.Name), allFindings),
+        };
     }
 
     /// <summary>Runs one check of every area, and sets aside the findings about checks that were not made.</summary>

@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Reports;
+using Clarion.Flows.Planning;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
 
@@ -19,6 +20,12 @@ public sealed record HealthInput(ClusterState Cluster)
     public IReadOnlyList<Pod> SpeakerPods { get; init; } = [];
 
     public IReadOnlyList<SpeakerReport> Reports { get; init; } = [];
+
+    /// <summary>The Services that request stable flows.</summary>
+    public IReadOnlyList<FlowService> FlowServices { get; init; } = [];
+
+    /// <summary>The Ready nodes, without their reports. It is empty if no Service requests stable flows.</summary>
+    public IReadOnlyList<FlowNode> FlowNodes { get; init; } = [];
 
     /// <summary>Why the reports could not be read, or null if <see cref="Reports"/> is complete.</summary>
     public string? ReportsError { get; init; }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Clarion.Flows.Probing;
 using Clarion.Flows.Rules;
 using Clarion.Linux.Netlink;
 
@@ -32,12 +33,17 @@ internal sealed record FieldLayout(FieldSource Source, int Position, int Length,
         (Field.Destination, _) => new FieldLayout(FieldSource.NetworkHeader, 24, 16, DataType: 8),
         (Field.Ttl, IpFamily.IPv4) => new FieldLayout(FieldSource.NetworkHeader, 8, 1),
         (Field.Ttl, _) => new FieldLayout(FieldSource.NetworkHeader, 7, 1),
+        (Field.FragmentFlags, IpFamily.IPv4) => new FieldLayout(FieldSource.NetworkHeader, 6, 2),
         (Field.SourcePort, _) => new FieldLayout(FieldSource.TransportHeader, 0, 2, DataType: 13),
         (Field.DestinationPort, _) => new FieldLayout(FieldSource.TransportHeader, 2, 2, DataType: 13),
         (Field.TcpFlags, _) => new FieldLayout(FieldSource.TransportHeader, 13, 1),
         (Field.IcmpType, _) => new FieldLayout(FieldSource.TransportHeader, 0, 1),
         (Field.ConntrackState, _) => new FieldLayout(FieldSource.Conntrack, 0, 4),
         (Field.ConntrackStatus, _) => new FieldLayout(FieldSource.Conntrack, 2, 4),
+        (Field.ProbeMagic, _) => GetUdpPayloadField(0, 8),
+        (Field.ProbeKindAndAck, _) => GetUdpPayloadField(ProbeMessage.KindOffset, 2),
+        (Field.ProbeRecipient, IpFamily.IPv4) => GetUdpPayloadField(ProbeMessage.RecipientOffset, 4, dataType: 7),
+        (Field.ProbeRecipient, _) => GetUdpPayloadField(ProbeMessage.RecipientOffset, 16, dataType: 8),
         _ => throw new ArgumentOutOfRangeException(nameof(field), field, "The field has no layout."),
     };
 
@@ -57,6 +63,9 @@ internal sealed record FieldLayout(FieldSource Source, int Position, int Length,
             bytes.Reverse();
         return bytes.ToArray();
     }
+
+    private static FieldLayout GetUdpPayloadField(int offset, int length, int dataType = 0) =>
+        new(FieldSource.TransportHeader, ProbeFrame.UdpHeaderLength + offset, length, dataType);
 }
 
 /// <summary>The source of a field. The values for headers are those of <c>enum nft_payload_bases</c>.</summary>

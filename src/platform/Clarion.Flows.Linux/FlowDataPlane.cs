@@ -36,8 +36,12 @@ public static class FlowDataPlane
             if (errno != Errno.None)
                 return errno;
 
-            return indexes.Values.Select(tunnels.BringUp).FirstOrDefault(result => result != Errno.None);
+            return indexes.Values.Select(index => tunnels.BringUp(index, node.TunnelMtu))
+                .FirstOrDefault(result => result != Errno.None);
         });
+
+    /// <summary>Reads the path states that the rules in the kernel are based on, in both IP families.</summary>
+    public static Dictionary<IpAddress, PathStatus> ReadPaths() => ProbeRules.ReadPaths(NfTables.ReadChainNames());
 
     /// <summary>Removes all rules and tunnels of one IP family.</summary>
     public static Errno Remove(IpFamily family) => NetlinkClient.Run(NetlinkSocket.NETLINK_ROUTE, client =>

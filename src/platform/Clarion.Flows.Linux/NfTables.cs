@@ -78,6 +78,24 @@ public static class NfTables
         return description;
     }
 
+    /// <summary>Returns the names of the chains in Clarion's tables.</summary>
+    internal static HashSet<string> ReadChainNames()
+    {
+        var names = new HashSet<string>();
+        var errno = Errno.EINTR;
+        for (var attempt = 0; attempt < MaxAttempts && errno == Errno.EINTR; attempt++)
+        {
+            var request = NftMessage.GetChain.CreateGlobalRequest(0, NetlinkMessage.NLM_F_DUMP);
+            errno = RunWithClient(client => client.SendRequest(request, chain =>
+            {
+                if (chain.GetString(NFTA_TABLE) == RuleTable.Name)
+                    names.Add(chain.GetString(NFTA_CHAIN_NAME));
+            }));
+        }
+
+        return names;
+    }
+
     private static Errno Apply(NetlinkClient client, RuleTable table)
     {
         var exists = client.SendRequest(NftMessage.GetTable.CreateRequest(table.Family)) != Errno.ENOENT;

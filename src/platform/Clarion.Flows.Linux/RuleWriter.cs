@@ -67,6 +67,7 @@ internal sealed class RuleWriter
         Statement.AddToSet add => LoadKey(add.Key).BeginExpression("dynset").Add(DYNSET_SET_NAME, add.Set.Name)
             .AddInt32(DYNSET_OP, NFT_DYNSET_OP_ADD).AddInt32(DYNSET_SREG_KEY, NFT_REG_1),
         Statement.SetTtl ttl => WriteSetTtl(ttl.Value),
+        Statement.SetFragmentFlags flags => WriteSetFragmentFlags(flags),
         Statement.Count count =>
             BeginExpression("objref").AddInt32(OBJREF_IMM_TYPE, NFT_OBJECT_COUNTER).Add(OBJREF_IMM_NAME, count.Counter),
         Statement.ClampMss clamp =>
@@ -104,10 +105,22 @@ internal sealed class RuleWriter
         if (family == IpFamily.IPv6)
             return LoadConstant(NFT_REG_1, Field.Ttl, value).WritePayload(ttl).AddInt32(PAYLOAD_SREG, NFT_REG_1);
         // The IPv4 checksum is updated in 16-bit words, so rewrite the TTL together with the protocol byte.
-        var ttlAndProtocol = ttl with { Length = 2 };
-        WritePayload(ttlAndProtocol).AddInt32(PAYLOAD_DREG, NFT_REG_1);
-        WriteBitwise([0, 0xff], [value, 0]);
-        return WritePayload(ttlAndProtocol).AddInt32(PAYLOAD_SREG, NFT_REG_1)
+        return WriteIPv4HeaderUpdate(ttl with { Length = 2 }, [0, 0xff], [value, 0]);
+    }
+
+    private NetlinkRequest WriteSetFragmentFlags(Statement.SetFragmentFlags flags)
+    {
+        var field = FieldLayout.Get(Field.FragmentFlags, family);
+        var keptBits = (ushort)~(flags.Set | flags.Clear);
+        return WriteIPv4HeaderUpdate(field, field.Encode(keptBits), field.Encode(flags.Set));
+    }
+
+    /// <summary>Replaces a 16-bit word of the header with <c>(word &amp; mask) ^ xor</c>.</summary>
+    private NetlinkRequest WriteIPv4HeaderUpdate(FieldLayout word, ReadOnlySpan<byte> mask, ReadOnlySpan<byte> xor)
+    {
+        WritePayload(word).AddInt32(PAYLOAD_DREG, NFT_REG_1);
+        WriteBitwise(mask, xor);
+        return WritePayload(word).AddInt32(PAYLOAD_SREG, NFT_REG_1)
             .AddInt32(PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET).AddInt32(PAYLOAD_CSUM_OFFSET, IPv4ChecksumOffset);
     }
 

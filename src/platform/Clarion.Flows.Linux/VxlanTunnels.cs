@@ -29,12 +29,6 @@ internal sealed class VxlanTunnels(NetlinkClient client, IpFamily family)
 
     private static ReadOnlySpan<byte> SenderMac => [2, 0, 0, 0, 0, 2];
 
-    /// <summary>
-    /// The tunnel MTU. The kernel fragments outer IPv4 packets but not outer IPv6 packets. IPv6 therefore needs a low
-    /// MTU, which clients learn through path MTU discovery.
-    /// </summary>
-    private int Mtu => IsIPv4 ? 9000 : 1430;
-
     private bool IsIPv4 => family == IpFamily.IPv4;
 
     private string NamePrefix => IsIPv4 ? "clarion4" : "clarion6";
@@ -53,7 +47,7 @@ internal sealed class VxlanTunnels(NetlinkClient client, IpFamily family)
     {
         var request = CreateLinkRequest(NetlinkMessage.RTM_NEWLINK, CreateExclusiveFlags, LinkFlags.NoArp)
             .Add(IFLA_IFNAME, GetInterfaceName(local, remote))
-            .Add(IFLA_ADDRESS, remote == local ? ReceiverMac : SenderMac).Add(IFLA_MTU, Mtu)
+            .Add(IFLA_ADDRESS, remote == local ? ReceiverMac : SenderMac)
             .BeginNested(IFLA_LINKINFO).Add(IFLA_INFO_KIND, "vxlan").BeginNested(IFLA_INFO_DATA)
             .Add(IFLA_VXLAN_ID, (int)((IsIPv4 ? remote.Value : StableHash.Compute($"{remote}")) & 0xff_ffff))
             .Add(IFLA_VXLAN_PORT, [NodeNetwork.TunnelPort >> 8, NodeNetwork.TunnelPort & 0xff])
@@ -69,12 +63,13 @@ internal sealed class VxlanTunnels(NetlinkClient client, IpFamily family)
     /// Brings a tunnel interface up and adds the address and neighbor entry that make the next hop reachable. Replies
     /// do not leave through the tunnel, so <c>rp_filter</c> is set to loose mode.
     /// </summary>
-    public Errno BringUp(InterfaceIndex index)
+    /// <param name="mtu">The MTU in bytes.</param>
+    public Errno BringUp(InterfaceIndex index, int mtu)
     {
         var nextHop = NodeNetwork.GetTunnelNextHop(family);
         var indexBytes = BitConverter.GetBytes(index.Value);
         var linkUpRequest = CreateLinkRequest(NetlinkMessage.RTM_NEWLINK, 0, LinkFlags.Up, index.Value)
-            .BeginNested(IFLA_AF_SPEC).BeginNested(LibC.AF_INET).BeginNested(IFLA_INET_CONF)
+            .Add(IFLA_MTU, mtu).BeginNested(IFLA_AF_SPEC).BeginNested(LibC.AF_INET).BeginNested(IFLA_INET_CONF)
             .Add(IPV4_DEVCONF_RP_FILTER, LooseRpFilter)
             .EndNested().EndNested().EndNested();
         var addressFamily = (byte)(IsIPv4 ? LibC.AF_INET : LibC.AF_INET6);

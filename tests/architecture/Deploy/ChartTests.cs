@@ -44,6 +44,9 @@ public sealed class ChartTests
     [InlineData("prometheus.podMonitor.enabled=true", "kind: PodMonitor")]
     [InlineData("prometheus.prometheusRule.enabled=true", "kind: PrometheusRule")]
     [InlineData("gateway.enabled=true", "kind: GatewayClass")]
+    [InlineData("speaker.stableFlows.enabled=true", "- --stable-flows")]
+    [InlineData("speaker.stableFlows.enabled=true", "add: [NET_RAW, NET_ADMIN]")]
+    [InlineData("speaker.stableFlows.enabled=true,speaker.stableFlows.interfaces={a,b}", "- --flow-interfaces=a,b")]
     [InlineData("speaker.extraArgs={--stable-flows}", "add: [NET_RAW, NET_ADMIN]")]
     public void Single_value_enables_a_feature_that_is_off_by_default(string value, string line)
     {

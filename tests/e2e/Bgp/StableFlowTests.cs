@@ -30,7 +30,8 @@ public sealed class StableFlowTests(ClusterFixture fixture) : RoutedTest(fixture
             await WaitForOutput("3", StableFlowsSetup.CountTablesCommand);
             await setup.RollOutAsync($"kubectl apply -f {Installation.Manifest}");
             await WaitForOutput("0", StableFlowsSetup.CountTablesCommand);
-            await WaitForOutput("1", "kubectl get -n default svc/stable -o yaml | grep -c 'reason: NotEnabled'; :");
+            await WaitForOutput("NotEnabled", "kubectl get -n default svc/stable -o "
+                + "'jsonpath={.status.conditions[?(@.type==\"clarion-lb.dev/StableFlows\")].reason}'");
             await WaitForOutput("1", "clarion warnings -o yaml | grep -c NotEnabled; :");
         }
         finally

@@ -96,6 +96,25 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
         $"route replace default via {SelectAddress(LabAddresses.Router, LabAddresses.Router6)}",
     ]);
 
+    /// <summary>Moves the pod of node 2 behind a route with a low MTU, as on an overlay network.</summary>
+    /// <returns>The machine that has the pod's address.</returns>
+    public async Task<Machine> MovePodBehindLinkAsync(int mtu)
+    {
+        var pod = network.Control;
+        var address = GetPodAddress(2);
+        var gateway = SelectAddress("10.3.0.1", "fd00:3::1");
+        await network.Nodes[1].RunIpBatchAsync([
+            $"address delete {address}/{address.BitCount} dev lo",
+            $"link add cni0 up mtu {mtu} type veth peer name pod mtu {mtu} netns {pod.NamespaceName}",
+            $"address add {gateway} dev cni0", $"route add {address} dev cni0",
+        ]);
+        await pod.RunIpBatchAsync([
+            "link delete eth0", "link set pod up", $"address add {address} dev pod", $"route add {gateway} dev pod",
+            $"route add default via {gateway}",
+        ]);
+        return pod;
+    }
+
     /// <summary>Makes the router send all traffic for the load balancer IP to the given node.</summary>
     public Task SetIngressNodeAsync(int number) =>
         network.Router.RunIpAsync($"route replace {Address} via {GetNodeAddress(number)}");
@@ -104,9 +123,9 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
     public async Task<long> SumCounterAsync(string counter) => (await Task.WhenAll(
         network.Nodes.Select(node => node.RunAsync(() => NfTables.ReadCounter(family, counter))))).Sum();
 
-    public async Task<Socket> OpenPodSocketAsync(int number, SocketType type)
+    public async Task<Socket> OpenPodSocketAsync(int number, SocketType type, Machine? machine = null)
     {
-        var socket = await OpenAsync(network.Nodes[number - 1], type);
+        var socket = await OpenAsync(machine ?? network.Nodes[number - 1], type);
         socket.Bind(new IPEndPoint(GetPodAddress(number).ToIPAddress(), PodPort));
         return socket;
     }

@@ -16,6 +16,8 @@ public abstract class FlowTest(IpFamily family, bool hasSplitSubnets = false) : 
 
     internal FlowNetwork Lab { get; private set; } = null!;
 
+    internal ProbingNodes Probes { get; private set; } = null!;
+
     protected CancellationToken Cancellation => timeout.Token;
 
     protected string Table => family == IpFamily.IPv4 ? "ip clarion" : "ip6 clarion";
@@ -23,6 +25,7 @@ public abstract class FlowTest(IpFamily family, bool hasSplitSubnets = false) : 
     public async ValueTask InitializeAsync()
     {
         Lab = new FlowNetwork(await LabNetwork.BuildAsync(await LabProgram.CreateNameAsync(), 3), family);
+        Probes = new ProbingNodes(Lab);
         if (hasSplitSubnets)
             await Lab.SplitSubnetsAsync();
         for (byte node = 1; node <= 3; node++)
@@ -40,6 +43,7 @@ public abstract class FlowTest(IpFamily family, bool hasSplitSubnets = false) : 
         await timeout.CancelAsync();
         await Task.WhenAll(podTasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         timeout.Dispose();
+        Probes?.Dispose();
         if (Lab is not null)
             await Lab.DisposeAsync();
     }
@@ -67,6 +71,13 @@ public abstract class FlowTest(IpFamily family, bool hasSplitSubnets = false) : 
         }
 
         return nodes;
+    }
+
+    /// <summary>Moves the UDP pod of node 2 behind a link with the given MTU.</summary>
+    protected async Task LowerPodMtuAsync(int mtu)
+    {
+        var pod = await Lab.MovePodBehindLinkAsync(mtu);
+        podTasks.Add(RespondAsync(await Lab.OpenPodSocketAsync(2, SocketType.Dgram, pod), 2));
     }
 
     protected Task<string> RunNftAsync(int node, string command) =>

@@ -63,6 +63,21 @@ public sealed class FlowPlanTests
     }
 
     [Theory]
+    [InlineData("11", false, FlowReason.IpvsDataPlane, true)]
+    [InlineData("11", false, FlowReason.PodsWithoutSpeaker, true)]
+    [InlineData("11", true, FlowReason.IpvsDataPlane, false)]
+    [InlineData("10", false, FlowReason.IpvsDataPlane, false)]
+    [InlineData("1-", false, FlowReason.IpvsDataPlane, false)]
+    public void All_nodes_fall_back_if_ready_pods_on_an_ineligible_node_would_lose_their_traffic(
+        string pods, bool isLocal, FlowReason reason, bool expected)
+    {
+        var plan = FlowPlan.Create(CreateService(pods) with { HasLocalTrafficPolicy = isLocal },
+            [CreateNode(0), CreateNode(1) with { Report = new NodeFlowReport(reason) }]);
+
+        Assert.Equal(expected, plan.LeavesNewFlowsToKubeProxy);
+    }
+
+    [Theory]
     [InlineData("111", 30, "")]
     [InlineData("---", 31, "")]
     [InlineData("11-", 31, "0.0.0.0")]

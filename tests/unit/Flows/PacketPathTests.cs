@@ -1,4 +1,6 @@
 using Clarion.Flows.Planning;
+using Clarion.Flows.Rules;
+using Clarion.Primitives;
 using static Clarion.Tests.Unit.Flows.Plans;
 
 namespace Clarion.Tests.Unit.Flows;
@@ -96,6 +98,85 @@ public sealed class PacketPathTests
                            select Trace([first[0], second[1], third[2]], path.Entry, Ack with { Slot = path.Slot }, 0);
         Assert.Equal([null, 0], destinations.Distinct().Order());
     }
+
+    [Theory]
+    [InlineData(PathState.Blocked, true)]
+    [InlineData(PathState.LargePacketsBlocked, true)]
+    [InlineData(PathState.NoResponse, true)]
+    [InlineData(PathState.FragmentsBlocked, false)]
+    [InlineData(PathState.DontFragmentSet, false)]
+    public void Failed_path_keeps_new_flows_on_the_ingress_node_and_existing_connections_on_theirs(
+        PathState state, bool affectsTcp)
+    {
+        var nodes = CreateNodesWithPath("-11", state);
+        var owners = CreatePlan("-11").GetSlotOwners();
+        foreach (var slot in GetRepresentativeSlots("-11"))
+        {
+            Assert.Equal(affectsTcp ? 0 : owners[slot], Trace(nodes, 0, Syn with { Slot = slot }, null));
+            Assert.Equal(0, Trace(nodes, 0, Datagram with { Slot = slot }, null));
+            Assert.Equal(1, Trace(nodes, 0, Ack with { Slot = slot }, 1));
+            Assert.Equal(2, Trace(nodes, 0, Ack with { Slot = slot }, 2));
+        }
+    }
+
+    [Fact]
+    public void Existing_connection_is_not_reset_at_once_when_its_only_path_is_blocked()
+    {
+        var nodes = CreateNodesWithPath("--1", PathState.Blocked);
+
+        Assert.Null(Trace(nodes, 0, Ack, 2));
+        Assert.Equal(0, Trace(nodes, 0, Syn, null));
+    }
+
+    [Fact]
+    public void Pending_path_carries_existing_connections_but_no_new_flows()
+    {
+        var nodes = CreateNodesWithPath("--1", PathState.Pending);
+
+        Assert.Equal(2, Trace(nodes, 0, Ack, 2));
+        Assert.Equal(0, Trace(nodes, 0, Syn, null));
+        Assert.Equal(0, Trace(nodes, 0, Datagram, null));
+    }
+
+    [Fact]
+    public void Pending_path_to_a_new_carrier_does_not_disturb_the_flows_of_other_carriers()
+    {
+        var nodes = CreateNodesWithPath("-11", PathState.Pending);
+        foreach (var slot in GetRepresentativeSlots("-11"))
+        {
+            Assert.Equal(1, Trace(nodes, 0, Datagram with { Slot = slot }, 1));
+            Assert.Equal(1, Assert.Single(nodes[0].Receive(Syn with { Slot = slot }).Sent).Node);
+        }
+    }
+
+    [Theory]
+    [InlineData("192.0.2.7")]
+    [InlineData("2001:db8::1:7")]
+    public void Path_states_are_recovered_from_the_chain_names(string text)
+    {
+        var carrier = IpAddress.ParseOrThrow(text);
+        var local = carrier with { Value = carrier.Value + 1 };
+        var status = new PathStatus(PathState.FragmentsBlocked, 1500);
+        var port = CreateService("-1").Ports[0] with { Address = local };
+        var plan = FlowPlan.Create(new FlowService("a", "b", [port]), [CreateNode(1) with { Addresses = [carrier] }]);
+        var network = new NodeNetwork(CreateNode(0).Name, local, default, [], [])
+        {
+            Paths = new Dictionary<IpAddress, PathStatus> { [carrier] = status },
+        };
+        var names = FlowRules.CreateTable(network, [plan], 0).Chains.Select(chain => chain.Name).ToList();
+
+        Assert.Equal(status, ProbeRules.ReadPaths(names)[carrier]);
+        // A speaker without probes leaves no path chains.
+        names.RemoveAll(name => name.StartsWith("path-", StringComparison.Ordinal));
+        Assert.Equal(PathState.Assumed, ProbeRules.ReadPaths(names)[carrier].State);
+    }
+
+    /// <summary>Creates nodes whose paths work, except that the path from node 0 to node 2 has a given state.</summary>
+    private static List<RuleInterpreter> CreateNodesWithPath(string pods, PathState state) =>
+    [
+        new RuleInterpreter(CreatePlan(pods), 0, new() { [CreateNode(2).Addresses[0]] = new PathStatus(state) }),
+        .. CreateNodes(pods).Skip(1),
+    ];
 
     /// <returns>The node that accepts the packet, or null if the packet is dropped.</returns>
     private static int? Trace(List<RuleInterpreter> nodes, int node, Packet packet, int? trackingNode)

@@ -1,5 +1,6 @@
 using Clarion.Flows.Planning;
 using Clarion.Flows.Rules;
+using Clarion.Primitives;
 using static Clarion.Flows.Rules.Statement;
 
 namespace Clarion.Tests.Unit.Flows;
@@ -10,10 +11,11 @@ internal sealed class RuleInterpreter
     private readonly Dictionary<string, Chain> chains;
     private readonly Dictionary<string, Dictionary<UInt128, string?>> sets;
 
-    public RuleInterpreter(FlowPlan plan, int node)
+    public RuleInterpreter(FlowPlan plan, int node, Dictionary<IpAddress, PathStatus>? paths = null)
     {
         var (name, addresses, _) = Plans.CreateNode(node);
-        var table = FlowRules.CreateTable(new NodeNetwork(name, addresses[0], default, [], [new(1)]), [plan], 0);
+        var network = new NodeNetwork(name, addresses[0], default, [], [new(1)]) { Paths = paths ?? [] };
+        var table = FlowRules.CreateTable(network, [plan], 0);
         chains = table.Chains.ToDictionary(chain => chain.Name);
         sets = table.Sets.ToDictionary(
             set => set.Name,

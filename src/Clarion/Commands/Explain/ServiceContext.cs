@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Views;
 using Clarion.Commands.Bgp;
-using Clarion.Flows.Planning;
 
 namespace Clarion.Commands.Explain;
 
@@ -21,11 +20,6 @@ internal sealed record ServiceContext(
     /// <summary>The number of Events to show. The rest of the report is more informative than older Events.</summary>
     private const int MaxEvents = 5;
 
-    /// <summary>
-    /// The stable flows plan, or null if the Service does not use stable flows or the plan cannot be computed.
-    /// </summary>
-    public FlowPlan? Flows { get; init; }
-
     public static async Task<ServiceContext> ReadAsync(
         ClusterSession session, DryRun dryRun, ServiceView service, CancellationToken cancellationToken)
     {
@@ -42,16 +36,12 @@ internal sealed record ServiceContext(
         var kubeProxy = await kubeProxyTask;
         var layer2 = await layer2Task;
         var (sessions, bgpErrors) = await bgpTask;
-        var (flows, flowError) = await FlowSections.ReadAsync(session, dryRun, service, cancellationToken);
         var serviceEvents = eventsResult.TryGet(out var list, out var error) ? list.Items : [];
         return new ServiceContext(
             [.. serviceEvents.OrderByDescending(item => item.LastTimestamp).Take(MaxEvents)], kubeProxy, layer2,
             sessions,
             [.. layer2.Errors.Union(bgpErrors),
-                .. new[] { kubeProxy.ReadError, error?.Message, flowError }.OfType<string>()])
-        {
-            Flows = flows,
-        };
+                .. new[] { kubeProxy.ReadError, error?.Message }.OfType<string>()]);
     }
 
     private static IReadOnlyList<ComponentPod> GetLayer2Speakers(DryRun dryRun, ServiceView service)

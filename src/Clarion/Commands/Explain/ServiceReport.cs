@@ -39,7 +39,7 @@ internal static class ServiceReport
                 SpeakerTable.CreateAnnouncementsTable(speakers),
                 SpeakerTable.CreateDecisionsTable(speakers, dryRun.Snapshot.Timestamp),
                 TrafficSections.CreateSummary(service, context.KubeProxy),
-                .. FlowSections.Create(dryRun, service, context.Flows),
+                .. FlowSections.Create(dryRun, service),
                 TrafficSections.CreateEventsTable(dryRun, context),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, findings)]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. context.ReadErrors])]),

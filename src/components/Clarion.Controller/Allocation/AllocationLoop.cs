@@ -54,7 +54,7 @@ internal sealed class AllocationLoop : IDisposable
         poolStatusWriter = new PoolStatusWriter(informers.Configuration.Pools, () => Statistics, client, time, logger);
         reporter = new ConfigurationReporter(informers.Configuration, events, logger);
         healthMonitor = new HealthMonitor(informers, configurations, options, time, signal.Set, logger);
-        flowConditions = new FlowConditionReconciler(informers, client, options, time);
+        flowConditions = new FlowConditionReconciler(informers, () => healthMonitor.Health, client, options, time);
         eventSource = new AllocatorEventSource(informers, configurations, options.LoadBalancerClass, signal.Set);
     }
 

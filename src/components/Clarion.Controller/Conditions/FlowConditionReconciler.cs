@@ -1,10 +1,10 @@
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Controller.StatusUpdates;
-using Clarion.Flows.Planning;
+using Clarion.Health;
+using Clarion.Health.Flows;
 using Clarion.Hosting.Loops;
 using Clarion.Inputs.Flows;
 using Clarion.Kubernetes.Client;
@@ -14,68 +14,74 @@ using Clarion.Model.Services;
 namespace Clarion.Controller.Conditions;
 
 /// <summary>
-/// Maintains the StableFlows condition on each Service that opts in to stable flows. The condition reports whether the
-/// feature is active and, if it is not, the reason.
+/// Maintains the StableFlows condition on each Service that opts in to stable flows. The condition shows the part of
+/// the Service's health verdict that concerns stable flows.
 /// </summary>
+/// <param name="getHealth">Returns the latest verdict, or null before the first.</param>
 internal sealed class FlowConditionReconciler(
-    ControllerInformers informers, LeaderClient client, ControllerOptions options, TimeProvider time)
+    ControllerInformers informers,
+    Func<ClusterHealth?> getHealth,
+    LeaderClient client,
+    ControllerOptions options,
+    TimeProvider time)
 {
+    private const string Unknown = "Unknown";
+
     /// <summary>The delay between passes. It batches changes and grows after failed writes.</summary>
-    private static readonly Backoff WriteBackoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
+    private static readonly Backoff WriteBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromMinutes(1));
 
     /// <summary>
-    /// Runs until canceled. The speakers' ConfigurationStates are watched only after the first Service opts in.
+    /// How long a True condition outlasts missing reports. Each speaker restart would otherwise rewrite every Service.
     /// </summary>
+    private static readonly TimeSpan UnknownGracePeriod = TimeSpan.FromMinutes(1);
+
+    private Dictionary<ObjectKey, Instant> unknownSince = [];
+
+    /// <summary>Runs until canceled. It is idle until the first Service opts in.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using (var signal = new LoopSignal(time))
-        using (var firstOptIn = new ChangeDetector(signal.Set))
-        {
-            firstOptIn.Watch(informers.Services, change => IsRelevant(change.After));
-            while (!firstOptIn.ConsumeChanges())
-                await signal.WaitAsync(null, cancellationToken);
-        }
-
-        var states = informers.CreateStateInformer();
-        await Supervisor.RunTogetherAsync(cancellationToken, states.RunAsync, token => ReconcileAsync(states, token));
-    }
-
-    private async Task ReconcileAsync(Informer<ConfigurationState> states, CancellationToken cancellationToken)
-    {
-        using var changes = new ChangeDetector(() => { });
-        FlowServices.Watch(changes, informers.Services, informers.EndpointSlices);
+        using var signal = new LoopSignal(time);
+        using var changes = new ChangeDetector(signal.Set);
         changes.Watch(informers.Services, change => IsRelevant(change.After));
-        changes.Watch(informers.Nodes);
-        changes.Watch(informers.SpeakerPods);
-        changes.Watch(states);
-        IInformer[] requiredInformers = [informers.EndpointSlices, informers.Nodes, informers.SpeakerPods, states];
+        while (!changes.ConsumeChanges())
+            await signal.WaitAsync(null, cancellationToken);
+
+        ClusterHealth? writtenHealth = null;
         var failures = 0;
         while (true)
         {
-            var isSynced = Array.TrueForAll(requiredInformers, informer => informer.IsSynced);
-            if (isSynced && (changes.ConsumeChanges() || failures > 0))
-                failures = await TryWriteConditionsAsync(states, cancellationToken) ? 0 : failures + 1;
+            var needsPass = changes.ConsumeChanges() || failures > 0 || unknownSince.Count > 0;
+            if (getHealth() is { } health && (needsPass || !ReferenceEquals(health, writtenHealth)))
+            {
+                failures = await TryWriteConditionsAsync(health, cancellationToken) ? 0 : failures + 1;
+                writtenHealth = health;
+            }
+
             await Task.Delay(WriteBackoff.GetDelay(failures), time, cancellationToken);
         }
     }
 
-    private async Task<bool> TryWriteConditionsAsync(
-        Informer<ConfigurationState> states, CancellationToken cancellationToken)
+    private async Task<bool> TryWriteConditionsAsync(ClusterHealth health, CancellationToken cancellationToken)
     {
-        var services = informers.Services.Store.Objects.Where(IsRelevant).ToList();
-        var nodes = new FlowNodes([.. informers.SpeakerPods.Store.Objects], states.Store.Objects)
-            .GetRunningNodes(informers.Nodes.Store.Objects);
-        var conditions = FlowServices.Read(services, informers.EndpointSlices.Store.Objects, options.LoadBalancerClass)
-            .ToDictionary(flowService => new ObjectKey(flowService.Namespace, flowService.Name),
-                flowService => CreateCondition(FlowPlan.Create(flowService, nodes)));
+        var now = Instant.Now(time);
+        var previouslyUnknownSince = unknownSince;
+        unknownSince = [];
         var allSucceeded = true;
-        foreach (var service in services)
+        foreach (var service in informers.Services.Store.Objects.Where(IsRelevant).ToList())
         {
-            var key = new ObjectKey(service.Metadata.Namespace ?? "", service.Metadata.Name);
+            var key = service.Metadata.Key;
             var current = FlowNodes.FindCondition(service.Status.Conditions);
-            var desired = conditions.GetValueOrDefault(key);
+            var flows = health.Services.GetValueOrDefault(new ServiceName(key.Namespace, key.Name))?.Flows;
+            var desired = flows is null ? null : CreateCondition(flows);
             if (current?.Message == desired?.Message)
                 continue;
+            if (current?.Status == ConditionTypes.True && desired?.Status == Unknown)
+            {
+                unknownSince[key] = previouslyUnknownSince.GetValueOrDefault(key, now);
+                if (now - unknownSince[key] < UnknownGracePeriod)
+                    continue;
+            }
+
             var patch = StatusPatch.CreateForCondition(ConditionTypes.StableFlows, current, desired, time.GetUtcNow());
             var result = await client.PatchAsync(Kinds.Service, key, patch, cancellationToken);
             allSucceeded &= result is { Error: null or { Reason: ApiErrorReason.NotFound } };
@@ -91,10 +97,16 @@ internal sealed class FlowConditionReconciler(
         && (FlowServices.IsOptedIn(service) || FlowNodes.FindCondition(service.Status.Conditions) is not null)
         && (service.Spec.Type != "LoadBalancer" || ServiceParser.IsManaged(service, options.LoadBalancerClass));
 
-    private static Condition CreateCondition(FlowPlan plan)
+    private static Condition CreateCondition(FlowHealth flows) => new()
     {
-        var text = FlowReasons.Catalog[plan.Reason];
-        return FlowNodes.CreateCondition(
-            plan.Reason, text.FormatMessage(plan.Detail) + (plan.Reason == FlowReason.Stable ? "" : $" {text.Remedy}"));
-    }
+        Type = ConditionTypes.StableFlows,
+        Status = flows.Cause?.Impact switch
+        {
+            null => ConditionTypes.True,
+            Impact.Unknown => Unknown,
+            _ => "False",
+        },
+        Reason = flows.Reason.Code,
+        Message = flows.Message,
+    };
 }

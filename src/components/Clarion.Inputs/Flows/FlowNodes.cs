@@ -14,6 +14,9 @@ public sealed class FlowNodes(IReadOnlyList<Pod> speakers, IEnumerable<Configura
 {
     public const string OptionName = "--stable-flows";
 
+    /// <summary>The message of a working speaker's condition. Speakers without path probes leave it empty.</summary>
+    private const string ProbeSupportMessage = "The speaker acknowledges path probes.";
+
     private readonly EligibilityOptions eligibility = EligibilityOptions.FromPods(speakers);
     private readonly ILookup<string?, Pod> podsByNode = speakers.ToLookup(pod => pod.Spec.NodeName);
 
@@ -25,15 +28,14 @@ public sealed class FlowNodes(IReadOnlyList<Pod> speakers, IEnumerable<Configura
     public static Condition? FindCondition(IReadOnlyList<Condition>? candidates) =>
         candidates?.FirstOrDefault(condition => condition.Type == ConditionTypes.StableFlows);
 
-    public static Condition CreateCondition(FlowReason reason, string message) => new()
+    /// <summary>Creates the condition that a speaker publishes in its ConfigurationState.</summary>
+    public static Condition CreateCondition(NodeFlowReport report) => new()
     {
         Type = ConditionTypes.StableFlows,
-        Status = reason == FlowReason.Stable ? ConditionTypes.True : "False",
-        Reason = FlowReasons.Catalog[reason].Code,
-        Message = message,
+        Status = report.Reason == FlowReason.Stable ? ConditionTypes.True : "False",
+        Reason = FlowReasons.Catalog[report.Reason].Code,
+        Message = report.Reason == FlowReason.Stable ? ProbeSupportMessage : report.Detail,
     };
-
-    public static Condition CreateCondition(NodeFlowReport report) => CreateCondition(report.Reason, report.Detail);
 
     public static IReadOnlyList<IpAddress> GetInternalAddresses(Node node) => IpAddress.ParseDistinct(
         (node.Status.Addresses ?? [])
@@ -46,6 +48,19 @@ public sealed class FlowNodes(IReadOnlyList<Pod> speakers, IEnumerable<Configura
         .. nodes.Where(HasReadyOrRestartingSpeaker)
             .OrderBy(node => node.Metadata.Name, StringComparer.Ordinal)
             .Select(Read),
+    ];
+
+    /// <summary>Returns the Ready nodes that have no speaker pod.</summary>
+    public IEnumerable<FlowNode> GetNodesWithoutSpeaker(IEnumerable<Node> nodes) => nodes
+        .Where(node => !podsByNode.Contains(node.Metadata.Name) && IsReady(node))
+        .Select(node => new FlowNode(
+            new NodeName(node.Metadata.Name), [], new NodeFlowReport(FlowReason.PodsWithoutSpeaker)));
+
+    /// <summary>Returns all Ready nodes, with or without a speaker, sorted by name.</summary>
+    public IReadOnlyList<FlowNode> GetReadyNodes(IReadOnlyList<Node> nodes) =>
+    [
+        .. GetNodesWithoutSpeaker(nodes).UnionBy(nodes.Where(IsReady).Select(Read), node => node.Name)
+            .OrderBy(node => node.Name),
     ];
 
     public bool IsReady(Node node) => FactsReader.Read(node, eligibility).IsReady;
@@ -68,6 +83,9 @@ public sealed class FlowNodes(IReadOnlyList<Pod> speakers, IEnumerable<Configura
         new(new NodeName(node.Metadata.Name), GetInternalAddresses(node), GetReport(node.Metadata.Name))
         {
             IsDrained = FactsReader.Read(node, eligibility) is { IsExcluded: true } or { IsCordoned: true },
+            HasReadySpeaker = HasReadySpeaker(node),
+            PredatesProbes = conditionsByNode[node.Metadata.Name].FirstOrDefault()
+                is { Status: ConditionTypes.True, Message: null or "" },
         };
 
     private NodeFlowReport GetReport(string node)
@@ -79,7 +97,6 @@ public sealed class FlowNodes(IReadOnlyList<Pod> speakers, IEnumerable<Configura
         if (conditionsByNode[node].FirstOrDefault() is not { } condition)
             return new NodeFlowReport(FlowReason.Stable);
 
-        var isKnownReason = Enum.TryParse<FlowReason>(condition.Reason, out var reason) && Enum.IsDefined(reason);
-        return new NodeFlowReport(isKnownReason ? reason : FlowReason.RulesRefused, condition.Message ?? "");
+        return NodeFlowReport.Parse(condition.Reason, condition.Message);
     }
 }

@@ -104,7 +104,9 @@ internal sealed class AddressSpreader(
             .ToList();
         var hasOwner = informers.Layer2Statuses.Store.Find(ClusterInformers.ServiceIndex, name.ToString())
             .Any(status => status.Status?.Node is { } owner && nodes.Contains(new NodeName(owner)));
-        if (!SpreadNodes.Find(nodePlan.Cluster, name, activePlans.Link.Interface).Contains(localNode))
+        // A node that leaves new flows to kube-proxy attracts no clients, because moving them would break connections.
+        if (!SpreadNodes.Find(nodePlan.Cluster, name, activePlans.Link.Interface).Contains(localNode)
+            || activePlans.FallsBack(plan))
             nodes.Remove(localNode);
         return hasOwner && nodePlan.Owned is not null ? nodes : [];
     }

@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
 using Clarion.Inputs.Flows;
@@ -14,7 +15,7 @@ namespace Clarion.Speaker.Flows;
 /// may use it.
 /// </summary>
 internal sealed class FlowRuleReconciler(
-    ClusterInformers informers, SpeakerOptions options, TimeProvider time, ILogger logger)
+    ClusterInformers informers, ProbeLoop probes, SpeakerOptions options, TimeProvider time, ILogger logger)
 {
     public static readonly IpFamily[] Families = [IpFamily.IPv4, IpFamily.IPv6];
 
@@ -29,10 +30,21 @@ internal sealed class FlowRuleReconciler(
     /// </summary>
     private static readonly TimeSpan FailureGracePeriod = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The interval of the cheaper check for a changed subnet or data plane. Either change loses packets until the
+    /// rules follow it.
+    /// </summary>
+    private static readonly TimeSpan NetworkCheckInterval = TimeSpan.FromSeconds(1);
+
     private readonly FlowParticipants participants = new(options.Node);
+    private readonly CarrierPaths paths = new(probes, logger);
+    private readonly StableFlowsSectionBuilder sectionBuilder = new(options.GossipPort);
+    private StableFlowsSection section = new() { IsEnabled = true };
+    private HashSet<IpAddress> serviceAddresses = [];
     private NodeCheck? check;
     private NodeFlowReport? report;
     private Instant? failingSince;
+    private Instant nextNetworkCheck;
     private string[] missingInterfaces = [];
 
     /// <summary>The time when <see cref="Reconcile"/> must run again even if nothing has changed.</summary>
@@ -43,6 +55,12 @@ internal sealed class FlowRuleReconciler(
     /// </summary>
     public NodeFlowReport? Report => Volatile.Read(ref report);
 
+    /// <summary>The section for the speaker's report. Any thread may read it.</summary>
+    public StableFlowsSection Section => Volatile.Read(ref section);
+
+    /// <summary>Whether the rules leave out a path because it has no probe result yet.</summary>
+    public bool HasPendingPath => paths.HasPendingPath;
+
     public FlowNodes FlowNodes =>
         new FlowNodes([.. informers.SpeakerPods.Store.Objects], informers.ConfigurationStates!.Store.Objects);
 
@@ -50,6 +68,17 @@ internal sealed class FlowRuleReconciler(
     {
         foreach (var family in Families)
             FlowDataPlane.Remove(family);
+    }
+
+    /// <summary>Makes the next check due at once if the node's network no longer matches its rules.</summary>
+    public void DetectNetworkChange()
+    {
+        var now = Instant.Now(time);
+        if (serviceAddresses.Count == 0 || check?.Report.Reason != FlowReason.Stable || now < nextNetworkCheck)
+            return;
+        nextNetworkCheck = now + NetworkCheckInterval;
+        if (check.HasNetworkChanged())
+            NextCheck = now;
     }
 
     /// <summary>Checks the node if a check is due, computes the plans and applies them to the kernel.</summary>
@@ -60,36 +89,57 @@ internal sealed class FlowRuleReconciler(
         var flowNodes = FlowNodes;
         var nodes = participants.Update(informers.Nodes.Store.Objects, flowNodes, membership, now)
             .ConvertAll(flowNodes.Read);
-        if (check is null || now >= NextCheck)
+        var services = FlowServices.Read(
+            informers.Services.Store.Objects, informers.EndpointSlices.Store.Objects, options.LoadBalancerClass);
+        var previousAddresses = serviceAddresses;
+        serviceAddresses = [.. services.SelectMany(service => service.Ports).Select(port => port.Address)];
+        // A Service that has just opted in must not get rules on the basis of an old check.
+        if (check is null || now >= NextCheck || !serviceAddresses.IsSubsetOf(previousAddresses))
         {
-            check = NodeCheck.Run(nodes.Find(node => node.Name == options.Node)?.Addresses ?? []);
+            var addresses = nodes.Find(node => node.Name == options.Node)?.Addresses ?? [];
+            check = NodeCheck.Run(addresses, options.FlowInterfaces);
             NextCheck = now + CheckInterval;
-            LogMissingInterfaces();
+            LogMissingInterfaces(check);
         }
 
         nodes = nodes.ConvertAll(node => node.Name == options.Node ? node with { Report = check.Report } : node);
         var knownNodes =
             nodes.UnionBy(flowNodes.GetRunningNodes(informers.Nodes.Store.Objects), node => node.Name.Value).ToList();
-        var plans = FlowServices
-            .Read(informers.Services.Store.Objects, informers.EndpointSlices.Store.Objects, options.LoadBalancerClass)
-            .Select(service => FlowPlan.Create(service, nodes))
+        var liveNodes = nodes
+            .UnionBy(flowNodes.GetNodesWithoutSpeaker(informers.Nodes.Store.Objects), node => node.Name.Value).ToList();
+        var plans = services
+            .Select(service => FlowPlan.Create(service, liveNodes))
             // If no participating node can carry the Service's traffic, also consider the nodes that the API server
             // reports as running. The last such node may return shortly, and without rules its connections would be
             // reset.
             .Select(plan => plan.Ports.Count > 0 ? plan : FlowPlan.Create(plan.Service, knownNodes)).ToList();
+        List<NodeNetwork> networks = [];
         if (check.Report.Reason == FlowReason.Stable)
-            check = Apply(plans, [.. knownNodes.SelectMany(node => node.Addresses).Distinct().Order()], check, now);
+        {
+            networks = CreateNetworks(check, plans, knownNodes);
+            check = Apply(plans, networks, check, now);
+            paths.Probe(networks, plans, knownNodes.ToDictionary(node => node.Name));
+        }
+
         Publish(check.Report);
-        if (check.Report.Reason == FlowReason.Stable)
-            return new ActiveFlowPlans(plans, [.. nodes.Select(node => node.Name)], check.LocalSubnets[0]);
+        var hasRules = check.Report.Reason == FlowReason.Stable;
+        Volatile.Write(ref section, sectionBuilder.Build(check, hasRules ? networks : [], plans, failingSince is null));
+        if (hasRules)
+            return new ActiveFlowPlans(plans, [.. nodes.Select(node => node.Name)], check.LocalSubnets[0], networks);
+        paths.Clear();
         RemoveRules();
         return null;
     }
 
-    private NodeCheck Apply(List<FlowPlan> plans, List<IpAddress> peers, NodeCheck nodeCheck, Instant now)
+    private List<NodeNetwork> CreateNetworks(NodeCheck nodeCheck, List<FlowPlan> plans, List<FlowNode> nodes)
     {
-        var uplinks = nodeCheck.LocalSubnets.Select(subnet => subnet.Interface).Union(options.FlowInterfaces)
-            .Select(InterfaceIndexes.Find).OfType<InterfaceIndex>().ToList();
+        var peers = nodes.SelectMany(node => node.Addresses).Distinct().Order().ToList();
+        var networks = Families.Select(family => nodeCheck.CreateNetwork(options.Node, family, peers));
+        return paths.AddStatuses([.. networks.OfType<NodeNetwork>()], plans, nodes.ToDictionary(node => node.Name));
+    }
+
+    private NodeCheck Apply(List<FlowPlan> plans, List<NodeNetwork> networks, NodeCheck nodeCheck, Instant now)
+    {
         // Use the wall clock, so that the old and the new speaker compute the same rules during a restart.
         var unixMinute = time.GetUtcNow().ToUnixTimeSeconds() / 60;
         var errno = Families.Max(ApplyFamily);
@@ -103,35 +153,15 @@ internal sealed class FlowRuleReconciler(
             NextCheck = now;
         return nodeCheck;
 
-        Errno ApplyFamily(IpFamily family)
-        {
-            if (nodeCheck.LocalSubnets.Where(subnet => subnet.Address.Family == family).ToList()
-                is not [var localSubnet, ..])
-                return FlowDataPlane.Remove(family);
-
-            var familyPeers = peers.FindAll(peer => peer.Family == family);
-            var network = new NodeNetwork(options.Node, localSubnet.Address, localSubnet.Subnet, familyPeers, uplinks)
-            {
-                Bridge = FindBridge(localSubnet),
-            };
-            return FlowDataPlane.Apply(network, plans, unixMinute);
-        }
+        Errno ApplyFamily(IpFamily family) => networks.Find(network => network.Address.Family == family) is { } network
+            ? FlowDataPlane.Apply(network, plans, unixMinute)
+            : FlowDataPlane.Remove(family);
     }
 
-    private static Bridge? FindBridge(InterfaceSubnet subnet)
-    {
-        if (!Directory.Exists($"/sys/class/net/{subnet.Interface}/bridge"))
-            return null;
-
-        return InterfaceIndexes.Find(subnet.Interface) is { } index && subnet.Mac is { } mac
-            ? new Bridge(index, mac)
-            : null;
-    }
-
-    private void LogMissingInterfaces()
+    private void LogMissingInterfaces(NodeCheck nodeCheck)
     {
         var previouslyMissing = missingInterfaces;
-        missingInterfaces = [.. options.FlowInterfaces.Where(name => InterfaceIndexes.Find(name) is null)];
+        missingInterfaces = [.. options.FlowInterfaces.Except(nodeCheck.Uplinks.Select(uplink => uplink.Name))];
         foreach (var name in missingInterfaces.Except(previouslyMissing))
             Log.FlowInterfaceMissing(logger, name);
     }
@@ -157,5 +187,12 @@ internal sealed class FlowRuleReconciler(
 /// <summary>The flow plans that this node's rules currently implement.</summary>
 /// <param name="Nodes">The participating nodes that the plans were computed for.</param>
 /// <param name="Link">The interface and subnet of this node's InternalIP.</param>
+/// <param name="Networks">The node's network and path states in each IP family.</param>
 internal sealed record ActiveFlowPlans(
-    IReadOnlyList<FlowPlan> Plans, IReadOnlyList<NodeName> Nodes, InterfaceSubnet Link);
+    IReadOnlyList<FlowPlan> Plans, IReadOnlyList<NodeName> Nodes, InterfaceSubnet Link,
+    IReadOnlyList<NodeNetwork> Networks)
+{
+    /// <summary>Returns whether this node leaves the new flows of any port of a Service to kube-proxy.</summary>
+    public bool FallsBack(FlowPlan plan) => Networks.Any(network => network.GetPorts([plan]).Any(
+        entry => ServedPort.Create(plan, entry.Planned, network).LeavesNewFlowsToKubeProxy));
+}

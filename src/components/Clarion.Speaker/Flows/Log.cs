@@ -1,3 +1,4 @@
+using Clarion.Flows.Planning;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Flows;
@@ -15,4 +16,12 @@ internal static partial class Log
         "Interface {Name} from --flow-interfaces does not exist on this node. Check the name, because flows on "
         + "unlisted interfaces are not stable")]
     public static partial void FlowInterfaceMissing(ILogger logger, string name);
+
+    [LoggerMessage(1383, LogLevel.Warning,
+        "The forwarding path to node {Node} ({Address}) is in state {State}, so kube-proxy handles the affected new "
+        + "flows. Run clarion warnings for the fix")]
+    public static partial void PathFailed(ILogger logger, NodeName node, IpAddress address, PathState state);
+
+    [LoggerMessage(1384, LogLevel.Information, "The forwarding path to node {Node} ({Address}) works again")]
+    public static partial void PathRecovered(ILogger logger, NodeName node, IpAddress address);
 }

@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api;
 using Clarion.Api.Meta;
+using Clarion.Api.Reports;
 using Clarion.Flows.Linux;
+using Clarion.Flows.Planning;
 using Clarion.Flows.Rules;
 using Clarion.Hosting.Loops;
 using Clarion.Inputs.Flows;
@@ -18,14 +20,7 @@ namespace Clarion.Speaker.Flows;
 /// Runs the loops that implement <c>--stable-flows</c>. Without that option, the speaker creates none of the types in
 /// this folder.
 /// </summary>
-internal sealed class StableFlows(
-    ClusterInformers informers,
-    IGossip gossip,
-    AddressSpreader spreader,
-    KubernetesClient client,
-    SpeakerOptions options,
-    TimeProvider time,
-    ILogger logger) : IPlanConsumer
+internal sealed class StableFlows : IPlanConsumer
 {
     /// <summary>The pause between iterations. Changes during the pause are combined into one transaction.</summary>
     private static readonly TimeSpan DebounceInterval = TimeSpan.FromMilliseconds(50);
@@ -33,13 +28,48 @@ internal sealed class StableFlows(
     /// <summary>The timeout of the API request at shutdown that checks whether Clarion is being uninstalled.</summary>
     private static readonly TimeSpan UninstallCheckTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly FlowRuleReconciler ruleReconciler = new(informers, options, time, logger);
-    private readonly LoopSignal signal = new(time);
+    /// <summary>
+    /// How long the first announcements wait for probe results. Only a node without rules from a previous speaker
+    /// waits, and normally for one round trip.
+    /// </summary>
+    private static readonly TimeSpan InitialProbeTimeout = TimeSpan.FromMilliseconds(700);
+
+    private readonly ClusterInformers informers;
+    private readonly IGossip gossip;
+    private readonly AddressSpreader spreader;
+    private readonly KubernetesClient client;
+    private readonly SpeakerOptions options;
+    private readonly TimeProvider time;
+    private readonly LoopSignal signal;
+    private readonly ProbeLoop probes;
+    private readonly FlowRuleReconciler ruleReconciler;
+    private TaskCompletionSource? probeResult;
     private NodePlan? latestPlan;
+
+    public StableFlows(
+        ClusterInformers informers,
+        IGossip gossip,
+        AddressSpreader spreader,
+        KubernetesClient client,
+        SpeakerOptions options,
+        TimeProvider time,
+        ILogger logger)
+    {
+        this.informers = informers;
+        this.gossip = gossip;
+        this.spreader = spreader;
+        this.client = client;
+        this.options = options;
+        this.time = time;
+        signal = new LoopSignal(time);
+        probes = new ProbeLoop(options.GossipPort, OnPathsChanged, time);
+        ruleReconciler = new FlowRuleReconciler(informers, probes, options, time, logger);
+    }
 
     public IReadOnlyList<HostedLoop> Loops =>
     [
         new HostedLoop("stable flows", RunAsync) { LastIteration = () => signal.LastIteration },
+        new HostedLoop("path probes", probes.RunAsync) { LastIteration = () => probes.LastIteration },
         new HostedLoop("spread addresses", spreader.RunAsync) { LastIteration = () => spreader.LastIteration },
     ];
 
@@ -48,6 +78,9 @@ internal sealed class StableFlows(
     /// may read it.
     /// </summary>
     public Condition? Condition => ruleReconciler.Report is { } report ? FlowNodes.CreateCondition(report) : null;
+
+    /// <summary>The section for the speaker's report. Any thread may read it.</summary>
+    public StableFlowsSection Section => ruleReconciler.Section;
 
     public void AddMetrics(Meter meter)
     {
@@ -66,7 +99,7 @@ internal sealed class StableFlows(
             // Install the rules before the first BGP advertisement or ARP reply. A node without rules would reset the
             // connections that it attracts.
             if (latestPlan is null)
-                ruleReconciler.Reconcile(gossip.State);
+                InstallInitialRules();
         }
         finally
         {
@@ -77,6 +110,31 @@ internal sealed class StableFlows(
     }
 
     public void Dispose() => signal.Dispose();
+
+    /// <summary>
+    /// Installs the rules, and briefly waits until they include the paths to the carriers. Until then, the rules would
+    /// start a new flow for each datagram of an existing UDP session.
+    /// </summary>
+    private void InstallInitialRules()
+    {
+        Instant? deadline = null;
+        while (true)
+        {
+            var nextResult = new TaskCompletionSource();
+            Volatile.Write(ref probeResult, nextResult);
+            ruleReconciler.Reconcile(gossip.State);
+            deadline ??= Instant.Now(time) + InitialProbeTimeout;
+            var remaining = deadline.Value - Instant.Now(time);
+            if (!ruleReconciler.HasPendingPath || remaining <= TimeSpan.Zero || !nextResult.Task.Wait(remaining))
+                return;
+        }
+    }
+
+    private void OnPathsChanged()
+    {
+        Volatile.Read(ref probeResult)?.TrySetResult();
+        signal.Set();
+    }
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -100,15 +158,18 @@ internal sealed class StableFlows(
         changes.Watch(informers.SpeakerPods);
         changes.Watch(informers.ConfigurationStates!);
         MembershipState? membership = null;
+        IReadOnlyDictionary<IpAddress, PathStatus>? paths = null;
         ActiveFlowPlans? activePlans = null;
         while (true)
         {
             await signal.WaitAsync(null, cancellationToken);
             if (Volatile.Read(ref latestPlan) is not { } nodePlan)
                 continue;
+            ruleReconciler.DetectNetworkChange();
             if (changes.ConsumeChanges() || !ReferenceEquals(membership, gossip.State)
-                || Instant.Now(time) >= ruleReconciler.NextCheck)
+                || !ReferenceEquals(paths, probes.Paths) || Instant.Now(time) >= ruleReconciler.NextCheck)
             {
+                paths = probes.Paths;
                 membership = gossip.State;
                 activePlans = ruleReconciler.Reconcile(membership);
             }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Clarion.Flows.Probing;
 using Clarion.Linux.Datagrams;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
@@ -259,6 +260,9 @@ internal sealed class GossipLoop : IDisposable
     {
         // Until the Secrets have synced, there is no key to verify a datagram with, so the drop is not counted.
         if (!cipher.HasKey)
+            return null;
+        // Path probes for stable flows use the gossip port, and reach this socket while the node has no flow rules.
+        if (ProbeMessage.HasMagic(datagram))
             return null;
         if (!cipher.TryDecrypt(datagram, plaintextBuffer, out var length))
         {

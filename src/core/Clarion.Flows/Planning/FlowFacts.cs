@@ -48,15 +48,29 @@ public enum IpProtocol
     IcmpV6 = 58,
 }
 
-/// <summary>A live node that runs a speaker.</summary>
+/// <summary>A live node.</summary>
 /// <param name="Addresses">The node's InternalIP addresses.</param>
 public sealed record FlowNode(NodeName Name, IReadOnlyList<IpAddress> Addresses, NodeFlowReport Report)
 {
     /// <summary>Whether the node is cordoned or excluded from load balancing.</summary>
     public bool IsDrained { get; init; }
+
+    /// <summary>Whether the node's speaker is too old to acknowledge path probes.</summary>
+    public bool PredatesProbes { get; init; }
+
+    /// <summary>Whether the node has a ready speaker pod.</summary>
+    public bool HasReadySpeaker { get; init; }
 }
 
 /// <summary>A speaker's report on whether its node supports stable flows.</summary>
 /// <param name="Reason"><see cref="FlowReason.Stable"/>, or the reason why the node has no flow rules.</param>
 /// <param name="Detail">The offending errno, interface or chain. Empty if the reason has none.</param>
-public sealed record NodeFlowReport(FlowReason Reason, string Detail = "");
+public sealed record NodeFlowReport(FlowReason Reason, string Detail = "")
+{
+    /// <summary>Parses a published report. A reason code of a later version counts as rejected rules.</summary>
+    public static NodeFlowReport Parse(string? code, string? detail)
+    {
+        var isKnown = Enum.TryParse<FlowReason>(code, out var reason) && Enum.IsDefined(reason);
+        return new NodeFlowReport(isKnown ? reason : FlowReason.RulesRefused, detail ?? "");
+    }
+}

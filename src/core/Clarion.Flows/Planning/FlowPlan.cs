@@ -22,6 +22,12 @@ public sealed record FlowPlan(
     /// </summary>
     public const int MaxCarriers = 24;
 
+    /// <summary>
+    /// Whether every node leaves the new flows to kube-proxy, because some ready pods are on nodes without flow rules.
+    /// Those pods would otherwise lose their share of the traffic.
+    /// </summary>
+    public bool LeavesNewFlowsToKubeProxy { get; init; }
+
     /// <summary>The reason of the first problem, or <see cref="FlowReason.Stable"/> if there is none.</summary>
     public FlowReason Reason => Problems is [var first, ..] ? first.Reason : FlowReason.Stable;
 
@@ -55,7 +61,7 @@ public sealed record FlowPlan(
     }
 
     /// <summary>Creates the plan for a Service.</summary>
-    /// <param name="nodes">The live nodes that run a speaker.</param>
+    /// <param name="nodes">The live nodes.</param>
     public static FlowPlan Create(FlowService service, IReadOnlyList<FlowNode> nodes)
     {
         if (service.ValidationError is { } validationError)
@@ -64,10 +70,17 @@ public sealed record FlowPlan(
         var ports = service.Ports.Select(port => PlanPort(service, port, eligibleNodes)).OfType<PlannedPort>().ToList();
         if (ports.Exists(port => port.Slots.Carriers.Length > MaxCarriers))
             return new FlowPlan(service, [], [new FlowProblem(FlowReason.TooManyNodes)]);
-        var problems = nodes.Select(node => FindNodeProblem(node, service)).OfType<FlowProblem>().ToList();
+        // With externalTrafficPolicy: Local, a node's pods get only the traffic that the node itself attracts.
+        var nodesWithSharedPods = service.Ports.SelectMany(port => port.Endpoints)
+            .Where(pod => pod.IsReady && !service.HasLocalTrafficPolicy).Select(pod => pod.Node).ToHashSet();
+        var problems = nodes
+            .Where(node => node.Report.Reason != FlowReason.PodsWithoutSpeaker
+                || nodesWithSharedPods.Contains(node.Name))
+            .Select(node => FindNodeProblem(node, service)).OfType<FlowProblem>().ToList();
+        var hasExcludedPods = problems.Exists(problem => nodesWithSharedPods.Contains(problem.Node!.Value));
         if (problems.Count == 0 && ports.Count == 0)
             problems.Add(new FlowProblem(FlowReason.NoCarrier));
-        return new FlowPlan(service, ports, problems);
+        return new FlowPlan(service, ports, problems) { LeavesNewFlowsToKubeProxy = hasExcludedPods };
     }
 
     /// <summary>

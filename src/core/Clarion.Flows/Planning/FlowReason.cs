@@ -22,6 +22,17 @@ public enum FlowReason
     ForeignRules,
     ForeignDataPlane,
     NoNodeAddress,
+    IpvsDataPlane,
+    InterfaceInVrf,
+    NoClientInterface,
+    PodsWithoutSpeaker,
+    UnlistedInterface,
+    PathNotVerified,
+    PathBlocked,
+    PathDropsLargePackets,
+    PathDropsFragments,
+    PathSetsDontFragment,
+    NoProbeResponse,
 }
 
 /// <summary>Provides the messages for <see cref="FlowReason"/>.</summary>
@@ -46,7 +57,13 @@ public static class FlowReasons
                 $"Strict reverse path filtering on node {node}{suffix} would drop packets forwarded by other nodes.",
             FlowReason.ForeignRules => $"The firewall on node {node} drops outgoing packets by default{suffix}.",
             FlowReason.ForeignDataPlane =>
-                $"Node {node} runs Cilium, whose eBPF programs may intercept packets before nftables.",
+                $"The data plane of node {node}{suffix} may intercept packets before nftables.",
+            FlowReason.IpvsDataPlane =>
+                $"Node {node} serves Services with IPVS{suffix}, which intercepts the packets that nodes forward.",
+            FlowReason.InterfaceInVrf => $"Interface {detail} of node {node} belongs to a VRF.",
+            FlowReason.NoClientInterface =>
+                $"Node {node} has none of the interfaces in --flow-interfaces{suffix}, so it cannot reply to clients.",
+            FlowReason.PodsWithoutSpeaker => $"Node {node} runs pods of the Service, but no speaker.",
             FlowReason.NoNodeAddress =>
                 $"Node {node} has no InternalIP of the required IP family on any of its interfaces.",
             _ => $"Node {node} reports {reason}{suffix}.",
@@ -80,6 +97,34 @@ public static class FlowReasons
         FlowReason.TooManyNodes => (
             $"The Service has pods on more than {FlowPlan.MaxCarriers} nodes, which is the limit for stable flows.",
             "Run the pods on fewer nodes."),
+        _ => GetPathProblemText(reason),
+    };
+
+    private static (string Sentence, string Remedy) GetPathProblemText(FlowReason reason) => reason switch
+    {
+        FlowReason.UnlistedInterface => (
+            "Clients reach a node through an interface that the flow rules ignore, so kube-proxy handles their flows.",
+            "Add the interface to the Helm value speaker.stableFlows.interfaces (--flow-interfaces)."),
+        FlowReason.PathNotVerified => (
+            "A speaker has not yet installed the flow rules and verified its paths to the other nodes.",
+            "Wait a few seconds, and check the speaker's log if this persists."),
+        FlowReason.PathBlocked => (
+            "Packets that a node forwards to another node do not arrive, so kube-proxy handles its new flows.",
+            $"Allow UDP port {NodeNetwork.TunnelPort} between nodes that use a tunnel, and allow packets with foreign "
+            + "source addresses between nodes in one subnet."),
+        FlowReason.PathDropsLargePackets => (
+            "Large packets that a node forwards to another node do not arrive, so kube-proxy handles its new flows.",
+            "Set the MTU of the nodes' interfaces to a size that the network between them carries."),
+        FlowReason.PathDropsFragments => (
+            "The network between two nodes drops the fragments of tunnel packets, so kube-proxy handles UDP flows.",
+            "Allow IP fragments between the nodes."),
+        FlowReason.PathSetsDontFragment => (
+            "A node's kernel cannot clear the Don't Fragment flag of forwarded IPv4 packets, and a lower MTU follows, "
+            + "so kube-proxy handles UDP flows.",
+            "Use the same MTU for the pods, the node network and the interfaces on which clients arrive."),
+        FlowReason.NoProbeResponse => (
+            "A speaker does not acknowledge path probes, so kube-proxy handles the new flows of the probing node.",
+            "Allow the gossip port (UDP 7946 by default) between the nodes, and all loopback traffic."),
         _ => GetNodeProblemText(reason),
     };
 
@@ -87,8 +132,7 @@ public static class FlowReasons
     {
         FlowReason.NotEnabled => (
             "A speaker runs without --stable-flows.",
-            "Run the speakers with --stable-flows and the NET_ADMIN capability, as described in "
-            + "docs/guides/stable-flows.md."),
+            "Set the Helm value speaker.stableFlows.enabled=true, or apply the overlay deploy/stable-flows."),
         FlowReason.NoNetAdmin => (
             "A speaker lacks the NET_ADMIN capability.",
             "Add NET_ADMIN to securityContext.capabilities.add of the speaker container."),
@@ -111,8 +155,21 @@ public static class FlowReasons
             "Set the policy of the firewall's output and postrouting chains to accept, and exempt untracked packets "
             + "from any final drop rule."),
         FlowReason.ForeignDataPlane => (
-            "A node runs Cilium, whose eBPF programs may intercept packets before nftables.",
-            "Remove the clarion-lb.dev/stable-flows annotation and use Cilium's Maglev hashing instead."),
+            "A node runs Cilium, Calico's eBPF data plane or OVN-Kubernetes, which may intercept packets before "
+            + "nftables.",
+            "Remove the clarion-lb.dev/stable-flows annotation."),
+        FlowReason.IpvsDataPlane => (
+            "A node serves Services with IPVS, which intercepts the packets that nodes forward to each other.",
+            "Run kube-proxy in nftables or iptables mode, and then delete the IPVS interface or reboot the node."),
+        FlowReason.InterfaceInVrf => (
+            "An interface for client or node traffic belongs to a VRF, but the flow rules use the main routing table.",
+            "Move the interface out of the VRF, or remove the clarion-lb.dev/stable-flows annotation."),
+        FlowReason.NoClientInterface => (
+            "A node has none of the interfaces in --flow-interfaces, so it cannot reply to clients directly.",
+            "Add the node's interface for client traffic to the Helm value speaker.stableFlows.interfaces."),
+        FlowReason.PodsWithoutSpeaker => (
+            "A node runs pods of the Service but no speaker, so stable flows cannot deliver traffic to those pods.",
+            "Run a speaker on the node, or keep the Service's pods on nodes with a speaker."),
         FlowReason.NoNodeAddress => (
             "A node has no InternalIP of the Service's IP family on any of its interfaces.",
             "Set the kubelet's --node-ip option to one address of each IP family."),

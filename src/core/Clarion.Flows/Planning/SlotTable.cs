@@ -12,7 +12,7 @@ public sealed class SlotTable
     public const int SlotCount = 1020;
 
     /// <param name="carriers">
-    /// The carriers. At least one must have a weight above zero.
+    /// The carriers. There must be at least one. If all weights are 0, the first carrier owns every slot.
     /// </param>
     public SlotTable(IEnumerable<Carrier> carriers)
     {

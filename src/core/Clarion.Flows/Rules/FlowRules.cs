@@ -26,6 +26,9 @@ namespace Clarion.Flows.Rules;
 /// dropped at first, and accepted later so that the client receives a reset.
 /// </item>
 /// </list>
+/// <para>
+/// A node that cannot rely on its path to a carrier leaves new flows to kube-proxy (see <see cref="ServedPort"/>).
+/// </para>
 /// <para>Invariants:</para>
 /// <list type="bullet">
 /// <item>
@@ -66,11 +69,6 @@ public sealed class FlowRules
     private const int PodSeed = 2;
 
     /// <summary>
-    /// The TCP MSS that fits a tunnel: 1,500 bytes minus the VXLAN encapsulation, the TCP header and two IPv6 headers.
-    /// </summary>
-    private const ushort TunnelMss = 1370;
-
-    /// <summary>
     /// How long the rules stay active without renewal. The lease must outlast a speaker restart, but must expire before
     /// the rules send clients to stale pods for long.
     /// </summary>
@@ -95,6 +93,8 @@ public sealed class FlowRules
 
     private static readonly Key PortKey = new(Field.Destination, Field.Protocol, Field.DestinationPort);
 
+    private static readonly Match FromClient = MatchTtl(ComparisonOperator.GreaterThan, MaxForwardedTtl);
+
     private readonly Dictionary<string, Chain> chains = [];
     private readonly NodeNetwork node;
     private readonly NodeName self;
@@ -111,16 +111,21 @@ public sealed class FlowRules
     /// <param name="leaseMinute">
     /// The current minute of any clock. A different value renames the leased sets, which renews the lease.
     /// </param>
-    public static RuleTable CreateTable(NodeNetwork node, IEnumerable<FlowPlan> plans, long leaseMinute)
+    public static RuleTable CreateTable(NodeNetwork node, IReadOnlyList<FlowPlan> plans, long leaseMinute)
     {
         var family = node.Address.Family;
-        var ports = plans.Where(plan => plan.IsActiveOn(node.Name))
-            .SelectMany(
-                plan => plan.Ports, (plan, planned) => new ServedPort(plan.Service, planned.Port, planned.Slots))
-            .Where(served => served.Port.Address.Family == family)
+        var ports = node.GetPorts(plans).Select(entry => ServedPort.Create(entry.Plan, entry.Planned, node))
             .DistinctBy(served => $"{served.Port.Address} {served.Port.Protocol} {served.Port.Port}").ToList();
-        return new RuleTable(
-            family, ports.Count == 0 ? [] : new FlowRules(node, leaseMinute).BuildChains(family, ports));
+        if (ports.Count == 0)
+            return new RuleTable(family, []);
+
+        Chain[] flagChains = family == IpFamily.IPv4 ? [Forwarding.CreateRestoreChain()] : [];
+        return new RuleTable(family,
+        [
+            .. new FlowRules(node, leaseMinute).BuildChains(family, ports),
+            .. ProbeRules.CreateChains(node, node.GetOtherCarriers(plans).Select(carrier => carrier.Address)),
+            .. flagChains,
+        ]);
     }
 
     private ImmutableArray<Chain> BuildChains(IpFamily family, List<ServedPort> ports)
@@ -137,15 +142,15 @@ public sealed class FlowRules
             [new Match(new Key(Field.PacketType), ComparisonOperator.NotEqual, 0), new Accept()],
             .. floodedFrameRules,
             [fromUplink,
-                CreateVerdictMap("ports", PortKey,
+                VerdictMapLookup.Create("ports", PortKey,
                     ports.Select(served => CreatePortElement(served.Port, AddSteeringChain(served))))],
             [fromUplink, .. MatchIcmpError(family),
-                CreateVerdictMap("addresses", new Key(Field.Destination), icmpErrorTargets)],
+                VerdictMapLookup.Create("addresses", new Key(Field.Destination), icmpErrorTargets)],
         ], SteeringHook);
         var dnatTargets = ports.Select(served => CreatePortElement(served.Port, AddDnatChains(served)))
             .Where(element => element.Chain is not null);
         var dnatChain = new Chain(
-            "translate", [.. floodedFrameRules, [fromUplink, CreateVerdictMap("local", PortKey, dnatTargets)]],
+            "translate", [.. floodedFrameRules, [fromUplink, VerdictMapLookup.Create("local", PortKey, dnatTargets)]],
             DnatHook);
         return [steeringChain, dnatChain, .. node.Tunnels.Count > 0 ? CreateTunnelChains(ports) : [], .. chains.Values];
     }
@@ -168,13 +173,13 @@ public sealed class FlowRules
             // Block pods too: their packets would be masqueraded and would pass the check above as this node's packets.
             new Chain("guard-pods", [[Udp, toTunnel, fromNode with { Key = new(Field.Destination) }, new Drop()]],
                 new Hook("filter", HookPoint.Forward, 0)),
-            new Chain("clamp", [[Tcp, SynAck, fromService, new ClampMss(TunnelMss)]], ReplyHook),
+            new Chain("clamp", [[Tcp, SynAck, fromService, new ClampMss(node.TunnelMss)]], ReplyHook),
         ];
     }
 
     /// <summary>Creates a lookup in a set whose elements expire with the lease.</summary>
     private InSet CreateLeasedLookup(string namePrefix, Key key, IEnumerable<SetElement> elements) =>
-        new InSet(CreateSet($"{namePrefix}-{leaseMinute}", key, elements) with { Timeout = LeaseDuration }, key);
+        new(NamedSet.Create($"{namePrefix}-{leaseMinute}", key, elements) with { Timeout = LeaseDuration }, key);
 
     /// <summary>Adds the chain that selects the node for an untracked packet, and returns its name.</summary>
     private string AddSteeringChain(ServedPort served)
@@ -189,13 +194,18 @@ public sealed class FlowRules
             .Where(element => element.Chain is not null);
         var forwardToSlotOwner = new VerdictMapLookup(
             new NamedSet($"slots-{table.Version}", key, slots) { IsMap = true }, key);
-        return AddChain($"{(served.Service.HasClientIpAffinity ? "clients" : "flows")}-{table.Version}",
+        var hashedBy = served.Service.HasClientIpAffinity ? "clients" : "flows";
+        var name = $"{hashedBy}-{table.Version}-{served.CarrierCount}";
+        // These packets keep their high TTL, which also makes them skip the DNAT chains.
+        Statement[][] fallbackRules = [[FromClient, Tcp, Syn, new Accept()], [FromClient, Udp, new Accept()]];
+        return AddChain(served.LeavesNewFlowsToKubeProxy ? $"{name}-fallback" : name,
         [
+            .. served.LeavesNewFlowsToKubeProxy ? fallbackRules : [],
             [MatchTtl(ComparisonOperator.LessThanOrEqual, FinalTtl), new Accept()],
             // Conntrack classifies a mid-stream packet of an unknown flow as new. An invalid packet therefore belongs
             // to a local flow and is merely outside its TCP window.
             [Tcp, Invalid, MidStream, new Accept()],
-            [.. CreateInitialTtlStatements(table.Carriers), forwardToSlotOwner],
+            [.. CreateInitialTtlStatements(served.CarrierCount), forwardToSlotOwner],
             [Tcp, Syn, new Accept()],
             .. CreateStrayRules(table.Carriers),
             // No carrier tracks the flow, so the datagram starts a new flow at the slot's owner.
@@ -213,14 +223,14 @@ public sealed class FlowRules
     {
         var table = new SlotTable(carriers.DistinctBy(carrier => carrier.Node.Value).Take(FlowPlan.MaxCarriers));
         return AddChain($"errors-{table.Version}",
-            [CreateInitialTtlStatements(table.Carriers), .. CreateStrayRules(table.Carriers), [new Drop()]]);
+            [CreateInitialTtlStatements(table.Carriers.Length), .. CreateStrayRules(table.Carriers), [new Drop()]]);
     }
 
     /// <summary>
     /// Creates the statements that lower the TTL of a packet from a client to allow one visit per carrier.
     /// </summary>
-    private static Statement[] CreateInitialTtlStatements(ImmutableArray<Carrier> carriers) =>
-        [MatchTtl(ComparisonOperator.GreaterThan, MaxForwardedTtl), new SetTtl((byte)(LastVisitTtl + carriers.Length))];
+    private static Statement[] CreateInitialTtlStatements(int carrierCount) =>
+        [FromClient, new SetTtl((byte)(LastVisitTtl + carrierCount))];
 
     /// <summary>
     /// Creates the rule that forwards a stray packet to the next carrier, or no rule if this node is the only carrier.
@@ -238,14 +248,9 @@ public sealed class FlowRules
     /// <summary>
     /// Adds the chain that sends a copy of a packet to a carrier and drops the original, and returns its name.
     /// </summary>
-    private string AddForwardingChain(Carrier carrier)
-    {
-        var address = carrier.Address;
-        var send = node.Tunnels.TryGetValue(address, out var tunnel)
-            ? new Duplicate(NodeNetwork.GetTunnelNextHop(address.Family), tunnel)
-            : new Duplicate(address);
-        return AddChain($"to-{address}".Replace(':', '.'), [[new Count(ForwardedCounter), send, new Drop()]]);
-    }
+    private string AddForwardingChain(Carrier carrier) => AddChain(
+        $"{Forwarding.ChainPrefix}-{carrier.Address}".Replace(':', '.'),
+        [[new Count(ForwardedCounter)], .. Forwarding.CreateRules(node, carrier.Address)]);
 
     /// <summary>
     /// Adds the chain for lost TCP packets and returns its name. The chain drops them so that the client retransmits.
@@ -275,7 +280,8 @@ public sealed class FlowRules
     /// <returns>The name of the first chain, or <c>null</c> if kube-proxy should select the pod.</returns>
     private string? AddDnatChains(ServedPort served)
     {
-        var (service, port, _) = served;
+        var service = served.Service;
+        var port = served.Port;
         var pods = port.Endpoints.Where(pod => pod.Node == self && pod.IsReady && pod.Address is not null)
             .OrderBy(pod => pod.Address.ToString(), StringComparer.Ordinal).ToList();
         // With externalTrafficPolicy: Local, kube-proxy also selects a local pod, and it preserves session affinity
@@ -284,11 +290,13 @@ public sealed class FlowRules
             return null;
         var name = $"{port.Address}-{port.Protocol}-{port.Port}".Replace(':', '.');
         var hash = CreateHashKey(service, pods.Count, PodSeed);
-        var podChain = AddChain($"pods-{name}", [.. pods.Select((pod, index) => (Statement[])
+        Statement[][] fallbackRules = served.LeavesNewFlowsToKubeProxy ? [[FromClient, new Accept()]] : [];
+        var podRules = pods.Select((pod, index) => (Statement[])
         [
             MatchProtocol(port.Protocol), new Match(hash, ComparisonOperator.Equal, (uint)index),
             new Dnat(pod.Address!.Value, pod.Port),
-        ])]);
+        ]);
+        var podChain = AddChain($"pods-{name}", [.. fallbackRules, .. podRules]);
         if (service.SourceRanges is not { } ranges)
             return podChain;
 
@@ -316,19 +324,4 @@ public sealed class FlowRules
 
     private static SetElement CreatePortElement(FlowPort port, string? chain) =>
         new SetElement([port.Address.Value, (uint)port.Protocol, port.Port], chain);
-
-    private static VerdictMapLookup CreateVerdictMap(string namePrefix, Key key, IEnumerable<SetElement> elements) =>
-        new VerdictMapLookup(CreateSet(namePrefix, key, elements) with { IsMap = true }, key);
-
-    /// <summary>Creates a set whose name ends with a digest of its elements.</summary>
-    private static NamedSet CreateSet(string namePrefix, Key key, IEnumerable<SetElement> elements)
-    {
-        var elementList = elements.ToList();
-        var digest = StableHash.ComputeDigest(
-            elementList.Select(element => $"{string.Join('.', element.Values)} {element.Chain}"));
-        return new NamedSet($"{namePrefix}-{digest}", key, elementList);
-    }
-
-    /// <summary>A Service port that this node has rules for.</summary>
-    private sealed record ServedPort(FlowService Service, FlowPort Port, SlotTable Slots);
 }

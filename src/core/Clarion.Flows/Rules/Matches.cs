@@ -32,6 +32,10 @@ internal static class Matches
     /// <summary>Matches <c>ct state new</c>.</summary>
     public static readonly Match New = new(new Key(Field.ConntrackState), ComparisonOperator.NotEqual, 0, Mask: 8);
 
+    /// <summary>Matches an IPv4 packet without the Don't Fragment flag.</summary>
+    public static readonly Match Fragmentable =
+        new(new Key(Field.FragmentFlags), ComparisonOperator.Equal, 0, Forwarding.DontFragmentFlag);
+
     public static Match MatchProtocol(IpProtocol protocol) =>
         new(new Key(Field.Protocol), ComparisonOperator.Equal, (uint)protocol);
 

@@ -39,6 +39,7 @@ public enum HookPoint
     Prerouting = 0,
     Input = 1,
     Forward = 2,
+    Output = 3,
     Postrouting = 4,
 }
 
@@ -56,6 +57,15 @@ public sealed record NamedSet(string Name, Key Key, IEnumerable<SetElement>? Ele
 
     /// <summary>How long an element stays in the set, or <c>null</c> if elements never expire.</summary>
     public TimeSpan? Timeout { get; init; }
+
+    /// <summary>Creates a set whose name ends with a digest of its elements.</summary>
+    public static NamedSet Create(string namePrefix, Key key, IEnumerable<SetElement> elements)
+    {
+        var elementList = elements.ToList();
+        var digest = StableHash.ComputeDigest(
+            elementList.Select(element => $"{string.Join('.', element.Values)} {element.Chain}"));
+        return new NamedSet($"{namePrefix}-{digest}", key, elementList);
+    }
 }
 
 /// <summary>An element of a set or verdict map.</summary>

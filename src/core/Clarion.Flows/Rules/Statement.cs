@@ -19,13 +19,24 @@ public abstract record Statement
     /// <summary>
     /// Looks up the key in a verdict map (<c>vmap</c>) and goes to the element's chain, if there is an element.
     /// </summary>
-    public sealed record VerdictMapLookup(NamedSet Map, Key Key) : Statement;
+    public sealed record VerdictMapLookup(NamedSet Map, Key Key) : Statement
+    {
+        /// <summary>Creates a lookup in a map whose name ends with a digest of its elements.</summary>
+        public static VerdictMapLookup Create(string namePrefix, Key key, IEnumerable<SetElement> elements) =>
+            new(NamedSet.Create(namePrefix, key, elements) with { IsMap = true }, key);
+    }
 
     /// <summary>Adds the key to a dynamic set. An existing element keeps its timeout.</summary>
     public sealed record AddToSet(NamedSet Set, Key Key) : Statement;
 
     /// <summary>Sets the IPv4 TTL or the IPv6 hop limit.</summary>
     public sealed record SetTtl(byte Value) : Statement;
+
+    /// <summary>
+    /// Sets and clears bits of <see cref="Field.FragmentFlags"/>. On a kernel that does not allow this, the statement
+    /// ends the rule like a failed match.
+    /// </summary>
+    public sealed record SetFragmentFlags(ushort Set = 0, ushort Clear = 0) : Statement;
 
     /// <summary>Increments a named counter.</summary>
     public sealed record Count(string Counter) : Statement;
@@ -81,10 +92,22 @@ public enum Field
 
     /// <summary>The IPv4 TTL or the IPv6 hop limit.</summary>
     Ttl,
+
+    /// <summary>The 16 bits of the IPv4 header that hold the flags and the fragment offset.</summary>
+    FragmentFlags,
     SourcePort,
     DestinationPort,
     TcpFlags,
     IcmpType,
     ConntrackState,
     ConntrackStatus,
+
+    /// <summary>The first eight bytes of a UDP payload.</summary>
+    ProbeMagic,
+
+    /// <summary>The kind of a path probe in the high byte, and its ack flag in the low byte.</summary>
+    ProbeKindAndAck,
+
+    /// <summary>The address of the node that a path probe or an ack is meant for.</summary>
+    ProbeRecipient,
 }

@@ -1,4 +1,5 @@
 using Clarion.Api.Reports;
+using Clarion.Health.Flows;
 using Clarion.Model.Peers;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
@@ -59,6 +60,9 @@ internal sealed class ObservedCluster
         where item.IsUsable || item.IsDown
         from subnet in item.Subnets
         select (Subnet: subnet, Node: node.Name)).ToLookup(entry => entry.Subnet, entry => entry.Node);
+
+    /// <summary>The plans of the Services that request stable flows.</summary>
+    public ObservedFlows Flows => field ??= new ObservedFlows(Input, NodesByName);
 
     /// <summary>Computes the facts of each assigned IP in turn, so that they need not all be in memory.</summary>
     public IEnumerable<AddressFacts> GetAddresses()

@@ -1,23 +1,136 @@
-using Clarion.Api.Vocabulary;
+using Clarion.Api.Reports;
 using Clarion.Flows.Planning;
 using Clarion.Health.Facts;
 
 namespace Clarion.Health.Flows;
 
-/// <summary>Checks that stable flows are in effect for the Services that request them.</summary>
+/// <summary>
+/// Checks that stable flows are in effect for the Services that request them. A problem never makes an IP Down, because
+/// the nodes fall back to kube-proxy.
+/// </summary>
 internal sealed class FlowHealthRules : HealthRules
 {
-    public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
     {
-        var condition = service.Resource.Status.Conditions?.FirstOrDefault(
-            condition => condition.Type == ConditionTypes.StableFlows);
-        var isKnown = Enum.TryParse<FlowReason>(condition?.Reason, out var reason) && Enum.IsDefined(reason);
-        if (isKnown && reason != FlowReason.Stable && condition?.Message is { } message)
+        var nodes = cluster.Flows.Nodes
+            .Where(node => node.Section?.Paths.Any(path => path.State == nameof(PathState.Assumed)) == true)
+            .Select(node => node.Node.Name).ToList();
+        if (nodes.Count > 0)
         {
-            yield return new HealthFinding(Impact.Degraded, CauseRank.Forwarding, FlowReasons.Catalog[reason], message)
-            {
-                Fix = "",
-            };
+            yield return Create(FlowReason.PathNotVerified, Impact.NotChecked,
+                $"Some forwarding paths of {NameList.FormatNodes(nodes)} were not probed, because a speaker at the "
+                + "other end runs an earlier version or is restarting");
         }
     }
+
+    public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
+    {
+        if (!cluster.Flows.Plans.TryGetValue(service.Name, out var plan))
+            return [];
+
+        var inactiveNodes = plan.Problems.Select(problem => problem.Node).OfType<NodeName>().ToHashSet();
+        var activeNodes = cluster.Flows.Nodes
+            .Where(node => node.Node.Report.Reason == FlowReason.Stable && !inactiveNodes.Contains(node.Node.Name))
+            .ToList();
+        return [.. CheckPlan(plan), .. CheckPaths(plan, activeNodes), .. CheckReports(plan, activeNodes)];
+    }
+
+    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
+    {
+        foreach (var service in address.Services.Where(service => cluster.Flows.Plans.ContainsKey(service.Name)))
+        {
+            if (ClientInterfaces.FindUnlisted(address) is not var (node, interfaceName))
+                yield break;
+            var finding = Create(FlowReason.UnlistedInterface, Impact.Degraded,
+                $"Clients of {address.Address} reach node {node} on interface {interfaceName}, which the flow rules "
+                + "ignore");
+            yield return finding with { Node = node, Service = service.Name };
+        }
+    }
+
+    private static IEnumerable<HealthFinding> CheckPlan(FlowPlan plan) =>
+        from problem in plan.Problems
+        group problem by problem.Reason into problems
+        let detail = (plan with { Problems = [.. problems] }).Detail
+        select Create(problems.Key, Impact.Degraded, detail) with { Node = problems.First().Node };
+
+    /// <summary>Returns one finding for each kind of failure. It names the first pair of nodes.</summary>
+    private static IEnumerable<HealthFinding> CheckPaths(FlowPlan plan, List<ObservedFlowNode> nodes)
+    {
+        foreach (var failures in nodes.SelectMany(node => FindFailedPaths(plan, node)).GroupBy(path => path.State))
+        {
+            var first = failures.First();
+            var finding = Describe(first);
+            var otherCount = failures.DistinctBy(path => (path.From, path.To)).Count() - 1;
+            var suffix = otherCount switch
+            {
+                0 => "",
+                1 => " 1 more pair of nodes is affected.",
+                _ => $" {otherCount} more pairs of nodes are affected.",
+            };
+            yield return finding with { Message = finding.Message + suffix, Node = first.From };
+        }
+    }
+
+    private static IEnumerable<FailedPath> FindFailedPaths(FlowPlan plan, ObservedFlowNode node)
+    {
+        var name = node.Node.Name;
+        foreach (var path in node.Section?.Paths ?? [])
+        {
+            if (!Enum.TryParse<PathState>(path.State, out var state) || !IpAddress.TryParse(path.Address, out var peer))
+                continue;
+
+            // A drained node attracts no traffic, so it forwards packets only if it is a carrier.
+            var carrier = plan.Ports
+                .Where(port => new PathStatus(state).HasFailed(port.Port.Protocol))
+                .Where(port => !node.Node.IsDrained || port.Slots.Carriers.Any(other => other.Node == name))
+                .SelectMany(port => port.Slots.Carriers)
+                .FirstOrDefault(other => other.Address == peer);
+            if (carrier is not null)
+                yield return new FailedPath(name, carrier.Node, state, path);
+        }
+    }
+
+    private static HealthFinding Describe(FailedPath failure)
+    {
+        var path = failure.Report;
+        var pair = $"from node {failure.From} to node {failure.To} ({path.Address})";
+        var route = path.Port is { } port ? $"{pair} through the tunnel on UDP port {port}" : pair;
+        return failure.State switch
+        {
+            PathState.Blocked => Create(
+                FlowReason.PathBlocked, Impact.Degraded, $"Packets forwarded {route} do not arrive") with
+            {
+                Fix = path.Port is null
+                    ? "Allow packets with foreign source addresses between the nodes, including probes to UDP port 9."
+                    : $"Allow UDP port {path.Port} between the nodes.",
+            },
+            PathState.LargePacketsBlocked => Create(FlowReason.PathDropsLargePackets, Impact.Degraded,
+                $"Packets of {path.Bytes} bytes forwarded {route} do not arrive, although small packets do"),
+            PathState.FragmentsBlocked => Create(FlowReason.PathDropsFragments, Impact.Degraded,
+                $"Datagrams of {path.Bytes} bytes forwarded {route} must be fragmented, and do not arrive"),
+            PathState.DontFragmentSet => Create(FlowReason.PathSetsDontFragment, Impact.Degraded,
+                $"Datagrams forwarded {pair} would be lost above the MTU of {path.Bytes} bytes, because the kernel "
+                + "sets their Don't Fragment flag"),
+            _ => Create(FlowReason.NoProbeResponse, Impact.Degraded,
+                $"Path probes {pair} on UDP port {path.Port} are not acknowledged"),
+        };
+    }
+
+    private static IEnumerable<HealthFinding> CheckReports(FlowPlan plan, List<ObservedFlowNode> nodes)
+    {
+        var addresses = plan.Ports.Select(port => port.Port.Address).ToHashSet();
+        var unconfirmed = nodes.Where(node => !node.Addresses.IsSupersetOf(addresses)).Select(node => node.Node.Name)
+            .ToList();
+        if (unconfirmed.Count > 0)
+        {
+            yield return Create(FlowReason.PathNotVerified, Impact.Unknown,
+                $"No current report confirms the flow rules and paths of {NameList.FormatNodes(unconfirmed)}");
+        }
+    }
+
+    private static HealthFinding Create(FlowReason reason, Impact impact, string detail) =>
+        HealthFinding.Create(impact, CauseRank.Forwarding, FlowReasons.Catalog[reason], detail);
+
+    private sealed record FailedPath(NodeName From, NodeName To, PathState State, StableFlowsPath Report);
 }

@@ -1,0 +1,71 @@
+using Clarion.Flows.Linux;
+using Clarion.Flows.Planning;
+using Clarion.Flows.Probing;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Speaker.Flows;
+
+/// <summary>Tracks the status of this node's paths to the carriers, and selects the paths to probe.</summary>
+internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
+{
+    private Dictionary<IpAddress, PathStatus>? statuses;
+
+    /// <summary>Whether a path is waiting for its first probe result.</summary>
+    public bool HasPendingPath => statuses?.Values.Any(path => path.State == PathState.Pending) == true;
+
+    /// <summary>Adds the latest path states to the node's networks.</summary>
+    public List<NodeNetwork> AddStatuses(
+        List<NodeNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
+    {
+        // Continue with the results of the previous speaker, so that a restart does not move any flow.
+        var previous = statuses ?? FlowDataPlane.ReadPaths();
+        var probed = probes.Paths;
+        var next = new Dictionary<IpAddress, PathStatus>();
+        foreach (var carrier in networks.SelectMany(network => network.GetOtherCarriers(plans)))
+        {
+            var address = carrier.Address;
+            var before = previous.GetValueOrDefault(address, new PathStatus(PathState.Pending));
+            next[address] = nodes[carrier.Node].PredatesProbes
+                ? new PathStatus(PathState.Assumed)
+                : probed.GetValueOrDefault(address, before);
+            LogChange(carrier, before, next[address]);
+        }
+
+        statuses = next;
+        return networks.ConvertAll(network => network with { Paths = next });
+    }
+
+    /// <summary>Starts to probe the carriers of the plans, and stops probing all other nodes.</summary>
+    public void Probe(
+        List<NodeNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
+    {
+        ProbePlan? CreatePlan(NodeNetwork network)
+        {
+            var targets =
+                from carrier in network.GetOtherCarriers(plans)
+                where !nodes[carrier.Node].PredatesProbes
+                let target = ProbeTarget.Create(network, carrier.Address, RouteMtu.Find(carrier.Address) ?? network.Mtu)
+                select target with { HasReadySpeaker = nodes[carrier.Node].HasReadySpeaker };
+            return ProbePlan.Create(network, plans, [.. targets]);
+        }
+
+        probes.Update([.. networks.Select(CreatePlan).OfType<ProbePlan>()]);
+    }
+
+    /// <summary>Stops probing and forgets all results.</summary>
+    public void Clear()
+    {
+        statuses = [];
+        probes.Update([]);
+    }
+
+    private void LogChange(Carrier carrier, PathStatus before, PathStatus after)
+    {
+        if (after.State == before.State)
+            return;
+        if (after.HasFailed(IpProtocol.Udp))
+            Log.PathFailed(logger, carrier.Node, carrier.Address, after.State);
+        else if (before.HasFailed(IpProtocol.Udp))
+            Log.PathRecovered(logger, carrier.Node, carrier.Address);
+    }
+}
