@@ -66,8 +66,12 @@ public readonly record struct AddressRecord(IpAddress? IPv4, IpAddress? IPv6, Po
     public AddressRecord With(IpAddress address) =>
         address.Family == IpFamily.IPv4 ? this with { IPv4 = address } : this with { IPv6 = address };
 
-    public AddressRecord Without(IpAddress address) =>
-        this with { IPv4 = IPv4 == address ? null : IPv4, IPv6 = IPv6 == address ? null : IPv6 };
+    public AddressRecord Without(IpAddress address)
+    {
+        if (IPv4 == address)
+            return this with { IPv4 = null };
+        return IPv6 == address ? this with { IPv6 = null } : this;
+    }
 
     private static ImmutableArray<IpAddress> ReadAddresses(string[] fields, string prefix) =>
         Array.Find(fields, field => field.StartsWith(prefix, StringComparison.Ordinal)) is { } match
