@@ -38,6 +38,9 @@ internal sealed class QueryCommand : DocumentedCommand
     /// <summary>Whether the command fails if Clarion is not installed in the cluster.</summary>
     public bool RequiresInstallation { get; init; } = true;
 
+    /// <summary>Whether the command sends packets to Services. <c>clarion diag</c> omits such a command.</summary>
+    public bool SendsProbes { get; init; }
+
     /// <summary>Removes <c>--watch</c> from a command that must not be repeated, such as one that writes.</summary>
     public void RemoveWatchOption() => Options.Remove(watch);
 

@@ -43,6 +43,7 @@ internal static class CheckCommand
                     session, dryRun => CheckAsync(session, dryRun, options, cancellationToken), cancellationToken);
             })
         {
+            SendsProbes = true,
             Details =
             [
                 "For each IP, the command checks (1) that the Service has ready endpoints, (2) that only the owner "

@@ -153,13 +153,14 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
     }
 
     /// <summary>
-    /// Collects the output of each query command that has no required arguments. The commands share this session, so
-    /// that a kubeconfig credential plugin does not run again.
+    /// Collects the output of each query command that has no required arguments and sends no probes. The commands share
+    /// this session, so that a kubeconfig credential plugin does not run again.
     /// </summary>
     private async Task CollectCommandOutputAsync(RootCommand root, CancellationToken cancellationToken)
     {
         var commands =
             root.Subcommands.Concat(root.Subcommands.SelectMany(command => command.Subcommands)).OfType<QueryCommand>()
+            .Where(command => !command.SendsProbes)
             .Where(command => command.Arguments.All(argument => argument.Arity.MinimumNumberOfValues == 0));
         foreach (var command in commands)
         {

@@ -35,6 +35,7 @@ public abstract class DiagCommandTests(ServerFixture api) : IDisposable
         Assert.Contains("protocol: layer2", files["fault/configmaps/config/config"], StringComparison.Ordinal);
         Assert.StartsWith("clarion ", files["fault/versions.txt"], StringComparison.Ordinal);
         Assert.Contains("exit code ", files["fault/commands/status.txt"], StringComparison.Ordinal);
+        Assert.DoesNotContain("fault/commands/check.txt", files.Keys);
         Assert.All(
             files.Where(file => file.Value.Contains("pw42", StringComparison.OrdinalIgnoreCase)
                 || file.Value.Contains(Convert.ToBase64String("pw42-data"u8), StringComparison.Ordinal)),
