@@ -136,20 +136,39 @@ public sealed class CheckEvaluationTests
         Assert.Equal(CheckOutcome.Inconclusive, NodeEvaluator.Evaluate(cluster.Evaluate()).Outcome);
     }
 
-    [Fact]
-    public void Blocked_port_and_setting_are_notices_until_layer_2_mode_is_used()
+    [Theory]
+    [InlineData("Blocked", "Reachable", "IcmpBlocked")]
+    [InlineData("Reachable", "Blocked", "GossipBlocked")]
+    [InlineData("Reachable", "Silent", "GossipBlocked")]
+    [InlineData("Blocked", "Blocked", "NodeNetworkUnreachable")]
+    [InlineData("Reachable", "WrongKey", "GossipKeyMismatch")]
+    public void Blocked_port_fails_the_check_before_any_advertisement_exists(string icmp, string gossip, string code)
     {
-        var setting = new HostSettingProblem { Reason = "StrictArpOff", Detail = "arp_ignore is 0" };
         var cluster = new TestCluster("n1", "n2", "n3")
-            .ReportPeer("n1", new MembershipPeer { Node = "n2", Icmp = "Blocked", Gossip = "Reachable" })
-            .ChangeReport("n3", report => report with { Host = report.Host with { Problems = [setting] } });
+            .ReportPeer("n1", new MembershipPeer { Node = "n2", Icmp = icmp, Gossip = gossip });
 
         var result = NodeEvaluator.Evaluate(cluster.Evaluate());
 
-        Assert.Equal([StepStatus.Notice, StepStatus.Notice, StepStatus.Passed], result.Steps.Select(s => s.Status));
-        Assert.Equal("Node n3 reports StrictArpOff (arp_ignore is 0).", result.Steps[1].Message);
+        Assert.Equal(CheckOutcome.Failed, result.Outcome);
+        Assert.Equal($"The speakers report {code}.", result.Steps[0].Message);
+    }
+
+    [Theory]
+    [InlineData("StrictArpOff", null, StepStatus.Notice)]
+    [InlineData("Ipv4ForwardingOff", "eth0", StepStatus.Notice)]
+    [InlineData("Ipv6ForwardingOff", "eth0", StepStatus.Passed)]
+    [InlineData("Ipv6Disabled", "eth0", StepStatus.Passed)]
+    public void Setting_that_affects_no_IP_is_a_notice_only_if_the_node_uses_its_family(
+        string reason, string? interfaceName, StepStatus expected)
+    {
+        var setting = new HostSettingProblem { Reason = reason, Interface = interfaceName, Detail = "detail" };
+        var cluster = new TestCluster("n1")
+            .ChangeReport("n1", report => report with { Host = report.Host with { Problems = [setting] } });
+
+        var result = NodeEvaluator.Evaluate(cluster.Evaluate());
+
+        Assert.Equal(expected, result.Steps[1].Status);
         Assert.Equal(CheckOutcome.Passed, result.Outcome);
-        Assert.Equal(CheckOutcome.Failed, NodeEvaluator.Evaluate(cluster.AddL2Advertisement().Evaluate()).Outcome);
     }
 
     private static CheckTarget CreateTarget() =>

@@ -1,5 +1,9 @@
+using Clarion.Api.Reports;
+using Clarion.Checks.Planning;
 using Clarion.Health;
 using Clarion.Health.Facts;
+using Clarion.Health.Membership;
+using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Checks.Evaluation;
 
@@ -16,10 +20,10 @@ public static class NodeEvaluator
     {
         // A node without a speaker, such as a tainted control plane node, takes no part in load balancing.
         var nodes = health.Nodes.Values.Where(node => node.Pod is not null).OrderBy(node => node.Name).ToList();
-        var problems = health.ClusterFindings.Where(finding => finding.Impact >= Impact.Degraded).ToList();
+        var problems = health.ClusterFindings.Where(IsProblem).ToList();
         List<StepResult> steps =
         [
-            EvaluatePorts(nodes, [.. health.ClusterFindings.Where(finding => finding.Rank == CauseRank.Membership)]),
+            EvaluatePorts(nodes, problems.FindAll(finding => finding.Rank == CauseRank.Membership)),
             .. EvaluateSettings(nodes, problems.FindAll(finding => finding.Rank == CauseRank.Node)),
         ];
         if (problems.Count > 0)
@@ -39,10 +43,22 @@ public static class NodeEvaluator
                 : "The speakers report no problem on any node.");
     }
 
-    private static StepResult EvaluatePorts(List<ObservedNode> nodes, List<HealthFinding> findings)
+    /// <summary>
+    /// Returns whether a finding fails the check. The verdict treats blocked traffic as a notice until layer 2 mode is
+    /// configured, but the test after an installation must find it before any advertisement exists.
+    /// </summary>
+    private static bool IsProblem(HealthFinding finding) => finding.Impact >= Impact.Degraded
+        || finding.Reason.Code is nameof(MembershipHealthReason.IcmpBlocked)
+            or nameof(MembershipHealthReason.GossipBlocked)
+            or nameof(MembershipHealthReason.NodeNetworkUnreachable)
+            or nameof(MembershipHealthReason.GossipKeyMismatch)
+            or nameof(MembershipHealthReason.GossipKeyMissing)
+            or nameof(MembershipHealthReason.GossipIncompatible);
+
+    private static StepResult EvaluatePorts(List<ObservedNode> nodes, List<HealthFinding> problems)
     {
         const CheckStep Step = CheckStep.NodePorts;
-        if (findings.FindAll(finding => finding.Impact >= Impact.Degraded) is { Count: > 0 } problems)
+        if (problems.Count > 0)
             return new StepResult(Step, StepStatus.Failed, $"The speakers report {FormatCodes(problems)}.");
         if (nodes.Count == 1)
             return StepPreconditions.Skip(Step, "Only one node has a speaker.");
@@ -57,9 +73,8 @@ public static class NodeEvaluator
             return new StepResult(Step, StepStatus.Inconclusive, "No speaker has reported on another node.");
         if (pairs.FindAll(pair => pair.Peer is not { Icmp: Reachable, Gossip: Reachable }) is [var open, ..])
         {
-            // Without layer 2 mode, the verdict reports blocked ports as notices.
             return new StepResult(
-                Step, findings.Count > 0 ? StepStatus.Notice : StepStatus.Inconclusive,
+                Step, StepStatus.Inconclusive,
                 $"Node {open.Reporter.Name} reports ICMP as {open.Peer.Icmp} and gossip as {open.Peer.Gossip} for "
                 + $"node {open.Peer.Node}.");
         }
@@ -80,10 +95,24 @@ public static class NodeEvaluator
             return new StepResult(Step, StepStatus.Inconclusive, $"Node {node.Name} has no current report.");
 
         // The verdict includes a setting only if it affects an IP. After an installation, there is no IP yet.
-        var settings = node.Report.Host.Problems.Select(setting => $"{setting.Reason} ({setting.Detail})").ToList();
+        var settings = node.Report.Host.Problems.Where(setting => ConcernsUsedFamily(setting, node))
+            .Select(setting => $"{setting.Reason} ({setting.Detail})").ToList();
         return settings.Count == 0
             ? null
             : new StepResult(Step, StepStatus.Notice, $"Node {node.Name} reports {string.Join(", ", settings)}.");
+    }
+
+    /// <summary>
+    /// Returns whether the Node has an address in the IP family of a setting. For example, IPv6 forwarding is normally
+    /// off in an IPv4 cluster.
+    /// </summary>
+    private static bool ConcernsUsedFamily(HostSettingProblem setting, ObservedNode node)
+    {
+        if (setting.Interface is null)
+            return true;
+        var isIpv6Setting = setting.Reason is nameof(HostProblem.Ipv6Disabled) or nameof(HostProblem.Ipv6ForwardingOff);
+        var family = isIpv6Setting ? IpFamily.IPv6 : IpFamily.IPv4;
+        return CheckInputReader.ReadNodeAddresses(node.Resource).Any(address => address.Family == family);
     }
 
     private static IEnumerable<StepResult> EvaluateSettings(List<ObservedNode> nodes, List<HealthFinding> problems)
