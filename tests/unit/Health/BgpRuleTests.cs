@@ -46,6 +46,22 @@ public sealed class BgpRuleTests
         Assert.Equal(expected, cluster.Summarize(Ip));
     }
 
+    [Theory]
+    [InlineData("Ipv4ForwardingOff", "eth0", "Degraded Ipv4ForwardingOff")]
+    [InlineData("Ipv4ForwardingOff", "eth1", "Healthy")]
+    [InlineData("Ipv6ForwardingOff", "eth0", "Healthy")]
+    public void Disabled_forwarding_is_reported_only_for_the_interface_and_family_of_the_routes(
+        string reason, string interfaceName, string expected)
+    {
+        var setting = new HostSettingProblem { Reason = reason, Interface = interfaceName, Detail = "detail" };
+        var cluster = ChangeSession(
+            CreateCluster(), session => session with { LocalAddress = "192.0.2.12", Families = ["IPv4", "IPv6"] });
+        cluster.ChangeReport("b", report => report with { Host = report.Host with { Problems = [setting] } });
+
+        Assert.Equal(expected, cluster.Summarize(Ip));
+        Assert.Equal(expected == "Healthy", cluster.Evaluate().ClusterFindings.IsEmpty);
+    }
+
     [Fact]
     public void Same_next_hop_from_two_nodes_is_degraded()
     {

@@ -19,6 +19,9 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     /// <summary>The number of bytes of UPDATE messages to queue before flushing them to the peer.</summary>
     private const int RouteBatchBytes = 1 << 16;
 
+    /// <summary>How often rp_filter is checked while it causes no problem. Sysctls and routes can change.</summary>
+    private static readonly TimeSpan ReturnPathCheckInterval = TimeSpan.FromSeconds(10);
+
     private readonly LoopSignal signal = new(time);
     private readonly Outbox<PeerOutput> outbox = new();
     private readonly List<PeerConnection> connections = [];
@@ -32,6 +35,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     private bool mayPeerRetainRoutes;
     private SessionAddresses? addresses;
     private string? returnPathWarning;
+    private Instant nextReturnPathCheck;
 
     /// <summary>The listener for incoming connections, or null if the speaker does not listen.</summary>
     public PeerListener? Listener { get; init; }
@@ -137,10 +141,23 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             bfdBinding.Update(Desired.Peer, machine.Parameters, addresses, signal.Set, now);
         if (machine.Parameters is null)
             connector.Guard.OnClosed();
-        // Check again, because an operator may have corrected rp_filter.
-        if (returnPathWarning is not null && addresses is not null)
-            returnPathWarning = ReturnPathCheck.GetWarning(addresses.Local);
+        CheckReturnPath(machine.Parameters, now);
         PublishStatus(machine, now);
+    }
+
+    private void CheckReturnPath(SessionParameters? session, Instant now)
+    {
+        // The kernel applies rp_filter only to IPv4.
+        if (session is null || !session.Families.Contains(IpFamily.IPv4))
+        {
+            returnPathWarning = null;
+            nextReturnPathCheck = now;
+        }
+        else if (returnPathWarning is not null || now >= nextReturnPathCheck)
+        {
+            returnPathWarning = ReturnPathCheck.GetWarning(addresses!.Local);
+            nextReturnPathCheck = now + ReturnPathCheckInterval;
+        }
     }
 
     private void ExecuteOutputs(PeerStateMachine machine, Instant now)
@@ -179,7 +196,6 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     {
         addresses = new SessionAddresses(connection.Local, connection.Target.Address, parameters, ReadAddresses);
         appliedRoutes = null;
-        returnPathWarning = ReturnPathCheck.GetWarning(connection.Local);
         bfdBinding.Stop();
         connector!.Guard.OnEstablished(connection.Target, connection.Local);
     }

@@ -14,9 +14,18 @@ internal static class ReturnPathCheck
     /// </summary>
     public static string? GetWarning(IpAddress localAddress)
     {
-        var interfaceName = AddressTable.Read().FirstOrDefault(entry => entry.Address == localAddress).Interface;
+        var addresses = AddressTable.Read();
+        var interfaceName = addresses.FirstOrDefault(entry => entry.Address == localAddress).Interface;
         if (interfaceName is null or "lo" || !ReversePath.DropsRemoteClients(interfaceName))
             return null;
+        // Loose mode does not help on an interface without an IPv4 address, as on an unnumbered link.
+        if (!addresses.Any(entry => entry.Interface == interfaceName && entry.Address.Family == IpFamily.IPv4))
+        {
+            return $"rp_filter drops IPv4 client packets on {interfaceName} because it has no IPv4 address and replies "
+                + "leave through a different interface; set net.ipv4.conf.all.rp_filter and "
+                + $"net.ipv4.conf.{interfaceName}.rp_filter to 0";
+        }
+
         return $"rp_filter=1 drops client packets on {interfaceName} because replies leave through a different "
             + $"interface; set net.ipv4.conf.all.rp_filter and net.ipv4.conf.{interfaceName}.rp_filter to 2";
     }

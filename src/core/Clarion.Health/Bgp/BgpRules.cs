@@ -1,14 +1,20 @@
 using Clarion.Api.Reports;
 using Clarion.Health.Facts;
 using Clarion.Health.General;
+using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Health.Bgp;
 
-/// <summary>Checks the problems and the next hops that the speakers report for their BGP sessions.</summary>
+/// <summary>Checks the reported problems and next hops of BGP sessions, and forwarding on their interfaces.</summary>
 internal sealed class BgpRules : HealthRules
 {
     public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
-        CheckProblems(cluster).Concat(CheckSharedNextHops(cluster));
+    [
+        .. CheckProblems(cluster),
+        .. CheckSharedNextHops(cluster),
+        .. CheckForwarding(cluster, HostProblem.Ipv4ForwardingOff, IpFamily.IPv4),
+        .. CheckForwarding(cluster, HostProblem.Ipv6ForwardingOff, IpFamily.IPv6),
+    ];
 
     /// <summary>Returns whether a problem keeps a session from sending the routes of a family.</summary>
     internal static bool PreventsRoutes(BgpSessionProblem problem, IpFamily family) =>
@@ -60,6 +66,37 @@ internal sealed class BgpRules : HealthRules
         // This includes RoutingLoop and the kinds that a newer speaker reports.
         _ => (BgpHealthReason.SessionImpaired, Impact.Notice),
     };
+
+    /// <summary>
+    /// Finds nodes that advertise routes of a family but do not forward it. The IPs are not Down, because eBPF data
+    /// planes and pods in the host network need no forwarding. The layer 2 rules cover the IPs that the node owns.
+    /// </summary>
+    private static IEnumerable<HealthFinding> CheckForwarding(
+        ObservedCluster cluster, HostProblem problem, IpFamily family) =>
+        from entry in cluster.Reporting
+        from setting in entry.Report.Host.Problems
+        where setting.Reason == problem.ToString() && ReceivesRoutedTraffic(entry.Report, setting.Interface, family)
+        let node = entry.Node.Name
+        select HealthFinding.Create(
+            Impact.Degraded, CauseRank.Node, HostProblems.Catalog[problem], $"Node {node}: {setting.Detail}") with
+        {
+            Node = node,
+            Affects = address => address.Address.Family == family && address.BgpNodes.Contains(node)
+                && !address.Layer2Nodes.Contains(node),
+        };
+
+    /// <summary>Returns whether a session from one of an interface's addresses has sent routes of a family.</summary>
+    private static bool ReceivesRoutedTraffic(SpeakerReport report, string? interfaceName, IpFamily family)
+    {
+        var addresses = report.Host.Interfaces.Where(link => link.Name == interfaceName)
+            .SelectMany(link => link.Addresses).Select(cidr => cidr.Split('/')[0]).ToList();
+        return report.Bgp.Sessions
+            .Where(session => session.LocalAddress is { } local && addresses.Contains(local))
+            .Where(session => session.Families.Contains(family.ToString()))
+            .SelectMany(session => session.Routes)
+            .SelectMany(routes => routes.Prefixes)
+            .Any(entry => PrefixList.TryParseEntry(entry, out var first, out _) && first.Network.Family == family);
+    }
 
     /// <summary>Finds nodes that send one router the same next hop, so that only one of them gets traffic.</summary>
     private static IEnumerable<HealthFinding> CheckSharedNextHops(ObservedCluster cluster) =>
