@@ -88,15 +88,16 @@ internal static class DrainCommand
     {
         var name = new NodeName(node);
         var plan = new DrainPlan(dryRun, name);
-        var isCheckIncomplete = !dryRun.Snapshot.CanComputePlacement;
+        var isCheckIncomplete = !dryRun.Snapshot.CanComputePlacement || !dryRun.Snapshot.Reports.IsLoaded;
         if (!isForced && (plan.StrandedAddresses.Count > 0 || isCheckIncomplete))
         {
+            var strandedCount = plan.StrandedAddresses.DistinctBy(entry => entry.Address).Count();
             var cause = isCheckIncomplete
                 ? "it is unknown whether other nodes can serve its IPs"
-                : $"no other node can serve {Cell.FormatCount(plan.StrandedAddresses.Count, "IP")}";
+                : $"no other node can serve {Cell.FormatCount(strandedCount, "IP")}";
             return CreateOutcome(
                 $"Node {node} was not drained, because {cause}. Fix the cause, or use --force to accept an outage.",
-                isSuccess: false, plan.CreateStrandedTable(), dryRun.CreateNotCheckedSection());
+                isSuccess: false, plan.CreateStrandedTable(), dryRun.CreateNotCheckedSection(dryRun.Health.Unchecked));
         }
 
         if (await SetExcludeLabelAsync(session, node, "", cancellationToken) is { } failure)

@@ -82,7 +82,12 @@ internal sealed class DrainPlan
     {
         // An aggregate from other nodes does not help a Service whose only local endpoints are on this node.
         var planned = verdict.Services.Select(name => dryRun.GetService(name).PlannedBgpNodes);
-        return verdict.BgpNodes.SequenceEqual([node]) || planned.Any(nodes => nodes.SequenceEqual([node.Value]));
+        return verdict.BgpNodes.SequenceEqual([node])
+            || planned.Any(nodes => nodes.SequenceEqual([node.Value]) || IsOnlySender(nodes));
+
+        // The other nodes with local endpoints may have no session.
+        bool IsOnlySender(IEnumerable<string> plannedNodes) =>
+            verdict.BgpNodes.Select(name => name.Value).Intersect(plannedNodes).SequenceEqual([node.Value]);
     }
 }
 

@@ -54,6 +54,17 @@ public sealed class DrainTests
         await AssertRejectedAsync(api, "n2", "192.0.2.10");
     }
 
+    [Fact]
+    public async Task Drain_is_rejected_when_the_reports_cannot_be_read()
+    {
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        var run = await RecordedCli.RunAsync(api.Forbid("speakerreports"), "drain n2");
+
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Contains("speakerreports", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(api.Requests, request => request.StartsWith("PATCH", StringComparison.Ordinal));
+    }
+
     private static async Task AssertRejectedAsync(RecordedApiServer api, string node, params string[] addresses)
     {
         Assert.Equal(addresses, await GetStrandedAddressesAsync(api, node));
