@@ -84,7 +84,7 @@ internal static class ControllerMetrics
 
     private static Measurement<long> MeasureHealth(AddressHealth verdict)
     {
-        var cause = verdict.State == HealthState.Healthy ? null : verdict.Findings[0];
+        var cause = verdict.FindAlertCause();
         return new Measurement<long>(
             1,
             new KeyValuePair<string, object?>("ip", verdict.Address.ToString()),

@@ -1,6 +1,7 @@
 using Clarion.Health.Facts;
 using Clarion.Health.Flows;
 using Clarion.Model.Services;
+using Clarion.Placement.Reasons;
 
 namespace Clarion.Health;
 
@@ -38,6 +39,22 @@ public sealed record AddressHealth(
 {
     /// <summary>Whether any node reports announcing the IP with either protocol.</summary>
     public bool IsAnnounced => !Layer2Nodes.IsEmpty || !BgpNodes.IsEmpty;
+
+    /// <summary>
+    /// Returns the finding to alert on, or null if the IP is Healthy. Alerts ignore a Service without endpoints, so on
+    /// a shared IP that finding must not hide a problem of the other Services.
+    /// </summary>
+    public HealthFinding? FindAlertCause()
+    {
+        if (State == HealthState.Healthy)
+            return null;
+        var withoutEndpoints = Findings.Where(finding => finding.Reason.Code == nameof(PlacementReason.NoEndpoints))
+            .Select(finding => finding.Service).ToHashSet();
+        if (withoutEndpoints.Count == Services.Length)
+            return Findings[0];
+        return Findings.FirstOrDefault(
+            finding => finding.Impact > Impact.Notice && !withoutEndpoints.Contains(finding.Service)) ?? Findings[0];
+    }
 }
 
 /// <summary>The verdicts of a Service's IPs, without the findings about other Services that share them.</summary>

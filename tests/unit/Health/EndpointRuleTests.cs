@@ -87,6 +87,16 @@ public sealed class EndpointRuleTests
     }
 
     [Fact]
+    public void Service_without_endpoints_does_not_hide_the_outage_of_a_shared_IP_from_alerts()
+    {
+        cluster.AddService("idle", Ip);
+        Assert.Equal("NoEndpoints", cluster.Evaluate(Ip).FindAlertCause()?.Reason.Code);
+
+        cluster.AddService("web", Ip, "a");
+        Assert.Equal("AnnouncementMissing", cluster.Evaluate(Ip).FindAlertCause()?.Reason.Code);
+    }
+
+    [Fact]
     public void Service_without_endpoints_degrades_a_shared_IP_but_not_the_other_Service()
     {
         cluster.AddService("tcp", Ip, "a").AddService("udp", Ip).Reply("a", Ip);
