@@ -1993,6 +1993,9 @@ spec:
                     isKernelDead:
                       type: boolean
                       description: "Whether the node's kernel has stopped replying to probes, and not only its speaker."
+                    isReportStale:
+                      type: boolean
+                      description: "Whether the node's speaker states in its gossip that it cannot write its own SpeakerReport."
                     node:
                       type: string
                       description: "The name of the node."
@@ -2036,6 +2039,9 @@ spec:
               isKubeProxyUnhealthy:
                 type: boolean
                 description: "Whether the health endpoint of the node's kube-proxy reports that its rules are out of date."
+              kubeProxy:
+                type: string
+                description: "Running if the health endpoint of the node's kube-proxy responds, or Stopped if it has not responded for 30 seconds or longer. It is absent if the endpoint has never responded to this speaker."
               notReadyReason:
                 type: string
                 description: "Why the speaker is not ready. It is absent if the speaker is ready."

@@ -97,6 +97,9 @@ public sealed class Speaker : IDisposable
     /// <summary>Whether this node's kube-proxy reports that its rules are out of date.</summary>
     internal bool IsKubeProxyUnhealthy => Volatile.Read(ref health)?.IsKubeProxyUnhealthy == true;
 
+    /// <summary>Returns <see cref="NodeHealthMonitor.KubeProxyState"/>.</summary>
+    internal Func<string?> GetKubeProxyState { get; set; } = () => null;
+
     /// <summary>Called when the membership changes. It must not block. Set it before <see cref="RunAsync"/>.</summary>
     internal Action? OnMembershipChanged { get; set; }
 

@@ -4,6 +4,7 @@ using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Linux.Links;
+using Clarion.Membership;
 using Clarion.Neighbors.Announcing;
 using Clarion.Speaker.Bgp;
 using Clarion.Speaker.Flows;
@@ -110,10 +111,14 @@ public static class SpeakerFactory
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
         var healthMonitor = new NodeHealthMonitor(layer2, gossip, speaker.SetHealth, time, logger);
+        speaker.GetKubeProxyState = () => healthMonitor.KubeProxyState;
         speaker.AddLoop("node health", healthMonitor.RunAsync);
         var membershipSection = new MembershipSectionBuilder(gossip, informers, options);
         var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, time);
-        var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger);
+        var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger)
+        {
+            OnStalenessChanged = isStale => gossip.Post(new MembershipInput.ReportStalenessChanged(isStale)),
+        };
         speaker.OnMembershipChanged = reportWriter.Signal;
         speaker.AddLoop("speaker report", reportWriter.RunAsync);
         if (options.SnapshotFile is { } file)
@@ -143,6 +148,7 @@ public static class SpeakerFactory
             {
                 NotReadyReason = speaker.NotReadyReason,
                 IsKubeProxyUnhealthy = speaker.IsKubeProxyUnhealthy,
+                KubeProxy = speaker.GetKubeProxyState(),
             },
             Host = layer2.Host.Section,
             Layer2 = layer2Section.Build(),

@@ -30,6 +30,9 @@ internal sealed class Heartbeats(
     /// <summary>The time at which the next digest or leave message is due.</summary>
     public Instant NextDeadline { get; private set; }
 
+    /// <inheritdoc cref="GossipMessage.Digest.IsReportStale"/>
+    public bool IsReportStale { get; set; }
+
     public void OnDigestReceived(Instant now) => lastDigestReceivedAt = now;
 
     /// <summary>Returns whether digests arrive, which shows that unsolicited messages reach this speaker.</summary>
@@ -68,6 +71,8 @@ internal sealed class Heartbeats(
     {
         NextDeadline = now + DigestInterval;
         var digest = interfaces.AddHash(claims.Digest, sendNextDigestToAll);
+        if (IsReportStale)
+            digest = digest with { IsReportStale = true };
         if (!sendNextDigestToAll && interfaces.GetNextUnwatchedPeer() is { } unwatchedPeer)
             outbox.Add(Transmission.CreateMessage(unwatchedPeer.Endpoint, digest));
         foreach (var peer in sendNextDigestToAll ? peers.All : peers.Active)

@@ -34,6 +34,9 @@ public abstract record MembershipInput
     /// <summary>Reports a key rotation, after which nothing that a holder of an old key sent may persist.</summary>
     public sealed record KeysChanged : MembershipInput;
 
+    /// <summary>Reports whether this speaker is unable to write its SpeakerReport. Peers report that for it.</summary>
+    public sealed record ReportStalenessChanged(bool IsStale) : MembershipInput;
+
     /// <summary>Replaces the usable interfaces that this node publishes.</summary>
     public sealed record InterfacesChanged(NodeInterfaces Interfaces) : MembershipInput;
 

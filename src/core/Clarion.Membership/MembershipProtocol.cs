@@ -158,6 +158,9 @@ public sealed class MembershipProtocol
             case MembershipInput.AddressesInUseChanged { IsInUse: var isInUse }:
                 claims.SetAddressesInUse(isInUse);
                 break;
+            case MembershipInput.ReportStalenessChanged { IsStale: var isStale }:
+                heartbeats.IsReportStale = isStale;
+                break;
             case MembershipInput.KeysChanged:
                 claims.OnKeysChanged(now);
                 paths.OnKeysChanged();
@@ -333,8 +336,9 @@ public sealed class MembershipProtocol
             case GossipMessage.Leaving { Nonce: var nonce } when sender is not null:
                 OnLeaving(sender, nonce, now, outbox);
                 break;
-            case GossipMessage.Digest { Value: var value } when sender is not null:
-                OnDigest(sender, value, now, outbox);
+            case GossipMessage.Digest digest when sender is not null:
+                sender.IsReportStale = digest.IsReportStale;
+                OnDigest(sender, digest.Value, now, outbox);
                 break;
             case GossipMessage.Pull { Nonce: var nonce }:
                 claims.RespondToPull(sender, nonce, from, ShareableClaims, now, outbox);

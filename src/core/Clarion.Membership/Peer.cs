@@ -128,6 +128,9 @@ internal sealed class Peer(Member member)
     /// <summary>The status that was last published in <see cref="MembershipState.Members"/>.</summary>
     public MemberStatus ReportedStatus { get; private set; }
 
+    /// <summary>Whether the speaker's last digest stated that it cannot write its SpeakerReport.</summary>
+    public bool IsReportStale { get; set; }
+
     /// <summary>The paths on which the peer's messages arrive.</summary>
     public PeerPaths Paths { get; } = new();
 

@@ -21,6 +21,7 @@ public sealed class StaleReportTests
     [InlineData("earlier pod with the same name")]
     [InlineData("pod not ready")]
     [InlineData("node not ready")]
+    [InlineData("no API access")]
     [InlineData("size limit")]
     public void IP_is_unknown_without_a_current_report_of_its_owner(string fault)
     {
@@ -120,6 +121,63 @@ public sealed class StaleReportTests
         IsHealthy(cluster.Evaluate("192.0.2.101"));
     }
 
+    [Theory]
+    [InlineData(SpeakerSection.KubeProxyRunning, "Degraded KubeProxyStopped")]
+    [InlineData(SpeakerSection.KubeProxyStopped, "Healthy KubeProxyStopped")]
+    [InlineData(null, "Healthy KubeProxyStopped")]
+    public void Stopped_kube_proxy_degrades_an_IP_only_if_another_node_still_runs_it(string? other, string expected)
+    {
+        ChangeSpeaker("a", speaker => speaker with { KubeProxy = SpeakerSection.KubeProxyStopped });
+        ChangeSpeaker("b", speaker => speaker with { KubeProxy = other });
+
+        Assert.Equal(expected, cluster.Summarize(Ip));
+    }
+
+    [Fact]
+    public void Stale_report_is_a_problem_and_its_statements_about_peers_are_ignored()
+    {
+        Inject("no API access", "b");
+        cluster.ReportPeer("b", new MembershipPeer { Node = "a", Status = "Gone", IsReportStale = true });
+
+        Assert.Equal([ReportState.Current, ReportState.Stale], GetStates("a", "b"));
+        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "SpeakerReportStale");
+    }
+
+    [Fact]
+    public void Node_that_has_never_reached_its_peers_through_a_firewall_is_not_dead()
+    {
+        foreach (var peer in new[] { "a", "b" })
+        {
+            Vote(peer, "c", "Gone");
+            Vote("c", peer, "Unheard");
+        }
+
+        Assert.Equal([ReportState.Current], GetStates("c"));
+    }
+
+    [Fact]
+    public void Speaker_failure_on_a_node_that_blocks_ICMP_does_not_make_its_endpoints_down()
+    {
+        cluster.ReportPeer("a", new MembershipPeer { Node = "c", Status = "Gone", IsKernelDead = false });
+        HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "EndpointsOnDeadNode");
+
+        Inject("pod not ready", "c");
+        IsHealthy(cluster.Evaluate(Ip));
+    }
+
+    [Fact]
+    public void Speaker_that_has_left_because_it_lost_its_link_still_reports_the_cause()
+    {
+        Inject("pod not ready", "b");
+        ChangeSpeaker("b", speaker => speaker with { NotReadyReason = "no usable interface" });
+        Vote("a", "b", "Leaving");
+
+        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "SpeakerWaits");
+    }
+
+    private void ChangeSpeaker(string node, Func<SpeakerSection, SpeakerSection> change) =>
+        cluster.ChangeReport(node, report => report with { Speaker = change(report.Speaker) });
+
     private IEnumerable<ReportState> GetStates(params string[] nodes) =>
         nodes.Select(node => cluster.Evaluate().Nodes[new NodeName(node)].State);
 
@@ -145,6 +203,9 @@ public sealed class StaleReportTests
                 break;
             case "node not ready":
                 cluster.Nodes[node] = cluster.Nodes[node] with { Status = new NodeStatus() };
+                break;
+            case "no API access":
+                cluster.ReportPeer("c", new MembershipPeer { Node = node, Status = "Present", IsReportStale = true });
                 break;
             default:
                 cluster.ChangeReport(node, report => report with { Layer2 = new() { OmittedAddresses = 1 } });

@@ -41,6 +41,15 @@ public sealed class InterfaceCodecTests
     }
 
     [Fact]
+    public void Stale_report_flag_round_trips_without_an_interface_hash()
+    {
+        var digest = new GossipMessage.Digest(Sender, 1) { IsReportStale = true };
+
+        Assert.True(GossipReader.TryRead(Write(digest), out var decoded, out _));
+        Assert.Equal(digest, decoded);
+    }
+
+    [Fact]
     public void Extended_digest_starts_with_the_digest_that_older_speakers_read()
     {
         var plain = new GossipMessage.Digest(Sender, 1);

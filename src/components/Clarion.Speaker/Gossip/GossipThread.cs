@@ -50,6 +50,7 @@ internal sealed class GossipThread(
         var isSetting = input is MembershipInput.MembersChanged
             or MembershipInput.InterfacesChanged
             or MembershipInput.ServedInterfacesChanged
+            or MembershipInput.ReportStalenessChanged
             or MembershipInput.AddressesInUseChanged;
         if (isSetting)
             lastSettings[input.GetType()] = input;

@@ -58,6 +58,7 @@ internal sealed class MembershipSectionBuilder(IGossip gossip, ClusterInformers 
                 Icmp = reachability.Icmp.ToString(),
                 Gossip = reachability.Gossip.ToString(),
                 IsKernelDead = reachability.IsKernelDead,
+                IsReportStale = reachability.IsReportStale,
             });
         }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Api.Reports;
 using Clarion.Hosting.Loops;
 using Clarion.Membership;
 using Clarion.Membership.Interfaces;
@@ -32,7 +33,18 @@ internal sealed class NodeHealthMonitor(
     /// <summary>The debounce time for link changes. A shorter loss of carrier moves no addresses.</summary>
     private static readonly TimeSpan CarrierDebounceInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>How long kube-proxy may be unreachable before it counts as stopped. A restart is faster.</summary>
+    private static readonly TimeSpan KubeProxyStoppedAfter = TimeSpan.FromSeconds(30);
+
     private volatile bool isKubeProxyUnhealthy;
+    private Instant? lastKubeProxyResponseAt;
+
+    /// <summary>The value for <see cref="SpeakerSection.KubeProxy"/>. It moves no IP. Any thread may read it.</summary>
+    public string? KubeProxyState
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     public Task RunAsync(CancellationToken cancellationToken) =>
         Supervisor.RunTogetherAsync(cancellationToken, ReportChangesAsync, ProbeKubeProxyAsync);
@@ -94,6 +106,8 @@ internal sealed class NodeHealthMonitor(
             try
             {
                 using var response = await client.GetAsync(KubeProxyHealthUrl, cancellationToken);
+                lastKubeProxyResponseAt = Instant.Now(time);
+                KubeProxyState = SpeakerSection.KubeProxyRunning;
                 consecutiveFailures = response.StatusCode == HttpStatusCode.ServiceUnavailable
                     ? consecutiveFailures + 1
                     : 0;
@@ -103,6 +117,8 @@ internal sealed class NodeHealthMonitor(
                 // An unreachable kube-proxy does not count as unhealthy. Many clusters run without kube-proxy, and its
                 // rules stay in effect while it restarts.
                 consecutiveFailures = 0;
+                if (Instant.Now(time) - lastKubeProxyResponseAt >= KubeProxyStoppedAfter)
+                    KubeProxyState = SpeakerSection.KubeProxyStopped;
             }
 
             if (consecutiveFailures == UnhealthyThreshold)

@@ -33,6 +33,9 @@ internal sealed class SpeakerReportWriter(
     /// <summary>How long the watch may lag behind a write before the stored report counts as modified.</summary>
     private static readonly TimeSpan WatchGracePeriod = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a change may remain unwritten before the stored report counts as stale.</summary>
+    private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(3);
     private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
 
@@ -41,6 +44,11 @@ internal sealed class SpeakerReportWriter(
     private WrittenReport? written;
     private int failureCount;
     private Instant? retryAt;
+    private Instant? unwrittenSince;
+    private bool isStale;
+
+    /// <summary>Called when the stored report becomes stale or current again. It must not block.</summary>
+    public required Action<bool> OnStalenessChanged { get; init; }
 
     /// <summary>Wakes the writer after a change that must be reported at once. Any thread may call it.</summary>
     public void Signal() => Volatile.Read(ref signal)?.Set();
@@ -57,7 +65,12 @@ internal sealed class SpeakerReportWriter(
     {
         using var loopSignal = new LoopSignal(time);
         Volatile.Write(ref signal, loopSignal);
-        await reports.WaitForSyncAsync(cancellationToken);
+
+        // A container that restarts without API access leaves the report of its predecessor in place.
+        var sync = reports.WaitForSyncAsync(cancellationToken);
+        await Task.WhenAny(sync, Task.Delay(StaleAfter, time, cancellationToken));
+        SetStale(!sync.IsCompleted);
+        await sync;
         while (true)
         {
             var now = Instant.Now(time);
@@ -65,12 +78,22 @@ internal sealed class SpeakerReportWriter(
             if (!(now < retryAt) && buildReport() is { } content)
             {
                 var report = AddIdentity(content);
-                if (!IsOwnedByOtherSpeaker(stored, report) && IsWriteDue(report, stored, now))
+                var isDue = !IsOwnedByOtherSpeaker(stored, report) && IsWriteDue(report, stored, now);
+                if (isDue)
                     await WriteAsync(report, stored, cancellationToken);
+                unwrittenSince = isDue && failureCount > 0 ? unwrittenSince ?? now : null;
             }
 
+            SetStale(Instant.Now(time) - unwrittenSince >= StaleAfter);
             await loopSignal.WaitAsync(null, cancellationToken);
         }
+    }
+
+    private void SetStale(bool value)
+    {
+        if (value != isStale)
+            OnStalenessChanged(value);
+        isStale = value;
     }
 
     /// <summary>Adds the name and the pod. The pod owns the report, so the report is deleted with it.</summary>

@@ -56,6 +56,9 @@ public sealed record MembershipPeer
 
     /// <summary>Whether the node's kernel has stopped replying to probes, and not only its speaker.</summary>
     public bool IsKernelDead { get; init; }
+
+    /// <summary>Whether the node's speaker states in its gossip that it cannot write its own SpeakerReport.</summary>
+    public bool IsReportStale { get; init; }
 }
 
 /// <summary>A peer whose beacons have stopped arriving on a served network.</summary>

@@ -35,6 +35,9 @@ public sealed record SpeakerReport() : ApiObject("clarion-lb.dev/v1alpha1", "Spe
 /// <summary>The identity and readiness of the speaker that wrote a report.</summary>
 public sealed record SpeakerSection
 {
+    public const string KubeProxyRunning = "Running";
+    public const string KubeProxyStopped = "Stopped";
+
     /// <summary>The name of the speaker's pod. The report is outdated once that pod no longer exists.</summary>
     public string Pod { get; init => field = value ?? ""; } = "";
 
@@ -49,4 +52,10 @@ public sealed record SpeakerSection
 
     /// <summary>Whether the health endpoint of the node's kube-proxy reports that its rules are out of date.</summary>
     public bool IsKubeProxyUnhealthy { get; init; }
+
+    /// <summary>
+    /// Running if the health endpoint of the node's kube-proxy responds, or Stopped if it has not responded for 30
+    /// seconds or longer. It is absent if the endpoint has never responded to this speaker.
+    /// </summary>
+    public string? KubeProxy { get; init; }
 }

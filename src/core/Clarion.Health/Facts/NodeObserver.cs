@@ -23,11 +23,24 @@ public static class NodeObserver
                 node, [.. podsByNode[node.Metadata.Name]], reportsByNode[node.Metadata.Name].FirstOrDefault()))
             .OrderBy(node => node.Name)
             .ToList();
-        var votes = (
-            from node in observed
-            from peer in node.Report?.Membership.Peers ?? []
-            select new Vote(node.Name, new NodeName(peer.Node), peer.Status)).ToLookup(vote => vote.Target);
+        var allVotes = CollectVotes(observed);
+        observed = observed.ConvertAll(node => ApplyStaleness(node, allVotes));
+        var votes = CollectVotes(observed);
         return [.. observed.Select(node => ApplyVotes(node, votes))];
+    }
+
+    /// <summary>Returns the entries of the current reports, by the node that they describe.</summary>
+    private static ILookup<NodeName, Vote> CollectVotes(List<ObservedNode> nodes) => (
+        from node in nodes
+        from peer in node.Report?.Membership.Peers ?? []
+        select new Vote(node.Name, peer)).ToLookup(vote => new NodeName(vote.Peer.Node));
+
+    /// <summary>Marks a report as stale if another report, which is not stale itself, lists it as stale.</summary>
+    private static ObservedNode ApplyStaleness(ObservedNode node, ILookup<NodeName, Vote> votes)
+    {
+        var isStale = votes[node.Name].Any(
+            vote => vote.Peer.IsReportStale && !votes[vote.Voter].Any(other => other.Peer.IsReportStale));
+        return isStale && node.State == ReportState.Current ? node with { State = ReportState.Stale } : node;
     }
 
     private static ObservedNode Observe(Node node, List<Pod> pods, SpeakerReport? report)
@@ -56,7 +69,7 @@ public static class NodeObserver
         // Two nodes that report each other as failed were both alive when they lost contact: the network is split.
         var failures = votes[node.Name]
             .Where(vote => vote.IsFailure
-                && !votes[vote.Voter].Any(reverse => reverse.Voter == node.Name && reverse.IsFailure))
+                && !votes[vote.Voter].Any(reverse => reverse.Voter == node.Name && reverse.HasNoContact))
             .ToList();
         if (failures.Count == 0)
             return node;
@@ -66,20 +79,29 @@ public static class NodeObserver
             && !votes[vote.Voter].Any(other => other.IsFailure));
         if (failures.Count <= refutations)
             return node;
-        if (failures.Exists(vote => vote.Status == nameof(MemberStatus.Gone)))
-            return node with { State = ReportState.NodeDead };
+
+        // A node that blocks ICMP is Gone as soon as its speaker stops. If its kubelet has reported that, it is alive.
+        var isKernelDead = failures.Exists(vote => vote.Peer.IsKernelDead);
+        var hasOnlySpeakerFailed = !isKernelDead
+            && node.State is ReportState.SpeakerNotReady or ReportState.SpeakerStopped;
+        if (failures.Exists(vote => vote.Status == nameof(MemberStatus.Gone)) && !hasOnlySpeakerFailed)
+            return node with { State = ReportState.NodeDead, IsKernelDead = isKernelDead };
         return node.Pod is null ? node : node with { State = ReportState.SpeakerStopped };
     }
 
     internal static bool IsReady(IReadOnlyList<Condition>? conditions) =>
         conditions?.Any(condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True }) == true;
 
-    private static bool IsStopped(Pod pod) => pod.Status.Phase is "Pending" or "Failed" or "Succeeded"
+    internal static bool IsStopped(Pod pod) => pod.Status.Phase is "Pending" or "Failed" or "Succeeded"
         || pod.Status.ContainerStatuses?.Any(container => container.State?.Waiting is not null) == true;
 
     /// <summary>The status that one node reports for another.</summary>
-    private sealed record Vote(NodeName Voter, NodeName Target, string Status)
+    private sealed record Vote(NodeName Voter, MembershipPeer Peer)
     {
+        public string Status => Peer.Status;
+
+        public bool HasNoContact => IsFailure || Status == nameof(MemberStatus.Unheard);
+
         public bool IsFailure =>
             Status is nameof(MemberStatus.Gone) or nameof(MemberStatus.SpeakerGone) or nameof(MemberStatus.Leaving);
     }

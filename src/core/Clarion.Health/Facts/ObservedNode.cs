@@ -19,7 +19,13 @@ public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastRe
 
     /// <summary>Whether a speaker may be announcing IPs on the node without a current report that shows them.</summary>
     public bool IsUnobserved => State is ReportState.Missing or ReportState.Outdated or ReportState.SpeakerNotReady
-        or ReportState.NodeNotReady;
+        or ReportState.NodeNotReady or ReportState.Stale;
+
+    /// <summary>
+    /// Whether the kernel of a dead node was observed to stop replying. Otherwise, the node blocks ICMP, and only its
+    /// speaker may have failed.
+    /// </summary>
+    public bool IsKernelDead { get; init; }
 }
 
 /// <summary>Whether the report of a node describes the present.</summary>
@@ -36,6 +42,9 @@ public enum ReportState
 
     /// <summary>An earlier pod wrote the report.</summary>
     Outdated,
+
+    /// <summary>Other speakers report that the speaker is running but cannot write its report.</summary>
+    Stale,
 
     /// <summary>The speaker pod is not Ready, but its container may be running.</summary>
     SpeakerNotReady,

@@ -67,8 +67,9 @@ internal sealed class EndpointRules : HealthRules
         if (!areAllDead && (service.IsLocal || HasStableFlows(service)))
             return null;
         List<NodeName> nodes = [.. dead.Select(endpoint => new NodeName(endpoint.NodeName!)).Distinct().Order()];
+        var isCertain = nodes.TrueForAll(node => cluster.NodesByName[node].IsKernelDead);
         var finding = HealthReason.EndpointsOnDeadNode.ToFinding(
-            areAllDead ? Impact.Down : Impact.Degraded,
+            areAllDead && isCertain ? Impact.Down : Impact.Degraded,
             CauseRank.Endpoints,
             $"Service {service.Name} has {dead.Count} of its {endpoints.Count} ready endpoints on dead "
             + NameList.FormatNodes(nodes));

@@ -6,7 +6,9 @@ public enum HealthReason
     FactsMissing,
     SpeakerWaits,
     NodeDead,
+    SpeakerReportStale,
     KubeProxyUnhealthy,
+    KubeProxyStopped,
     AnnouncementMissing,
     SeveralNodesReply,
     SessionDown,
@@ -40,6 +42,12 @@ public static class HealthReasons
         HealthReason.NodeDead => (
             "The other speakers report that a node is dead.",
             "Check the power and the network connection of the node."),
+        HealthReason.SpeakerReportStale => (
+            "A speaker is running but cannot write its SpeakerReport to the API server.",
+            "Check the speaker log and the node's connection to the API server."),
+        HealthReason.KubeProxyStopped => (
+            "kube-proxy has stopped responding on a node, so changes to Services and endpoints have no effect there.",
+            "Start kube-proxy, or restart the speaker if you have removed kube-proxy on purpose."),
         HealthReason.KubeProxyUnhealthy => (
             "kube-proxy reports that its rules are out of date, so traffic that arrives at the node may be "
             + "dropped.",

@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Health.Facts;
 
 namespace Clarion.Health.General;
@@ -6,7 +7,7 @@ namespace Clarion.Health.General;
 internal sealed class SpeakerRules : HealthRules
 {
     public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
-        ListUncheckedNodes(cluster).Concat(cluster.Nodes.SelectMany(CheckNode));
+        ListUncheckedNodes(cluster).Concat(cluster.Nodes.SelectMany(CheckNode)).Concat(CheckKubeProxies(cluster));
 
     /// <summary>Creates the finding for an IP whose announcement may be in a report that is missing or stale.</summary>
     public static HealthFinding CreateFactsMissing(AddressFacts address, ObservedNode node, ObservedCluster cluster)
@@ -35,8 +36,18 @@ internal sealed class SpeakerRules : HealthRules
             yield return finding with { Node = node.Name };
         }
 
-        // The report of a speaker that is not ready still explains why it is not.
-        if (node is { State: ReportState.Current or ReportState.SpeakerNotReady, LastReport.Speaker: { } speaker }
+        if (node.State == ReportState.Stale)
+        {
+            var finding = HealthReason.SpeakerReportStale.ToFinding(Impact.Degraded, CauseRank.Node,
+                $"The speaker on node {node.Name} cannot write its SpeakerReport to the API server");
+            yield return finding with { Node = node.Name };
+        }
+
+        // The report of a speaker that is not ready still explains why it is not. A speaker that has lost its link
+        // sends leave messages, so its peers report it as stopped.
+        var isRunning = node.State is ReportState.Current or ReportState.SpeakerNotReady
+            || (node is { State: ReportState.SpeakerStopped, Pod: { } pod } && !NodeObserver.IsStopped(pod));
+        if (isRunning && node.LastReport?.Speaker is { } speaker
             && speaker.Pod == node.Pod?.Metadata.Name && speaker.NotReadyReason is { } reason)
         {
             var finding = HealthReason.SpeakerWaits.ToFinding(Impact.Degraded, CauseRank.Node,
@@ -50,6 +61,26 @@ internal sealed class SpeakerRules : HealthRules
                 $"The health check of kube-proxy fails on node {node.Name}, so its rules may be out of date");
             yield return finding with { Node = node.Name, Affects = address => address.IsAnnouncedBy(node.Name) };
         }
+    }
+
+    /// <summary>
+    /// Reports the nodes on which kube-proxy has stopped. If it runs on no other node either, the cluster may have
+    /// switched to a replacement such as Cilium, so the finding is only a notice.
+    /// </summary>
+    private static IEnumerable<HealthFinding> CheckKubeProxies(ObservedCluster cluster)
+    {
+        var nodes = cluster.Reporting.ToLookup(entry => entry.Report.Speaker.KubeProxy, entry => entry.Node.Name);
+        if (nodes[SpeakerSection.KubeProxyStopped].ToList() is not [var first, ..] stopped)
+            yield break;
+        var impact = nodes.Contains(SpeakerSection.KubeProxyRunning) ? Impact.Degraded : Impact.Notice;
+        var finding = HealthReason.KubeProxyStopped.ToFinding(impact, CauseRank.Forwarding,
+            $"kube-proxy no longer responds on {NameList.FormatNodes(stopped)}, so its rules are not updated");
+        yield return finding with
+        {
+            Subject = $"Node/{first}",
+            Node = stopped.Count == 1 ? first : null,
+            Affects = address => stopped.Exists(address.IsAnnouncedBy),
+        };
     }
 
     private static IEnumerable<HealthFinding> ListUncheckedNodes(ObservedCluster cluster)
@@ -76,8 +107,9 @@ internal sealed class SpeakerRules : HealthRules
         ReportState.Current => "the report omits entries because of its size limit",
         ReportState.Missing => "the speaker has not written a SpeakerReport",
         ReportState.Outdated => "the SpeakerReport is from an earlier speaker pod",
+        ReportState.Stale => "the speaker cannot update its SpeakerReport",
         ReportState.SpeakerNotReady => "the speaker pod is not Ready",
         ReportState.NodeNotReady => "the Node is not Ready",
-        _ => "the speaker is not running",
+        _ => "the speaker has stopped or has lost its network link",
     };
 }

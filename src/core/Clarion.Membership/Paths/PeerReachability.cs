@@ -9,7 +9,11 @@ namespace Clarion.Membership.Paths;
 /// while this node is isolated or syncing.
 /// </param>
 public readonly record struct PeerReachability(
-    NodeName Node, IcmpReachability Icmp, GossipReachability Gossip, bool IsKernelDead);
+    NodeName Node, IcmpReachability Icmp, GossipReachability Gossip, bool IsKernelDead)
+{
+    /// <summary>Whether the peer's speaker is running but cannot write its SpeakerReport.</summary>
+    public bool IsReportStale { get; init; }
+}
 
 /// <summary>The result of the ICMP echo probes to a peer.</summary>
 public enum IcmpReachability

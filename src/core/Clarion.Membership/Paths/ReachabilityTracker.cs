@@ -44,7 +44,10 @@ internal sealed class ReachabilityTracker(Peers peers, MembershipTiming timing)
                 continue;
             peer.Paths.Update(peer, timing, now);
             var isKernelDead = peer.IsKernelDead && phase == MembershipPhase.Connected;
-            current.Add(new PeerReachability(peer.Node, peer.Paths.Icmp, peer.Paths.Gossip, isKernelDead));
+            current.Add(new PeerReachability(peer.Node, peer.Paths.Icmp, peer.Paths.Gossip, isKernelDead)
+            {
+                IsReportStale = peer.IsReportStale && peer.IsSpeakerReachable(now),
+            });
         }
 
         if (HasChanged())

@@ -78,6 +78,9 @@ public abstract record GossipMessage(NodeName Sender)
     /// <summary>A heartbeat that carries a hash of the sender's claim table.</summary>
     public sealed record Digest(NodeName Sender, ulong Value) : GossipMessage(Sender)
     {
+        internal const byte BroadcastFlag = 1;
+        internal const byte StaleReportFlag = 2;
+
         /// <summary>
         /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
         /// </summary>
@@ -86,15 +89,18 @@ public abstract record GossipMessage(NodeName Sender)
         /// <summary>Whether the digest went to all peers. It is sent only with <see cref="InterfacesHash"/>.</summary>
         public bool IsBroadcast { get; init; }
 
+        /// <summary>Whether the sender cannot write its SpeakerReport to the API server.</summary>
+        public bool IsReportStale { get; init; }
+
         internal override GossipKind Kind => GossipKind.Digest;
 
         internal override void WriteBody(ref GossipWriter writer)
         {
             writer.WriteUInt64(Value);
-            if (InterfacesHash == 0)
+            if (InterfacesHash == 0 && !IsReportStale)
                 return;
             writer.WriteUInt64(InterfacesHash);
-            writer.WriteByte(IsBroadcast ? (byte)1 : (byte)0);
+            writer.WriteByte((byte)((IsBroadcast ? BroadcastFlag : 0) | (IsReportStale ? StaleReportFlag : 0)));
         }
     }
 

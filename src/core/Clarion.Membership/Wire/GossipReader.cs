@@ -82,10 +82,13 @@ public ref struct GossipReader
         var value = reader.ReadUInt64();
         if (reader.Length < sizeof(ulong) + sizeof(byte))
             return new GossipMessage.Digest(sender, value);
+        var interfacesHash = reader.ReadUInt64();
+        var flags = reader.ReadByte();
         return new GossipMessage.Digest(sender, value)
         {
-            InterfacesHash = reader.ReadUInt64(),
-            IsBroadcast = reader.ReadByte() != 0,
+            InterfacesHash = interfacesHash,
+            IsBroadcast = (flags & GossipMessage.Digest.BroadcastFlag) != 0,
+            IsReportStale = (flags & GossipMessage.Digest.StaleReportFlag) != 0,
         };
     }
 
