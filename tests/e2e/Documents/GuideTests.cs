@@ -119,11 +119,12 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
 
     /// <summary>
     /// Runs a code block. <c>clarion</c> exits with 1 both on errors and when it finds a problem in the cluster. Exit
-    /// code 1 therefore counts as a failure only if the command wrote to standard error.
+    /// code 1 therefore counts as a failure only if the command wrote to standard error. The same applies to exit code
+    /// 4, which <c>clarion check</c> returns if the machine that runs the tests has no route to the IP.
     /// </summary>
     private Task<string> RunBlock(string block) => RunShell($$"""
         set -e
-        clarion() { command clarion "$@" 2>{{folder}}/error || { [ $? = 1 ] && ! grep . {{folder}}/error; }; }
+        clarion() { command clarion "$@" 2>{{folder}}/error || { [ $? = 1 -o $? = 4 ] && ! grep . {{folder}}/error; }; }
         {{block}}
         """);
 
