@@ -20,7 +20,7 @@ internal static class CoreAllowList
 
     private static readonly HashSet<string> AllowedTypes =
     [
-        "System.Text.Encodings.Web.JavaScriptEncoder", "System.Net.IPAddress",
+        "System.Text.Encodings.Web.JavaScriptEncoder", "System.Text.Unicode.Utf8", "System.Net.IPAddress",
         "System.Net.Sockets.AddressFamily", "System.Security.Cryptography.SHA256",
         "System.Diagnostics.DebuggerBrowsableAttribute", "System.Diagnostics.DebuggerBrowsableState",
         "System.Diagnostics.DebuggableAttribute", "System.Diagnostics.DebuggerDisplayAttribute",
