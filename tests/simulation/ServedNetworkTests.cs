@@ -127,18 +127,22 @@ public sealed class ServedNetworkTests
     }
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void Node_hands_over_when_its_node_interface_is_cut_and_another_served_network_works(int nodeCount)
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    [InlineData(12, false)]
+    public void Node_hands_over_when_its_node_interface_is_cut_and_another_served_network_works(
+        int nodeCount, bool hasGateway)
     {
         var cluster = new VirtualCluster(seed: 6, nodeCount, addressCount: 12)
         {
+            HasGateway = hasGateway,
             ServedInterfaces = [ServedNodeInterface, SecondInterface],
         };
         cluster.Start();
         var owner = cluster.GetOwner(cluster.Addresses[0]);
         cluster.SetConnected(owner, NodeInterface, false);
-        cluster.Run(0.6);
+        cluster.Run(hasGateway ? 0.6 : 4.5);
         Assert.All(cluster.Addresses, address => Assert.NotEqual(owner, cluster.GetOwner(address)));
 
         var startTime = cluster.Now;
@@ -146,14 +150,55 @@ public sealed class ServedNetworkTests
         cluster.SetConnected(owner, NodeInterface, true);
         cluster.Run(5);
         AssertNoOwnerChanged(cluster, startTime);
-        Assert.All(cluster.Nodes, node => Assert.Equal(MemberStatus.Present, node.Membership!.Members[owner.Name]));
+        var watchers = cluster.Nodes.Where(node => node == owner || owner.GetReachability(node).Node == node.Name);
+        Assert.All(watchers, node => Assert.Equal(MemberStatus.Present, node.Membership!.Members[owner.Name]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Node_stays_out_of_service_while_its_node_interface_has_no_carrier(bool hasGateway)
+    {
+        var cluster = new VirtualCluster(seed: 10, nodeCount: 3, addressCount: 12)
+        {
+            HasGateway = hasGateway,
+            ServedInterfaces = [ServedNodeInterface, SecondInterface],
+        };
+        cluster.Start();
+        var owner = cluster.GetOwner(cluster.Addresses[0]);
+        cluster.SetConnected(owner, NodeInterface, false);
+        owner.Handle(new MembershipInput.ServedInterfacesChanged(owner.Address, [SecondInterface]));
+        cluster.Run(10);
+        Assert.Empty(owner.Announced);
+        Assert.All(cluster.Nodes.Except([owner]), node =>
+            Assert.Equal(MemberStatus.Leaving, node.Membership!.Members[owner.Name]));
     }
 
     [Fact]
-    public void Every_address_has_one_owner_when_the_node_interfaces_of_all_nodes_are_cut()
+    public void Firewall_on_one_node_with_two_served_networks_and_no_gateway_moves_no_address()
+    {
+        var cluster = new VirtualCluster(seed: 11, nodeCount: 3, addressCount: 12)
+        {
+            HasGateway = false,
+            ServedInterfaces = [SecondInterface, ServedNodeInterface],
+        };
+        cluster.Start();
+        var startTime = cluster.Now;
+        var owner = cluster.GetOwner(cluster.Addresses[0]);
+        owner.DropsPings = true;
+        owner.DropsGossip = true;
+        cluster.Run(30);
+        AssertNoOwnerChanged(cluster, startTime);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Every_address_has_one_owner_when_the_node_interfaces_of_all_nodes_are_cut(bool hasGateway)
     {
         var cluster = new VirtualCluster(seed: 7, nodeCount: 3, addressCount: 12)
         {
+            HasGateway = hasGateway,
             ServedInterfaces = [ServedNodeInterface, SecondInterface],
         };
         cluster.Start();

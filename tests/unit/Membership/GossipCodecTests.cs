@@ -22,6 +22,7 @@ public sealed class GossipCodecTests
         new GossipMessage.InterfaceReport(Sender, 4, 5, 0, 1, []),
         new GossipMessage.Beacon(Sender, "eth1"),
         new GossipMessage.BeaconsMissing(Sender, "eth1"),
+        new GossipMessage.NodeIpUnreachable(Sender),
         new GossipMessage.Digest(Sender, 0x0102030405060708),
         new GossipMessage.Pull(new NodeName(new string('n', 253)), 1),
     ];

@@ -8,10 +8,20 @@ namespace Clarion.Membership.Paths;
 /// network would prevent the failover of the addresses that it can no longer serve.
 /// </summary>
 /// <remarks>
-/// Silent peers do not show which side is disconnected, so the interface's gateway must have fallen silent too.
+/// Silent peers do not show which side is disconnected. Either the interface's gateway must have fallen silent too, or
+/// a peer must confirm that the network still connects the other nodes.
 /// </remarks>
 internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
 {
+    /// <summary>
+    /// The silence that a peer's confirmation requires. Behind a firewall, a working interface receives frames only
+    /// once per second. The peer's contact with the other nodes can also be up to two seconds old.
+    /// </summary>
+    private static readonly TimeSpan SilenceBeforeConfirmation = TimeSpan.FromSeconds(3);
+
+    private readonly int roundsBeforeConfirmation =
+        Math.Max(timing.MaxMissedProbes, (int)(SilenceBeforeConfirmation / timing.PingInterval));
+
     /// <summary>The interfaces on which a gateway has ever replied. A node has only a few default routes.</summary>
     private readonly HashSet<string> gatewayInterfaces = new(StringComparer.Ordinal);
     private string? nodeInterface;
@@ -27,15 +37,23 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
 
         /// <summary>A peer is leaving too, so the whole network may have failed. A handover would not help.</summary>
         PeerIsLeaving,
+
+        /// <summary>A peer reaches the node IPs of other nodes, so the fault is at this node.</summary>
+        ConfirmedByPeer,
     }
 
-    public bool IsDisconnected =>
-        hasGateway && evidence == Evidence.PeerIsAlive && silentRounds >= timing.MaxMissedProbes;
+    public bool IsDisconnected => evidence switch
+    {
+        Evidence.ConfirmedByPeer => true,
+        Evidence.PeerIsAlive => hasGateway && silentRounds >= timing.MaxMissedProbes,
+        _ => false,
+    };
 
     public void SetInterfaces(ImmutableArray<ServedInterface> interfaces)
     {
+        // An interface that loses its carrier is no longer listed, but it remains the node interface.
         nodeInterface = interfaces.Where(served => served.HasNodeAddress).Select(served => served.Name)
-            .FirstOrDefault();
+            .FirstOrDefault() ?? nodeInterface;
         hasGateway = nodeInterface is not null && gatewayInterfaces.Contains(nodeInterface);
     }
 
@@ -59,6 +77,11 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     {
         if (interfaceName == nodeInterface)
             OnTraffic();
+        if (nodeInterface is null || evidence == Evidence.ConfirmedByPeer || interfaceName == nodeInterface)
+            return;
+
+        if (message is GossipMessage.NodeIpUnreachable && silentRounds >= roundsBeforeConfirmation)
+            evidence = Evidence.ConfirmedByPeer;
         else if (message is GossipMessage.Leaving)
             evidence = Evidence.PeerIsLeaving;
         else if (evidence == Evidence.None && silentRounds > 1)
@@ -66,5 +89,5 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     }
 
     /// <summary>Counts rounds rather than time, so that a stall of this speaker does not count as silence.</summary>
-    public void OnProbeRound() => silentRounds = Math.Min(silentRounds + 1, timing.MaxMissedProbes);
+    public void OnProbeRound() => silentRounds = Math.Min(silentRounds + 1, roundsBeforeConfirmation);
 }

@@ -9,6 +9,8 @@ namespace Clarion.Membership.Paths;
 /// </summary>
 internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming timing)
 {
+    private static readonly TimeSpan UnreachableReportInterval = TimeSpan.FromSeconds(1);
+
     private readonly ReachabilityTracker reachability = new(peers, timing);
     private readonly Beacons beacons = new(self, peers);
     private readonly NodeInterfaceMonitor nodeInterface = new(timing);
@@ -18,6 +20,7 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
     /// <summary>The interfaces that were last omitted, or null if the usable ones have changed since.</summary>
     private ImmutableHashSet<string>? omittedInterfaces;
     private bool wasNodeInterfaceCut;
+    private Instant nextUnreachableReportAt;
 
     /// <inheritdoc cref="MembershipState.HasGateway"/>
     public bool? HasGateway => reachability.HasGateway;
@@ -102,6 +105,7 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         reachability.OnProbeRound();
         nodeInterface.OnProbeRound();
         beacons.Send(now, outbox);
+        ReportUnreachableNodeIps(now, outbox);
     }
 
     /// <summary>Returns the state with the current observations, or the same instance if it has them already.</summary>
@@ -124,4 +128,37 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
             HasGateway = HasGateway,
         };
     }
+
+    /// <summary>
+    /// Notifies each peer that responds only in frames, provided that this node reaches the node IP of another peer.
+    /// The recipient cannot otherwise determine which side is disconnected.
+    /// </summary>
+    private void ReportUnreachableNodeIps(Instant now, Outbox<Transmission> outbox)
+    {
+        if (now < nextUnreachableReportAt)
+            return;
+        nextUnreachableReportAt = now + UnreachableReportInterval;
+        if (!IsAnyNodeIpReachable(now))
+            return;
+
+        foreach (var peer in peers.Active)
+        {
+            if (peer.IsWatched && peer.Paths.HasRecentFrame(now) && !IsNodeIpReachable(peer, now))
+                outbox.Add(Transmission.CreateMessage(peer.Endpoint, new GossipMessage.NodeIpUnreachable(self)));
+        }
+    }
+
+    private bool IsAnyNodeIpReachable(Instant now)
+    {
+        foreach (var peer in peers.Active)
+        {
+            if (IsNodeIpReachable(peer, now))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool IsNodeIpReachable(Peer peer, Instant now) =>
+        peer.HasRecentAck(timing, now) || !peer.Paths.IsDatagramOverdue(now);
 }

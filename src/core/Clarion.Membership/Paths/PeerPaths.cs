@@ -45,6 +45,9 @@ internal sealed class PeerPaths
     /// <summary>Returns whether no datagram has arrived for two digest intervals.</summary>
     public bool IsDatagramOverdue(Instant now) => !(now - lastDatagramAt < DatagramOverdueAfter);
 
+    /// <summary>Returns whether a frame other than a beacon has arrived within two digest intervals.</summary>
+    public bool HasRecentFrame(Instant now) => now - lastFrameAt < DatagramOverdueAfter;
+
     /// <summary>Records an authenticated UDP datagram from the peer.</summary>
     public void OnDatagram(Instant now)
     {

@@ -193,6 +193,19 @@ public abstract record GossipMessage(NodeName Sender)
 
         internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
     }
+
+    /// <summary>
+    /// Reports that the sender reaches other nodes at their node IPs, but reaches the recipient only in frames.
+    /// </summary>
+    public sealed record NodeIpUnreachable(NodeName Sender) : GossipMessage(Sender)
+    {
+        internal override GossipKind Kind => GossipKind.NodeIpUnreachable;
+
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            // The header contains all of the information.
+        }
+    }
 }
 
 /// <summary>The part of a node that is suspected or reported dead. The values are part of the wire format.</summary>
@@ -217,6 +230,7 @@ internal enum GossipKind : byte
     Leaving = 7,
     Beacon = 8,
     BeaconsMissing = 9,
+    NodeIpUnreachable = 10,
     InterfaceQuery = 16,
     InterfaceReport = 17,
 }

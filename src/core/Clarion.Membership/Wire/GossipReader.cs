@@ -70,6 +70,8 @@ public ref struct GossipReader
                 return new GossipMessage.Beacon(sender, ReadText());
             case GossipKind.BeaconsMissing:
                 return new GossipMessage.BeaconsMissing(sender, ReadText());
+            case GossipKind.NodeIpUnreachable:
+                return new GossipMessage.NodeIpUnreachable(sender);
             default:
                 // A truncated header is malformed, whatever its kind.
                 isUnknownKind = !reader.IsTruncated;
