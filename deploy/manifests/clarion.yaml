@@ -1875,6 +1875,9 @@ spec:
                     hasCarrier:
                       type: boolean
                       description: "Whether the interface is up and has a carrier."
+                    isOverlay:
+                      type: boolean
+                      description: "Whether the interface is a VXLAN or Geneve device, such as the overlay of a CNI plugin."
                     mac:
                       type: string
                       description: "The MAC address. It is absent if the interface is not an Ethernet interface."

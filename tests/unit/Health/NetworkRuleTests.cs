@@ -63,6 +63,38 @@ public sealed class NetworkRuleTests
     }
 
     [Fact]
+    public void Overlay_without_an_address_does_not_replace_the_interface_in_the_subnet()
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", Addressless with { IsOverlay = true });
+        AddInterface(cluster, "n1", OnDmz with { Name = "eth2", UnusableReason = "NotRunning" });
+
+        Assert.Equal("Down SubnetInterfaceDown", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+    }
+
+    [Fact]
+    public void IP_is_down_when_a_foreign_host_blocks_it_in_its_subnet_and_another_interface_still_replies()
+    {
+        var conflict = new Layer2Conflict { Interface = "eth0", Mac = "02:00:00:00:00:99" };
+        var cluster = AddInterface(Create(LanIp), "n1", OnDmz)
+            .Own("n1", new Layer2Address { Address = LanIp, Interfaces = ["eth1"], Conflicts = [conflict] });
+
+        Assert.Equal("Down AddressInUse", cluster.Summarize(LanIp));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Reverse_path_filter_of_an_overlay_or_trunk_does_not_degrade_a_routed_IP(bool isOverlay)
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", Addressless with { IsOverlay = isOverlay });
+        if (!isOverlay)
+            AddInterface(cluster, "n1", new() { Name = "eth1.5", Parent = "eth1", Addresses = ["10.5.0.2/24"] });
+        AddProblem(cluster, "n1", HostProblem.ReversePathWithoutAddress, "eth1");
+
+        Assert.Equal("Healthy NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+    }
+
+    [Fact]
     public void IP_is_down_when_no_node_can_use_a_listed_interface()
     {
         var cluster = AddInterface(Create(DmzIp, ListsEth1), "n1", OnDmz with { UnusableReason = "Down" });
@@ -113,22 +145,41 @@ public sealed class NetworkRuleTests
     [Theory]
     [InlineData("none", true)]
     [InlineData("trunk", true)]
+    [InlineData("overlay", true)]
     [InlineData("without address", false)]
     [InlineData("in subnet", false)]
     public void Move_leaves_the_subnet_unless_the_new_node_may_be_attached(string secondInterface, bool expected)
     {
         var cluster = AddInterface(Create(DmzIp), "n1", OnDmz);
-        if (secondInterface != "none")
+        if (secondInterface == "overlay")
+            AddInterface(cluster, "n2", Addressless with { IsOverlay = true });
+        else if (secondInterface != "none")
             AddInterface(cluster, "n2", secondInterface == "in subnet" ? OnDmz : Addressless);
         if (secondInterface == "trunk")
             AddInterface(cluster, "n2", new() { Name = "eth1.5", Parent = "eth1", Addresses = ["10.5.0.2/24"] });
 
+        Assert.Equal(expected ? "203.0.113.0/24" : null, FindLostSubnet(cluster, DmzIp));
+    }
+
+    [Theory]
+    [InlineData("203.0.113.11/24", "2001:db8::/64")]
+    [InlineData("192.0.2.50/24", null)]
+    public void IPv6_address_can_move_to_an_IPv4_only_interface_only_on_the_same_network(
+        string sourceAddress, string? expected)
+    {
+        var dualStack = Addressless with { Addresses = [sourceAddress, "2001:db8::1:1/64"] };
+
+        Assert.Equal(expected, FindLostSubnet(AddInterface(Create("2001:db8::1"), "n1", dualStack), "2001:db8::1"));
+    }
+
+    /// <summary>Returns the subnet that an IP would leave if it moved from n1 to n2.</summary>
+    private static string? FindLostSubnet(TestCluster cluster, string ip)
+    {
         var nodes = cluster.Evaluate().Nodes;
         var subnet = ReportedNetwork.FindLostSubnet(
-            cluster.CreateInput().Cluster, new ServiceName("default", "web"), IpAddress.ParseOrThrow(DmzIp),
+            cluster.CreateInput().Cluster, new ServiceName("default", "web"), IpAddress.ParseOrThrow(ip),
             nodes[new NodeName("n1")], nodes[new NodeName("n2")]);
-
-        Assert.Equal(expected ? "203.0.113.0/24" : null, subnet?.ToString());
+        return subnet?.ToString();
     }
 
     private static TestCluster Create(string ip, string advertisement = "{}") =>

@@ -48,6 +48,9 @@ public sealed record HostInterface
 
     /// <summary>The interface below this one, such as the parent of a VLAN. It is absent if there is none.</summary>
     public string? Parent { get; init; }
+
+    /// <summary>Whether the interface is a VXLAN or Geneve device, such as the overlay of a CNI plugin.</summary>
+    public bool IsOverlay { get; init; }
 }
 
 /// <summary>A node setting that interferes with layer 2 announcements.</summary>

@@ -10,7 +10,8 @@ internal sealed class Layer2Rules : HealthRules
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
     {
         // Routed clients still reach an IP that is also advertised over BGP.
-        var isAnnounced = !address.Layer2Nodes.IsEmpty || !address.BgpNodes.IsEmpty;
+        var isAnnounced = !address.BgpNodes.IsEmpty
+            || address.Owners.Any(owner => owner.Entry.Interfaces.Count > 0 && !IsBlockedOnSubnet(address, owner));
         var silenceImpact = isAnnounced ? Impact.Degraded : Impact.Down;
         foreach (var owner in address.Owners)
         {
@@ -28,6 +29,19 @@ internal sealed class Layer2Rules : HealthRules
     /// <summary>Returns whether several nodes reply for the IP on purpose, each to different clients.</summary>
     internal static bool IsSpread(AddressFacts address) => address.Services.Any(
         service => service.Resource.Metadata.Annotations?.GetValueOrDefault(Annotations.Spread) == "true");
+
+    /// <summary>
+    /// Returns whether a foreign host keeps a node from replying in the IP's subnet. The node still replies on its
+    /// other interfaces, such as the overlay of a CNI plugin, but no client sends requests there.
+    /// </summary>
+    internal static bool IsBlockedOnSubnet(AddressFacts address, Layer2Owner owner)
+    {
+        bool IsOnLink(string name) =>
+            owner.Node.Network.Interfaces.Any(item => item.Name == name && item.IsOnLink(address.Address));
+
+        return owner.Entry.Conflicts.Any(conflict => !conflict.IsNode && IsOnLink(conflict.Interface))
+            && !owner.Entry.Interfaces.Any(IsOnLink);
+    }
 
     private static HealthFinding DescribeConflict(AddressFacts address, Layer2Conflict conflict, Impact silenceImpact)
     {

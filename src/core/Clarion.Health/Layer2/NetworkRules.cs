@@ -26,6 +26,7 @@ internal sealed class NetworkRules : HealthRules
         return
             from owner in address.Owners
             where owner.Entry.Interfaces.Count > 0 && owner.Node.Network.IsKnown
+            where !Layer2Rules.IsBlockedOnSubnet(address, owner)
             from finding in CheckOwner(address, owner, cluster)
             select finding with { Node = owner.Node.Name };
     }
@@ -86,11 +87,12 @@ internal sealed class NetworkRules : HealthRules
 
         // No interface is in the subnet, so the traffic arrives on one without an address or comes from a router.
         var listed = GetListedInterfaces(address, owner.Node.Name, cluster);
-        var addressless = replying.FindAll(item => item.MayServeWithoutAddress(address.Address, listed));
+        var uplinks = replying.FindAll(item => item.MayFaceClients(address.Address, listed));
+        var addressless = uplinks.FindAll(item => item.MayServeWithoutAddress(address.Address, listed));
         return
         [
             DescribeMissingSubnet(address, owner.Node, listed, addressless.Count > 0, cluster),
-            .. CheckSettings(address.Address, owner.Node, addressless.Count > 0 ? addressless : replying),
+            .. CheckSettings(address.Address, owner.Node, addressless.Count > 0 ? addressless : uplinks),
         ];
     }
 

@@ -66,14 +66,21 @@ public sealed class ReportedNetwork
         var listed = L2Rule.GetInterfaces(rules, cluster.Nodes[target.Name].Labels);
         var selected = target.Network.Interfaces
             .Where(item => item.IsUsable && (listed.IsEmpty || listed.Contains(item.Name)));
-        if (selected.Any(item => item.IsOnLink(address) || item.MayServeWithoutAddress(address, listed)))
-            return null;
-        return source.Network.Interfaces
-            .Where(item => item.IsUsable)
+        var servedSubnets = source.Network.Interfaces
+            .Where(item => item.IsUsable && item.IsOnLink(address))
             .SelectMany(item => item.Subnets)
-            .Where(subnet => subnet.Contains(address))
-            .Cast<Prefix?>()
-            .FirstOrDefault();
+            .ToList();
+        if (servedSubnets.Count == 0 || selected.Any(MayServe))
+            return null;
+        return servedSubnets.First(subnet => subnet.Contains(address));
+
+        bool MayServe(ReportedInterface item)
+        {
+            // The subnets of the other IP family show whether the interface is on the same network as the source.
+            var isOnOtherNetwork = !item.Families.IsEmpty && !item.Subnets.Any(servedSubnets.Contains);
+            return item.IsOnLink(address)
+                || (item.MayServeWithoutAddress(address, listed) && (!isOnOtherNetwork || listed.Contains(item.Name)));
+        }
     }
 
     private static ReportedInterface Parse(HostInterface item, bool isParent)
@@ -85,6 +92,7 @@ public sealed class ReportedNetwork
         {
             Families = [.. addresses.Select(address => address.Network.Family).Distinct()],
             IsParent = isParent,
+            IsOverlay = item.IsOverlay,
         };
     }
 
@@ -109,6 +117,9 @@ internal sealed record ReportedInterface(string Name, string? UnusableReason, Im
     /// <summary>Whether VLANs or macvlans are stacked on the interface.</summary>
     public bool IsParent { get; init; }
 
+    /// <summary>Whether the interface is a VXLAN or Geneve device.</summary>
+    public bool IsOverlay { get; init; }
+
     public bool IsUsable => UnusableReason is null;
 
     /// <summary>Whether the interface would be usable if it were up and had a carrier.</summary>
@@ -117,9 +128,16 @@ internal sealed record ReportedInterface(string Name, string? UnusableReason, Im
     public bool IsOnLink(IpAddress address) => Subnets.Any(subnet => subnet.Contains(address));
 
     /// <summary>
-    /// Returns whether the interface has no address in the IP's family, so that it could be on the IP's network. A VLAN
-    /// trunk normally has no address either, so it counts only if an L2Advertisement lists it.
+    /// Returns whether clients may reach an IP through the interface. The overlay of a CNI plugin and a VLAN trunk
+    /// without an address are usable but face no clients, so they count only if an L2Advertisement lists them.
     /// </summary>
+    public bool MayFaceClients(IpAddress address, ImmutableArray<string> listedInterfaces)
+    {
+        var isTrunk = IsParent && !Families.Contains(address.Family);
+        return listedInterfaces.Contains(Name) || (!IsOverlay && !isTrunk);
+    }
+
+    /// <summary>Returns whether the interface has no address in the IP's family but may be on its network.</summary>
     public bool MayServeWithoutAddress(IpAddress address, ImmutableArray<string> listedInterfaces) =>
-        !Families.Contains(address.Family) && (!IsParent || listedInterfaces.Contains(Name));
+        !Families.Contains(address.Family) && MayFaceClients(address, listedInterfaces);
 }
