@@ -55,6 +55,22 @@ public abstract class HealthTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Controller_records_announceFailed_when_no_listed_interface_is_usable()
+    {
+        await using var cluster = await StartClusterAsync(isLayer2: false);
+        await cluster.CreateL2AdvertisementAsync("all", """{"interfaces":["eth9"]}""");
+        cluster.StartSpeaker("a");
+        await using var controller = await StartControllerAsync(cluster);
+
+        var down = await WaitForConditionAsync(cluster, "InterfaceUnusable");
+
+        await Eventually.WaitUntilAsync(
+            "the controller records the Event", WaitTimeout, token => ListEventsAsync(cluster, token),
+            events => events.Any(item => item.Reason == "announceFailed" && item.Message == down.Announced!.Message),
+            Cancellation);
+    }
+
+    [Fact]
     public async Task IP_is_down_when_no_BGP_session_can_be_established()
     {
         await using var cluster = await StartClusterAsync(isLayer2: false);

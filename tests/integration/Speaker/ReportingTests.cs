@@ -118,6 +118,7 @@ public abstract class ReportingTests(ServerFixture api)
     [Fact]
     public async Task AnnounceFailed_Event_is_recorded_when_none_of_the_requested_interfaces_exists()
     {
+        // A speaker on a simulated network publishes no interfaces, so placement cannot exclude its node.
         await using var cluster = await StartAsync("""{"interfaces":["eth8","eth9"]}""");
         await cluster.CreateServiceAsync("web", "10.7.0.1");
         cluster.StartSpeaker("a", "eth0");

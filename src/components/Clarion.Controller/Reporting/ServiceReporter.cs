@@ -4,6 +4,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Controller.Conditions;
 using Clarion.Controller.StatusUpdates;
+using Clarion.Health.Layer2;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Events;
@@ -56,8 +57,13 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
     {
         if (current.Announced is { } announced)
         {
-            if (previous.Announced?.Reason != announced.Reason)
-                RecordEvent(service, EventSeverity.Warning, "notAnnounced", announced.Message!);
+            if (previous.Announced?.Reason == announced.Reason)
+                return;
+            RecordEvent(service, EventSeverity.Warning, "notAnnounced", announced.Message!);
+
+            // Existing alerts match on MetalLB's Event. No speaker records it if no node has a listed interface.
+            if (announced.Reason == nameof(Layer2HealthReason.InterfaceUnusable))
+                RecordEvent(service, EventSeverity.Warning, SpeakerEventReasons.AnnounceFailed, announced.Message!);
         }
         else if (current.Healthy is { Status: "False" } healthy)
         {
