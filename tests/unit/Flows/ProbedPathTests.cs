@@ -12,6 +12,7 @@ public sealed class ProbedPathTests
     private ProbePlan plan = new(Local, Local, new HashSet<IpAddress> { Local, Carrier }, [], []);
     private ProbedPath path = CreatePath(PathState.Pending);
     private ushort podMtu = 1500;
+    private bool isControlProbeFastest;
     private long nonce;
     private Instant now = Instant.Zero;
 
@@ -77,6 +78,32 @@ public sealed class ProbedPathTests
     }
 
     [Fact]
+    public void Control_probe_that_overtakes_the_others_changes_neither_the_status_nor_the_interval()
+    {
+        isControlProbeFastest = true;
+        podMtu = 1450;
+
+        RunRounds(2 * ProbedPath.ConfirmationRounds);
+
+        Assert.Equal(PathState.Verified, path.Status.State);
+        Assert.Equal(ProbedPath.GetInterval(plan.Peers.Count), path.NextRound - now);
+    }
+
+    [Fact]
+    public void Loss_of_different_probes_in_consecutive_rounds_does_not_fail_a_path()
+    {
+        path = CreatePath(PathState.Verified);
+
+        for (var i = 0; i < ProbedPath.ConfirmationRounds; i++)
+        {
+            RunRounds(1, probe => probe.Message.Kind == ProbeKind.Datagram);
+            RunRounds(1, probe => probe.Message.Kind is ProbeKind.Small or ProbeKind.Segment);
+        }
+
+        Assert.Equal(PathState.Verified, path.Status.State);
+    }
+
+    [Fact]
     public void Acks_with_another_nonce_are_ignored()
     {
         var outbox = new Outbox<OutgoingProbe>();
@@ -133,7 +160,9 @@ public sealed class ProbedPathTests
             var outbox = new Outbox<OutgoingProbe>();
             now = path.NextRound;
             path.BeginRound(plan, ++nonce, now, outbox);
-            foreach (var probe in outbox.Items.ToArray().Where(probe => isLost?.Invoke(probe) != true))
+            var delivered = outbox.Items.ToArray().Where(probe => isLost?.Invoke(probe) != true)
+                .OrderByDescending(probe => isControlProbeFastest && probe.Message.Kind == ProbeKind.Control);
+            foreach (var probe in delivered)
                 path.OnAck(probe.Message.CreateAck(podMtu), ushort.MaxValue, now);
         }
     }

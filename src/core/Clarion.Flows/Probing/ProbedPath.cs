@@ -11,8 +11,8 @@ namespace Clarion.Flows.Probing;
 public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
 {
     /// <summary>
-    /// The number of consecutive rounds that it takes to declare a path failed or recovered. Occasional packet loss
-    /// therefore changes nothing.
+    /// The number of consecutive rounds with the same result that it takes to declare a path failed or recovered.
+    /// Occasional packet loss therefore changes nothing.
     /// </summary>
     public const int ConfirmationRounds = 4;
 
@@ -34,6 +34,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
     private Round? round;
     private int roundCount;
     private int contradictingRounds;
+    private PathState lastObservedState;
     private Instant? silentSince;
 
     /// <summary>The consecutive rounds without an ack for the <see cref="ProbeKind.Fragmentable"/> probe.</summary>
@@ -64,19 +65,21 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
         var isStarting = Status.State == PathState.Pending && roundCount < InitialRounds;
         roundCount = Math.Min(roundCount + 1, InitialRounds);
         NextRound = now + (isStarting ? InitialInterval : interval);
-        round = new Round(Target, nonce, now, now + (interval / 2));
+        round = new Round(Target, nonce, now, now + (interval / 2), NextRound);
 
         var message = new ProbeMessage(ProbeKind.Small, nonce, plan.Address, Target.Address);
         outbox.Add(new OutgoingProbe(message));
+        // The round does not wait for this probe, because some kernels never deliver it. It must therefore precede the
+        // segment probe, which belongs to the same flow. The control probe does not, and can overtake both.
+        if (Target.Address.Family == IpFamily.IPv4)
+            outbox.Add(new OutgoingProbe(message with { Kind = ProbeKind.Fragmentable }));
+        else
+            round.Acked.Add(ProbeKind.Fragmentable);
         outbox.Add(new OutgoingProbe(message with { Kind = ProbeKind.Segment }, Target.SegmentBytes));
         if (Target.DatagramBytes > Target.SegmentBytes)
             outbox.Add(new OutgoingProbe(message with { Kind = ProbeKind.Datagram }, Target.DatagramBytes));
         else
             round.Acked.Add(ProbeKind.Datagram);
-        if (Target.Address.Family == IpFamily.IPv4)
-            outbox.Add(new OutgoingProbe(message with { Kind = ProbeKind.Fragmentable }));
-        else
-            round.Acked.Add(ProbeKind.Fragmentable);
         outbox.Add(new OutgoingProbe(message with { Kind = ProbeKind.Control }));
     }
 
@@ -97,8 +100,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
         if (loss is null)
             EndRound(now);
         var needsConfirmation = loss is { } observed ? observed.State != Status.State : contradictingRounds > 0;
-        if (needsConfirmation && current.EarlyEnd < NextRound)
-            NextRound = current.EarlyEnd;
+        NextRound = needsConfirmation && current.EarlyEnd < current.RegularEnd ? current.EarlyEnd : current.RegularEnd;
     }
 
     private static PathStatus? FindLoss(Round completed)
@@ -131,6 +133,11 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
 
         silentSince = null;
         var observed = FindLoss(completed) ?? CheckFragmentation(completed);
+        // Random loss hits different probes in each round, whereas a faulty path always loses the same ones.
+        if (observed.State != lastObservedState)
+            contradictingRounds = 0;
+        lastObservedState = observed.State;
+
         var involvesLoss = IsLoss(observed.State) || IsLoss(Status.State);
         if (observed.State != Status.State && involvesLoss && ++contradictingRounds < ConfirmationRounds)
             return;
@@ -166,7 +173,8 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
     }
 
     /// <param name="EarlyEnd">The start of the next round if this round contradicts the path's status.</param>
-    private sealed record Round(ProbeTarget Target, long Nonce, Instant StartedAt, Instant EarlyEnd)
+    /// <param name="RegularEnd">The start of the next round in all other cases.</param>
+    private sealed record Round(ProbeTarget Target, long Nonce, Instant StartedAt, Instant EarlyEnd, Instant RegularEnd)
     {
         public HashSet<ProbeKind> Acked { get; } = [];
 
