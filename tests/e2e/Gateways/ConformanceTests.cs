@@ -12,8 +12,11 @@ namespace Clarion.Tests.E2E.Gateways;
 [Trait("needs", "gateway-api-experimental")]
 public sealed partial class ConformanceTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
-    /// <summary>An address that is in the pool and not allocated to any Service.</summary>
-    private const string UsableAddress = "10.89.0.249";
+    /// <summary>
+    /// An address that is assigned only on request. The suite's other Gateways reach every address of the shared pool,
+    /// because the IPs of deleted Gateways are held.
+    /// </summary>
+    private const string UsableAddress = "10.89.0.199";
 
     private const string UnusableAddress = "192.0.2.1";
 
@@ -38,6 +41,13 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
+        await Apply(
+            $$"""
+            apiVersion: metallb.io/v1beta1
+            kind: IPAddressPool
+            metadata: {name: static, namespace: metallb-system}
+            spec: {addresses: [{{UsableAddress}}/32], autoAssign: false}
+            """);
         await RunShell($"mkdir {folder}/root && cp '{ToolsFolder}/echo-basic' {folder}/root");
         foreach (var version in new[] { "v0.1.0", "v0.2.0" })
         {

@@ -47,6 +47,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
         await RunShell("kubectl delete --ignore-not-found namespace/company-a namespace/company-b; "
             + GatewayRemoval.Commands
             + $"kubectl delete --ignore-not-found -f '{CrdsPath}'");
+        ExpectHeldAddresses();
         Directory.Delete(certificateFolder, recursive: true);
         await base.CleanUpAsync();
     }
