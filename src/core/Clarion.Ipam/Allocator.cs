@@ -206,7 +206,7 @@ public sealed class Allocator
 
     /// <summary>
     /// Serves the waiting Services and withdraws conflicting addresses. The loop ends because each withdrawal counts
-    /// toward <see cref="MaxConflicts"/>.
+    /// toward <see cref="MaxConflicts"/> or removes a gateway address, which is never assigned again.
     /// </summary>
     private void Complete()
     {
@@ -249,8 +249,6 @@ public sealed class Allocator
         {
             service.IsCreatedAfterPools = pools.All.Count > 0 && request.AssignedAddresses.IsEmpty;
             AdoptService(service);
-            if (service.Addresses.Count > 0)
-                withdrawer.WithdrawGatewayAddresses(service);
         }
         else
         {
@@ -316,7 +314,6 @@ public sealed class Allocator
         isSynced = true;
         foreach (var service in services.Values.Order())
             AdoptService(service);
-        withdrawer.WithdrawExcludedAddresses();
         ReconcileInOrder(services.Values);
     }
 

@@ -51,6 +51,15 @@ public sealed class AddressRuleTests
         Assert.Equal(expected, Find("AddressReservedInSubnet")?.Impact);
     }
 
+    [Theory]
+    [InlineData("192.0.2.1", Impact.Notice)]
+    [InlineData("192.0.2.100", null)]
+    public void Assigned_IP_that_a_node_uses_as_a_gateway_is_reported(string ip, Impact? expected)
+    {
+        cluster.AddService("web", ip, "n1");
+        Assert.Equal(expected, Find("AddressIsGateway")?.Impact);
+    }
+
     [Fact]
     public void Manager_of_the_ingress_field_is_read_from_the_managed_fields_and_never_written()
     {

@@ -163,8 +163,8 @@ internal sealed class AllocationOracle(Cluster cluster)
         cluster.UnmanagedServices.Values.Any(addresses => addresses.Contains(address))
         || cluster.Requests.Values.Any(request => request.ExternalAddresses.Contains(address));
 
-    private bool IsSubnetAddress(IpAddress address) =>
-        cluster.Reports.Values.SelectMany(node => node.SubnetAddresses).Any(host => host.Address == address);
+    private bool IsSubnetAddress(IpAddress address) => cluster.Reports.Values
+        .SelectMany(node => node.SubnetAddresses.Concat(node.Gateways)).Any(host => host.Address == address);
 
     private bool HasNoConflict(IpAddress address, ServiceRequest request) => cluster.Requests.Values
         .Where(otherRequest =>
@@ -191,8 +191,7 @@ internal sealed class AllocationOracle(Cluster cluster)
         cluster.Configuration.FindPool(address, request.RecordedPool) is { IsFrozen: true };
 
     private bool IsHostAddress(IpAddress address) =>
-        cluster.Configuration.HostAddresses.Concat(cluster.Reports.Values.SelectMany(node => node.Gateways))
-            .Any(host => host.Address == address);
+        cluster.Configuration.HostAddresses.Any(host => host.Address == address);
 
     private static bool IsAvoided(AddressPool pool, IpAddress address) =>
         pool.AvoidBuggyIps && address.Family == IpFamily.IPv4 && (address.Value & 255) is var lastOctet

@@ -47,11 +47,37 @@ public sealed class NetworkAddressTests
     }
 
     [Fact]
-    public void Gateway_address_is_withdrawn_even_if_it_was_adopted()
+    public void Adopted_gateway_address_is_withdrawn_when_another_host_replies_for_it()
     {
-        cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
-        Assert.Equal("10.0.0.1", cluster.Put("a", request => request with { AssignedAddresses = [First] }));
+        var network = new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") };
+        cluster.Report("n1", network);
+        Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { AssignedAddresses = [First] }));
+
+        cluster.Report("n1", network with { Conflicts = [First] });
+        cluster.Advance(Allocator.ConflictConfirmationTime);
+        Assert.Equal("10.0.0.1", cluster["a"]);
         Assert.Equal(LossReason.AddressOfNetwork, cluster.Outcomes["a"].LastLoss?.Reason);
+    }
+
+    [Fact]
+    public void Route_through_an_announced_address_does_not_take_it_away_even_after_a_restart()
+    {
+        cluster.Put("vpn");
+        cluster.Report("n1", new NodeNetwork { Announced = [new IpRange(First, First)] });
+        cluster.Report("n2", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        Assert.Equal("10.0.0.0", cluster["vpn"]);
+
+        cluster.Restart(new Random(1));
+        cluster.Advance(TimeSpan.FromHours(1));
+        Assert.Equal("10.0.0.0", cluster["vpn"]);
+    }
+
+    [Fact]
+    public void Gateway_address_that_was_requested_before_the_first_report_is_withdrawn()
+    {
+        cluster.Put("a", request => request with { RequestedAddresses = [First] });
+        cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        Assert.Equal("AddressOfNetwork", cluster["a"]);
     }
 
     [Fact]

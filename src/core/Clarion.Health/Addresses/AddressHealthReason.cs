@@ -6,6 +6,7 @@ public enum AddressHealthReason
     FamilyMissing,
     OtherStatusWriter,
     AddressReservedInSubnet,
+    AddressIsGateway,
 }
 
 /// <summary>The messages for <see cref="AddressHealthReason"/>.</summary>
@@ -33,6 +34,10 @@ public static class AddressHealthReasons
             "The Service's IP is the network, broadcast or subnet-router anycast address of a node's subnet, so some "
             + "clients cannot reach it.",
             "Request another IP with the metallb.io/loadBalancerIPs annotation."),
+        AddressHealthReason.AddressIsGateway => (
+            "A node has a route whose gateway is the Service's IP.",
+            "If a router has this IP, request another IP with the metallb.io/loadBalancerIPs annotation. Otherwise, "
+            + "remove the route, because the Service cannot regain the IP while the route exists."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -8,10 +8,21 @@ namespace Clarion.Health.Addresses;
 internal sealed class AddressRules : HealthRules
 {
     /// <summary>
-    /// Reports the assigned IPs that a node's subnet reserves. The allocator does not withdraw them, because routed
-    /// clients may be using them.
+    /// Reports the assigned IPs that a node's subnet reserves or that a node uses as a gateway. The allocator does not
+    /// withdraw them, because clients may be using them.
     /// </summary>
-    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
+    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
+        CheckSubnets(cluster).Concat(CheckGateways(cluster));
+
+    public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
+    {
+        if (CheckMissingFamily(service, cluster) is { } finding)
+            yield return finding;
+        if (CheckOtherWriter(service) is { } writerFinding)
+            yield return writerFinding;
+    }
+
+    private static IEnumerable<HealthFinding> CheckSubnets(ObservedCluster cluster)
     {
         var reserved = cluster.Reporting.SelectMany(entry => SubnetAddresses.Read(entry.Report.Host))
             .Select(address => address.Subnet).Distinct().SelectMany(SubnetAddresses.GetReserved)
@@ -29,12 +40,24 @@ internal sealed class AddressRules : HealthRules
             };
     }
 
-    public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
+    private static IEnumerable<HealthFinding> CheckGateways(ObservedCluster cluster)
     {
-        if (CheckMissingFamily(service, cluster) is { } finding)
-            yield return finding;
-        if (CheckOtherWriter(service) is { } writerFinding)
-            yield return writerFinding;
+        var nodesByGateway = cluster.Reporting
+            .SelectMany(
+                entry => IpAddress.ParseDistinct(entry.Report.Host.Gateways),
+                (entry, gateway) => (Gateway: gateway, Node: entry.Report.Metadata.Name))
+            .ToLookup(route => route.Gateway, route => route.Node);
+        return
+            from service in cluster.Services
+            from address in service.Request.AssignedAddresses
+            from node in nodesByGateway[address].Take(1)
+            select AddressHealthReason.AddressIsGateway.ToFinding(Impact.Notice, CauseRank.Allocation,
+                $"Load balancer IP {address} is the gateway of a route on node \"{node}\"") with
+            {
+                Service = service.Name,
+                Subject = $"Service/{service.Name}",
+                Affects = facts => facts.Address == address,
+            };
     }
 
     /// <summary>

@@ -25,6 +25,12 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
     /// </summary>
     public HashSet<IpAddress> ProvisionalAddresses { get; } = [];
 
+    /// <summary>
+    /// Gets the addresses that this allocator assigned and that no node has announced since. Unlike
+    /// <see cref="ProvisionalAddresses"/>, this set includes requested and recorded addresses.
+    /// </summary>
+    public HashSet<IpAddress> UnannouncedAddresses { get; } = [];
+
     /// <summary>Dequeues the next address to offer to waiting Services.</summary>
     public bool TryDequeueChangedAddress(out IpAddress address) => changedAddresses.TryDequeue(out address);
 
@@ -72,6 +78,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             else if (addresses.FindConflictingHolder(address, service) is null)
             {
                 ProvisionalAddresses.Remove(address);
+                UnannouncedAddresses.Remove(address);
                 AddAddress(service, address);
             }
             else
@@ -155,6 +162,8 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
                 ProvisionalAddresses.Remove(address);
             else if (!addresses.IsUsed(address))
                 ProvisionalAddresses.Add(address);
+            if (addresses.GetHolders(address).Count == 0)
+                UnannouncedAddresses.Add(address);
             AddAddress(service, address);
         }
 
@@ -170,7 +179,11 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
         service.Addresses = service.Addresses.Without(address);
         changedAddresses.Enqueue(address);
         if (addresses.GetHolders(address).Count == 0)
+        {
             ProvisionalAddresses.Remove(address);
+            UnannouncedAddresses.Remove(address);
+        }
+
         if (reason == LossReason.UsedByAnotherHost)
         {
             service.Conflicts = service.Conflicts.Add(address);

@@ -6,34 +6,31 @@ namespace Clarion.Ipam.Network;
 
 /// <summary>
 /// Withdraws assigned addresses that the speakers' reports show to be unusable. ARP and NDP can be forged, so a
-/// conflict withdraws only a provisional address (<see cref="Assignments.ProvisionalAddresses"/>).
+/// conflict alone withdraws only a provisional address (<see cref="Assignments.ProvisionalAddresses"/>). A route can
+/// point at a load balancer IP, so a route alone withdraws only an address that was never announced.
 /// </summary>
 internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable addresses, Assignments assignments)
 {
     /// <summary>
-    /// Withdraws gateway addresses, and provisional addresses that were chosen before a report excluded them. Returns
-    /// the affected Services, which must be reconciled.
+    /// Withdraws the addresses that were assigned before a report excluded them: provisional addresses, and gateway
+    /// addresses that were never announced. Returns the affected Services, which must be reconciled.
     /// </summary>
-    public List<ServiceState> WithdrawExcludedAddresses() => Withdraw(
-        network.ExcludedAddresses.Select(host => host.Address).Where(IsProvisional).Union(network.Gateways),
-        LossReason.AddressOfNetwork);
-
-    /// <summary>Withdraws any gateway address from a Service that has just been adopted.</summary>
-    public void WithdrawGatewayAddresses(ServiceState service)
+    public List<ServiceState> WithdrawExcludedAddresses()
     {
-        foreach (var gateway in network.Gateways)
-        {
-            if (service.Addresses.Contains(gateway))
-                assignments.ReleaseAddress(service, gateway, LossReason.AddressOfNetwork);
-        }
+        var provisional = network.ExcludedAddresses.Select(host => host.Address).Where(IsProvisional);
+        var gateways = network.Gateways.Where(assignments.UnannouncedAddresses.Contains);
+        return Withdraw(provisional.Union(gateways), LossReason.AddressOfNetwork);
     }
 
     /// <summary>
-    /// Withdraws the provisional addresses that another host uses. Returns the affected Services, which must be
-    /// reconciled.
+    /// Withdraws the gateway addresses and provisional addresses that another host uses. Returns the affected Services,
+    /// which must be reconciled.
     /// </summary>
     public List<ServiceState> WithdrawConflictingAddresses() =>
-        Withdraw(network.ConfirmedConflicts.Where(IsProvisional), LossReason.UsedByAnotherHost);
+    [
+        .. Withdraw(network.ConfirmedConflicts.Where(network.Gateways.Contains), LossReason.AddressOfNetwork),
+        .. Withdraw(network.ConfirmedConflicts.Where(IsProvisional), LossReason.UsedByAnotherHost),
+    ];
 
     /// <summary>Records that a node has announced these addresses, so they are no longer provisional.</summary>
     public void OnAnnounced(ImmutableArray<IpRange> ranges)
@@ -41,9 +38,15 @@ internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable add
         foreach (var range in ranges)
         {
             if (range.First == range.Last)
+            {
                 assignments.ProvisionalAddresses.Remove(range.First);
+                assignments.UnannouncedAddresses.Remove(range.First);
+            }
             else
+            {
                 assignments.ProvisionalAddresses.RemoveWhere(range.Contains);
+                assignments.UnannouncedAddresses.RemoveWhere(range.Contains);
+            }
         }
     }
 

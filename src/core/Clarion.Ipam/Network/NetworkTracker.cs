@@ -16,7 +16,8 @@ internal sealed class NetworkTracker(EventClock clock)
     /// <summary>Gets the /32 and /128 addresses of all nodes.</summary>
     public ImmutableArray<IpAddress> SingleAddresses { get; private set; } = [];
 
-    public IEnumerable<IpAddress> Gateways => nodes.Values.SelectMany(node => node.Gateways, (_, host) => host.Address);
+    /// <summary>Gets the gateways of the routes of all nodes.</summary>
+    public IReadOnlySet<IpAddress> Gateways { get; private set; } = ImmutableHashSet<IpAddress>.Empty;
 
     public bool HasConflicts => confirmationTimes.Count > 0;
 
@@ -54,6 +55,7 @@ internal sealed class NetworkTracker(EventClock clock)
         var hosts = nodes.Values.SelectMany(facts => facts.SubnetAddresses)
             .Concat(nodes.Values.SelectMany(facts => facts.Gateways));
         ExcludedAddresses = [.. hosts.DistinctBy(host => host.Address).OrderBy(host => host.Address)];
+        Gateways = nodes.Values.SelectMany(facts => facts.Gateways, (_, host) => host.Address).ToHashSet();
         SingleAddresses = [.. nodes.Values.SelectMany(facts => facts.SingleAddresses).Distinct()];
         return true;
     }

@@ -9,8 +9,8 @@ public sealed record NodeNetwork
     public static readonly NodeNetwork Unknown = new();
 
     /// <summary>
-    /// Gets the gateways of the node's routes. A Service that has such an address loses it, because kube-proxy would
-    /// capture the nodes' own traffic to the gateway.
+    /// Gets the gateways of the node's routes. They are never assigned, because kube-proxy would capture the nodes'
+    /// own traffic to the gateway. A Service keeps one that clients may already be using, unless another host has it.
     /// </summary>
     public ImmutableArray<HostAddress> Gateways { get; init; } = [];
 
