@@ -82,6 +82,10 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [get, list, watch, create, update, delete]
+  # Copy the address record of a Gateway's Service to the Gateway, so that a restored Gateway regains its IPs.
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [gateways]
+    verbs: [patch]
   # For owner references to Gateways: blockOwnerDeletion would require permission to update the owner's finalizers.
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gateways/finalizers]

@@ -3,6 +3,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Exposure;
 
 namespace Clarion.Tests.Unit.Routing;
@@ -18,6 +19,23 @@ public sealed class ExposureTests
     private Gateway Gateway => cluster.Gateways[0];
 
     private IEnumerable<ExposedPort> Ports => ExposedPort.FromListeners(Gateway.Spec.Listeners);
+
+    [Fact]
+    public void Address_record_is_saved_on_the_Gateway_once_and_restored_only_to_a_new_Service()
+    {
+        const string Record = "service=default/front ips=192.0.2.7 pool=lan";
+        var annotations = new Dictionary<string, string> { [Annotations.AddressRecord] = Record };
+        var saved = Gateway with { Metadata = Gateway.Metadata with { Annotations = annotations } };
+        var desired = GatewayService.Build(saved, Ports);
+        var created = GatewayService.RestoreAddressRecord(saved, desired);
+        var unrelated = created with { Metadata = created.Metadata with { OwnerReferences = null } };
+
+        Assert.Null(desired.Metadata.Annotations);
+        Assert.Equal(Record, GatewayService.FindUnsavedAddressRecord(Gateway, created));
+        Assert.Null(GatewayService.FindUnsavedAddressRecord(saved, created));
+        Assert.Null(GatewayService.FindUnsavedAddressRecord(saved, desired));
+        Assert.Null(GatewayService.FindUnsavedAddressRecord(Gateway, unrelated));
+    }
 
     [Fact]
     public void Gateway_gets_a_LoadBalancer_Service_and_EndpointSlices_for_the_proxies()

@@ -38,6 +38,8 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
         if (upToDateInputs.TryGetValue(gateway, out var lastInputs) && lastInputs.SequenceEqual(inputs))
             return [];
         List<ApiWrite> writes = [.. GetServiceWrites(gateway, GatewayService.Build(gateway, ports))];
+        if (service is not null && GatewayService.FindUnsavedAddressRecord(gateway, service) is { } record)
+            writes.Add(CreateRecordWrite(gateway, record));
         // Never add slices to a Service that the Gateway does not own: they would send its traffic to the proxies.
         if (service is not null && GatewayService.IsOwnedBy(gateway, service.Metadata))
         {
@@ -52,6 +54,13 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
         if (writes.Count == 0)
             upToDateInputs.AddOrUpdate(gateway, inputs);
         return writes;
+    }
+
+    /// <summary>Creates the write that copies the address record of a Gateway's Service to the Gateway.</summary>
+    private ApiWrite CreateRecordWrite(Api.Gateways.Gateway gateway, string record)
+    {
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { [Annotations.AddressRecord] = record } };
+        return ApiWrite.Patch(client, Kinds.Gateway, gateway, Patch.Merge(new JsonObject { ["metadata"] = metadata }));
     }
 
     /// <summary>Returns the existing EndpointSlices that were created for a Gateway.</summary>
@@ -89,7 +98,7 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
     {
         if (!informers.Services.Store.TryGet(desired.Metadata.Key, out var existing))
         {
-            yield return ApiWrite.Create(client, Kinds.Service, desired);
+            yield return ApiWrite.Create(client, Kinds.Service, GatewayService.RestoreAddressRecord(gateway, desired));
         }
         else if (GatewayService.IsOwnedBy(gateway, existing.Metadata) && MustBeRecreated(existing.Spec, desired.Spec))
         {

@@ -156,6 +156,7 @@ public static class Annotations
     /// Records the load balancer IPs that the Service had last, so that it regains them after a restore from a backup
     /// or a reinstallation. The controller writes this annotation. Do not set it, and do not commit it to Git. It is
     /// ignored on a Service with another namespace or name, and it never changes the IPs in the Service's status.
+    /// The gateway controller keeps a copy on each Gateway, and uses it when it creates the Gateway's Service.
     /// </summary>
     /// <value>
     /// <c>service=NAMESPACE/NAME ips=IP[,IP] pool=NAME</c>. The optional field <c>conflicts</c> lists the IPs that were

@@ -66,6 +66,32 @@ public static class GatewayService
     public static IEnumerable<string> GetCopiedAnnotationKeys(Service service) =>
         service.Metadata.Annotations?.GetValueOrDefault(Annotations.GatewayAnnotations)?.Split(',')[..^1] ?? [];
 
+    /// <summary>
+    /// Returns the address record of the Gateway's Service if the Gateway does not have a copy of it yet, otherwise
+    /// null. The copy lets a Gateway regain its IPs when it is restored from a backup without its Service.
+    /// </summary>
+    public static string? FindUnsavedAddressRecord(Gateway gateway, Service service)
+    {
+        var record = GetAddressRecord(service.Metadata);
+        return IsOwnedBy(gateway, service.Metadata) && record != GetAddressRecord(gateway.Metadata) ? record : null;
+    }
+
+    /// <summary>
+    /// Adds the Gateway's copy of the address record to a Service that is about to be created. Do not use the result to
+    /// update a Service, because the controller owns the record from then on.
+    /// </summary>
+    public static Service RestoreAddressRecord(Gateway gateway, Service service)
+    {
+        if (GetAddressRecord(gateway.Metadata) is not { } record)
+            return service;
+        var annotations = service.Metadata.Annotations?.ToDictionary(StringComparer.Ordinal) ?? [];
+        annotations[Annotations.AddressRecord] = record;
+        return service with { Metadata = service.Metadata with { Annotations = annotations } };
+    }
+
+    private static string? GetAddressRecord(ObjectMeta metadata) =>
+        metadata.Annotations?.GetValueOrDefault(Annotations.AddressRecord);
+
     private static ServiceSpec BuildSpec(Gateway gateway, RequestedAddresses requested, IEnumerable<ExposedPort> ports)
     {
         var families = requested.ClusterIPs.Concat(requested.LoadBalancerIPs)
