@@ -76,7 +76,7 @@ internal sealed class DryRun
 
     public Configuration Configuration { get; }
 
-    /// <summary>The verdict for each IP, derived from the speakers' reports. It is observed and not predicted.</summary>
+    /// <summary>The verdict for each IP. It is derived from the speakers' reports, not predicted.</summary>
     public ClusterHealth Health { get; }
 
     /// <summary>The controller's allocations. It is empty if the snapshot lacks the data to compute them.</summary>

@@ -78,8 +78,8 @@ public static class SpeakerFactory
         var events = new EventRecorder(
             client, new Api.Core.EventSource() { Component = "metallb-speaker", Host = options.Node.Value }, time,
             logger);
-        var layer2 = new Layer2Protocol(
-            createAnnouncerFactory(informers), linkMonitor, informers, client, events, options, time, logger);
+        var network = new NodeNetworkAccess(createAnnouncerFactory(informers), linkMonitor);
+        var layer2 = new Layer2Protocol(network, informers, client, events, options, time, logger);
         var gossip = createGossip(informers, () => layer2.HasLink);
         gossip.OnAddressesDisputed = layer2.Reannounce;
         var bgp = new BgpProtocol(informers, client, events, options, time, logger);

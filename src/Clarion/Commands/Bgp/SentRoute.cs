@@ -9,7 +9,7 @@ namespace Clarion.Commands.Bgp;
 /// <param name="Peer">The name of the BGPPeer.</param>
 internal sealed record SentRoute(NodeName Node, string Peer, Prefix Prefix, string NextHop, SentAttributes Attributes)
 {
-    /// <summary>The limit for one range of host routes. A speaker never reports more, but a forged report can.</summary>
+    /// <summary>The limit for one range of host routes, which only a forged report can exceed.</summary>
     private const int MaxRangeSize = 65_536;
 
     /// <summary>Returns the routes in the current reports of the nodes.</summary>

@@ -32,7 +32,7 @@ internal static class DecisionSections
         EmptyText = dryRun.Snapshot.CanComputeAllocation ? "There are no address pools." : null,
     };
 
-    public static FactsSection CreateAnnouncementSection(DryRun dryRun, ServiceView service)
+    public static FactsSection CreateAnnouncementSection(ServiceView service)
     {
         var facts = new List<Fact>();
         if (service.HasAddress)

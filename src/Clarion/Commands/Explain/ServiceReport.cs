@@ -28,7 +28,7 @@ internal static class ServiceReport
                 CreateSummary(dryRun, service),
                 HealthCells.CreateTable(service.Health.Addresses),
                 DecisionSections.CreatePoolsTable(dryRun, service),
-                DecisionSections.CreateAnnouncementSection(dryRun, service),
+                DecisionSections.CreateAnnouncementSection(service),
                 DecisionSections.CreateNodesTable(dryRun, service),
                 DecisionSections.CreateL2AdvertisementsTable(dryRun, service),
                 BgpSections.CreateNodesTable(dryRun, service, sessions),

@@ -261,7 +261,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         SessionLog.LogChanges(logger, previous, next);
     }
 
-    private IEnumerable<SessionProblem> GetProblems(PeerStateMachine machine, SessionProblem? holdBack, Instant now)
+    private List<SessionProblem> GetProblems(PeerStateMachine machine, SessionProblem? holdBack, Instant now)
     {
         if (machine.Parameters is not { } session)
             return holdBack is null ? [] : [holdBack];

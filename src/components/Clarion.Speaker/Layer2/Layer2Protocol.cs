@@ -27,8 +27,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     private bool hasPlan;
 
     public Layer2Protocol(
-        AnnouncerFactory announcerFactory,
-        LinkMonitor? linkMonitor,
+        NodeNetworkAccess network,
         ClusterInformers informers,
         KubernetesClient client,
         EventRecorder events,
@@ -39,10 +38,10 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
         statuses = new ServiceStatusReconciler<ServiceL2Status>(
             client, StatusKinds.Layer2, informers.Layer2Statuses, informers.Nodes, options, time, logger);
         reporter = new Layer2Reporter(informers, events, statuses, options, time);
-        announcer = new AnnouncerRunner(announcerFactory, OnOutcomesChanged, time, logger);
+        announcer = new AnnouncerRunner(network.CreateAnnouncer, OnOutcomesChanged, time, logger);
         var exclusion = new ExclusionWatcher(informers.ExcludedInterfaces, announcer, time, logger);
         var interfaceReporter = new InterfaceReporter(announcer, informers, events, options, time, logger);
-        Host = new HostMonitor(announcer, linkMonitor, time, logger);
+        Host = new HostMonitor(announcer, network.Links, time, logger);
         Loops =
         [
             new HostedLoop("announcer", announcer.RunAsync)
@@ -121,3 +120,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
         OnChange?.Invoke();
     }
 }
+
+/// <summary>The parts of the speaker that access the node's network, which a simulated network replaces.</summary>
+/// <param name="Links">The node's interfaces, or null if the network is simulated.</param>
+internal sealed record NodeNetworkAccess(AnnouncerFactory CreateAnnouncer, LinkMonitor? Links);
