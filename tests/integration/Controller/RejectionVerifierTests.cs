@@ -67,8 +67,9 @@ public sealed class RejectionVerifierTests : IAsyncDisposable
         server.Dispose();
     }
 
+    /// <summary>The two pools overlap without being identical, because an identical pool is admitted.</summary>
     private static string CreatePoolJson(string name, int version = 1) => $$$"""
-        {"spec": {"addresses": ["10.0.0.0/24"]},
+        {"spec": {"addresses": ["10.0.0.0/{{{(name == "old" ? 24 : 25)}}}"]},
          "metadata": {"name": "{{{name}}}", "namespace": "{{{ClarionNamespace}}}",
          "resourceVersion": "{{{version}}}", "creationTimestamp": "2026-01-01T00:00:00Z"}}
         """;

@@ -21,7 +21,7 @@ internal sealed class LinkStack(LinkSnapshot snapshot, InterfaceExclusion exclus
 
     /// <summary>
     /// Returns a number that changes whenever the path of an interface, or of any interface below it, changes. A VLAN
-    /// on a bond gets no event of its own when the bond fails over.
+    /// on a bond gets no netlink event when the bond fails over.
     /// </summary>
     public int GetPathVersion(Link link) => GetPathVersion(link, MaxDepth);
 

@@ -100,7 +100,10 @@ public abstract record GossipMessage(NodeName Sender)
             if (InterfacesHash == 0 && !IsReportStale)
                 return;
             writer.WriteUInt64(InterfacesHash);
-            writer.WriteByte((byte)((IsBroadcast ? BroadcastFlag : 0) | (IsReportStale ? StaleReportFlag : 0)));
+            var flags = IsBroadcast ? BroadcastFlag : 0;
+            if (IsReportStale)
+                flags |= StaleReportFlag;
+            writer.WriteByte((byte)flags);
         }
     }
 
