@@ -32,6 +32,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         ["10.0.9.7"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
         ["fd00:10::8:107"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
         ["10.0.9.8"] = ["inconclusive", "Neighbor passed", "Layer2Tcp skipped", "Client skipped"],
+        ["10.0.9.9"] = ["failed", "Layer2Tcp passed", "Client failed ClientHandshakeIncomplete"],
         ["10.77.0.1"] = ["failed", "Layer2Tcp passed", "Client failed ClientCannotConnect"],
         ["192.168.10.1"] = ["passed", "Neighbor skipped", "BgpTcp passed", "Client passed"],
         ["192.168.10.2"] = ["failed", "BgpTcp passed", "BgpTcp failed SynNoReply"],

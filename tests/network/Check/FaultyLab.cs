@@ -29,7 +29,7 @@ public sealed class FaultyLab : IAsyncDisposable
         ("firewall", "10.0.9.1,fd00:10::8:101"), ("rejected", "10.0.9.2,fd00:10::8:102"),
         ("foreign-host", "10.0.9.3,fd00:10::8:103"), ("node-policy", "10.0.9.4"), ("dead-endpoint", "10.0.9.5"),
         ("client-firewall", "10.0.9.6"), ("routed", "192.168.10.1"), ("ecmp-node", "192.168.10.2"),
-        ("filtered-prefix", "192.168.10.3"),
+        ("filtered-prefix", "192.168.10.3"), ("half-open", "10.0.9.9"),
     ];
 
     private string name = "";
@@ -150,6 +150,7 @@ public sealed class FaultyLab : IAsyncDisposable
                 ct original ip daddr 10.0.9.4 ct original ip saddr 10.0.0.11-10.0.0.13 drop
                 ct original ip daddr 10.0.9.5 ip daddr 10.244.3.2 drop
                 ct original ip daddr 10.0.9.6 ip saddr 10.0.0.100 drop
+                ct original ip daddr 10.0.9.9 ip saddr 10.0.0.100 tcp flags & syn == 0 drop
                 """);
         }
 

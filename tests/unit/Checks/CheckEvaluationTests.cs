@@ -96,6 +96,17 @@ public sealed class CheckEvaluationTests
     }
 
     [Fact]
+    public void Connection_that_stalls_after_the_SYN_ACK_points_to_a_stateful_firewall()
+    {
+        var failure = new ConnectFailure(80, 0, "Not acknowledged", IsRefused: false) { HasSynAck = true };
+
+        var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, null, [failure]);
+
+        Assert.Equal(StepStatus.Failed, client.Status);
+        Assert.Equal(CheckReason.ClientHandshakeIncomplete, client.Reason);
+    }
+
+    [Fact]
     public void Machine_that_is_not_a_client_is_neither_a_success_nor_a_failure()
     {
         var restricted = CreateTarget() with { SourceRanges = [Prefix.Create(CreateTarget().Address, 24)] };

@@ -16,6 +16,8 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
     /// <summary>The timeout per connection. It allows for two retransmissions and for a failed ARP lookup.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
 
+    private static readonly TimeSpan StatePollInterval = TimeSpan.FromMilliseconds(5);
+
     /// <summary>Returns where the CLI runs, such as <c>on node n1</c>, or null if it is outside the cluster.</summary>
     public static async Task<string?> FindClusterLocationAsync(
         ClusterSession session, IEnumerable<Node> nodes, CancellationToken cancellationToken)
@@ -70,6 +72,37 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
         }
     }
 
+    /// <summary>Returns whether the socket has sent a FIN that is not acknowledged yet (Linux, tcp(7)).</summary>
+    private static bool IsFinUnacknowledged(Socket socket)
+    {
+        const int TcpInfo = 11;
+        const byte FinWait1 = 4;
+        // The first field of struct tcp_info is the state.
+        Span<byte> state = stackalloc byte[1];
+        socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, state);
+        return state[0] == FinWait1;
+    }
+
+    /// <summary>
+    /// Sends a FIN and waits for its ACK. A connection counts as open once the SYN-ACK arrives, but a stateful firewall
+    /// that has not seen the SYN-ACK drops everything that the client sends after it.
+    /// </summary>
+    private async Task ConfirmHandshakeAsync(Socket socket, CancellationToken cancellationToken)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Send);
+        }
+        catch (SocketException)
+        {
+            // The application has already accepted and reset the connection.
+            return;
+        }
+
+        while (IsFinUnacknowledged(socket))
+            await Task.Delay(StatePollInterval, time, cancellationToken);
+    }
+
     private async Task<ConnectFailure?> ConnectRepeatedlyAsync(
         CheckTarget target, int port, CancellationToken cancellationToken)
     {
@@ -78,10 +111,13 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
         {
             using var timeout = new CancellationTokenSource(ConnectTimeout, time);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            var hasSynAck = false;
             try
             {
                 using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
                 await socket.ConnectAsync(endpoint, linked.Token);
+                hasSynAck = true;
+                await ConfirmHandshakeAsync(socket, linked.Token);
             }
             catch (SocketException exception)
             {
@@ -90,8 +126,10 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                return new ConnectFailure(
-                    port, successes, $"No reply within {ConnectTimeout.TotalSeconds:0} s", IsRefused: false);
+                var error = hasSynAck
+                    ? "The SYN-ACK arrived, but the following packets were not acknowledged"
+                    : $"No reply within {ConnectTimeout.TotalSeconds:0} s";
+                return new ConnectFailure(port, successes, error, IsRefused: false) { HasSynAck = hasSynAck };
             }
         }
 

@@ -19,6 +19,7 @@ public enum CheckReason
     SynNotRouted,
     SynReplyNotTranslated,
     ClientCannotConnect,
+    ClientHandshakeIncomplete,
     ClientHasNoRoute,
     ClientInsideCluster,
     ClientNotInSourceRanges,
@@ -100,6 +101,11 @@ public static class CheckReasons
             "The machine that runs the CLI could not connect to the IP.",
             "Check the routes and firewalls between this machine and the nodes, or use --no-connect if this machine is "
             + "not a client."),
+        CheckReason.ClientHandshakeIncomplete => (
+            "The CLI received a SYN-ACK, but its following packets were lost. A stateful firewall drops them if the "
+            + "replies take another path.",
+            "Make the replies pass through the same firewall as the requests, or allow asymmetric traffic for the pool "
+            + "in that firewall."),
         CheckReason.ClientHasNoRoute => (
             "The machine that runs the CLI has no route to the IP.",
             "Add a route, or use --no-connect if this machine is not a client."),

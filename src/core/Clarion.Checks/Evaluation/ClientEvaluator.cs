@@ -60,6 +60,8 @@ public static class ClientEvaluator
     {
         if (failure.IsRefused)
             return CheckReason.SynRefused;
+        if (failure.HasSynAck)
+            return CheckReason.ClientHandshakeIncomplete;
         return failure.EarlierSuccesses > 0 ? CheckReason.SynPartialLoss : CheckReason.ClientCannotConnect;
     }
 }
@@ -68,4 +70,8 @@ public static class ClientEvaluator
 /// <param name="EarlierSuccesses">The number of connections to the same port that succeeded before.</param>
 /// <param name="Error">The operating system's description of the error, without a period.</param>
 /// <param name="IsRefused">Whether the error is ECONNREFUSED.</param>
-public sealed record ConnectFailure(int Port, int EarlierSuccesses, string Error, bool IsRefused);
+public sealed record ConnectFailure(int Port, int EarlierSuccesses, string Error, bool IsRefused)
+{
+    /// <summary>Whether the connection failed after the SYN-ACK had arrived.</summary>
+    public bool HasSynAck { get; init; }
+}
