@@ -3,6 +3,7 @@ using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
 using Clarion.Health;
+using Clarion.Model.Services;
 using Clarion.Primitives;
 using Clarion.Tests.Unit.Health;
 
@@ -104,6 +105,17 @@ public sealed class CheckEvaluationTests
 
         Assert.Equal(StepStatus.Failed, client.Status);
         Assert.Equal(CheckReason.ClientHandshakeIncomplete, client.Reason);
+    }
+
+    [Fact]
+    public void Working_TCP_port_does_not_verify_the_UDP_port_of_the_same_Service()
+    {
+        var tcpOnly = CreateTarget() with { Ports = [new PortKey(TransportProtocol.Tcp, 53)], EndpointNodes = ["n1"] };
+        var mixed = tcpOnly with { Ports = tcpOnly.Ports.Add(new PortKey(TransportProtocol.Udp, 53)) };
+
+        Assert.Equal(CheckOutcome.Passed, Conclude(StepPreconditions.EvaluateService(tcpOnly), SynPassed, Connected));
+        Assert.Equal(
+            CheckOutcome.Inconclusive, Conclude(StepPreconditions.EvaluateService(mixed), SynPassed, Connected));
     }
 
     [Fact]

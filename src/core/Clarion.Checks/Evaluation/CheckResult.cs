@@ -29,6 +29,12 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
                 $"It is not verified that clients can connect: {FormatSteps(unverified)} could not be completed.");
         }
 
+        if (unverified.Exists(step => step.Step == CheckStep.Service))
+        {
+            return new CheckResult(
+                final, CheckOutcome.Inconclusive, "This machine can connect, but step 1 lists what was not verified.");
+        }
+
         if (verdict == HealthState.Unknown)
             return new CheckResult(final, CheckOutcome.Inconclusive, "No step failed, but the verdict is Unknown.");
         return new CheckResult(final, CheckOutcome.Passed, DescribeSuccess(hasConnected, unverified));

@@ -21,6 +21,11 @@ public static class StepPreconditions
         [] => new StepResult(
             CheckStep.Service, StepStatus.Failed,
             $"Service {target.Service} has no ready {target.Address.Family} endpoint.", CheckReason.NothingToProbe),
+        // If there is no TCP port at all, steps 3 to 5 state that they are skipped.
+        _ when !target.TcpPorts.IsEmpty && target.UnprobedPorts is [_, ..] unprobed => new StepResult(
+            CheckStep.Service, StepStatus.Inconclusive,
+            $"Service {target.Service} has ready endpoints, but no step tests {CheckText.FormatPorts(unprobed)}, "
+            + $"because only the first {TcpProbeRequest.MaxPorts} TCP ports are probed."),
         var endpoints => new StepResult(
             CheckStep.Service, StepStatus.Passed,
             $"Service {target.Service} has the IP {target.Address} and "
@@ -66,16 +71,13 @@ public static class StepPreconditions
     /// <summary>Returns a sentence for each part of a Service that the probes do not cover.</summary>
     public static IEnumerable<string> FindCoverageGaps(CheckTarget target)
     {
-        var tcpPorts = target.TcpPorts;
-        var unprobed = target.Ports
-            .Where(port => port.Protocol != TransportProtocol.Tcp || !tcpPorts.Contains(port.Port)).ToList();
-        if (unprobed.Count > 0)
+        if (target.UnprobedPorts is [_, ..] unprobed)
         {
             yield return $"No probe was sent to {CheckText.FormatPorts(unprobed)} of {target.Address}, because only "
                 + $"the first {TcpProbeRequest.MaxPorts} TCP ports are probed.";
         }
 
-        if (tcpPorts.IsEmpty || target.EndpointNodes is not { Count: > 1 } endpoints)
+        if (target.TcpPorts.IsEmpty || target.EndpointNodes is not { Count: > 1 } endpoints)
             yield break;
         if (target.HasSessionAffinity)
             yield return $"Session affinity sends all probes for {target.Address} from one source to one endpoint.";

@@ -49,6 +49,10 @@ public sealed record CheckTarget(ServiceName Service, IpAddress Address)
             .Take(TcpProbeRequest.MaxPorts),
     ];
 
+    /// <summary>The ports that no step tests: UDP and SCTP ports, and TCP ports beyond the limit.</summary>
+    public ImmutableArray<PortKey> UnprobedPorts =>
+        Ports.RemoveRange(Ports.Where(port => port.Protocol == TransportProtocol.Tcp).Take(TcpProbeRequest.MaxPorts));
+
     /// <summary>The nodes that advertise the IP over BGP, sorted.</summary>
     public IReadOnlyList<string> BgpNodes =>
         [.. BgpAnnouncements.Select(announcement => announcement.Node).Distinct().Order(StringComparer.Ordinal)];
