@@ -59,6 +59,19 @@ public sealed class CheckEvaluationTests
     public void Partial_loss_is_inconclusive_if_the_probing_node_runs_an_endpoint() => Assert.Equal(
         CheckReason.SynReturnsToSender, EvaluateSyns(["n1", "n2", "n3"], new PortResult(443, 8, 5, 0)).Reason);
 
+    [Theory]
+    [InlineData(24, 8, CheckOutcome.Failed)]
+    [InlineData(23, 7, CheckOutcome.Failed)]
+    [InlineData(24, 1, CheckOutcome.Passed)]
+    [InlineData(24, 24, CheckOutcome.Passed)]
+    public void Retransmissions_that_reach_another_endpoint_do_not_hide_a_broken_one(
+        int accepted, int retransmitted, CheckOutcome expected)
+    {
+        var port = new PortResult(443, 24, accepted, 0) { Retransmitted = retransmitted };
+
+        Assert.Equal(expected, Conclude(EvaluateSyns(["n1", "n2", "n3"], port), Connected));
+    }
+
     [Fact]
     public void Silent_ECMP_node_fails_although_the_client_connects_through_another_node()
     {

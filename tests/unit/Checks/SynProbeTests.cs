@@ -34,7 +34,7 @@ public sealed class SynProbeTests
 
         var (result, _) = Run("192.0.2.12", "192.0.2.100", syn => seen.Add(syn.SourcePort) ? [] : [Reply(syn)]);
 
-        Assert.Equal(4, result.Accepted);
+        Assert.Equal((4, 4), (result.Accepted, result.Retransmitted));
     }
 
     [Fact]

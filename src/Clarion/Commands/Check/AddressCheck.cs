@@ -113,8 +113,11 @@ internal sealed class AddressCheck(
         {
             if (path.CreateRequest(target) is not { } request)
                 continue;
-            var response = await probes.SendAsync(path.Origin, request, cancellationToken);
-            var result = new SynEvaluator(step, target, path).Evaluate(response);
+            var evaluator = new SynEvaluator(step, target, path);
+            var result = evaluator.Evaluate(await probes.SendAsync(path.Origin, request, cancellationToken));
+            // A brief disturbance, such as a slow neighbor lookup for one pod, does not repeat.
+            if (result.Reason == CheckReason.SynPartialLoss)
+                result = evaluator.Evaluate(await probes.SendAsync(path.Origin, request, cancellationToken));
             if (result.Status != StepStatus.Inconclusive)
                 return result;
             if (best is null || best.Reason == CheckReason.ProbeUnavailable)

@@ -11,6 +11,9 @@ namespace Clarion.Checks.Evaluation;
 /// </remarks>
 public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath path)
 {
+    /// <summary>The number of retransmitted SYNs per port that is no longer attributed to random loss.</summary>
+    private const int MinSuspiciousRetransmissions = 2;
+
     private bool IsDirect => path.NextHop is NextHop.Node;
 
     private string Route => $"from {path.Origin} {(IsDirect ? "to" : "through")} {path.NextHopName}";
@@ -43,7 +46,8 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
         if (response.Error is not null || response.Ports.Count == 0)
             return DescribeUnsentProbe(step, path.Origin, response.Error ?? "the response is empty");
 
-        var worst = response.Ports.Where(port => port.Accepted < port.Sent).Select(EvaluateFailedPort)
+        var worst = response.Ports.Where(port => port.Accepted < port.Sent || LosesFirstSyns(port))
+            .Select(EvaluateFailedPort)
             .OrderBy(result => result.Status != StepStatus.Failed).ThenBy(result => result.MayAffectOnlyNodes)
             .FirstOrDefault();
         if (worst is null)
@@ -58,6 +62,14 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
         var isOptionalPath = step == CheckStep.Layer2Tcp && !IsDirect;
         return isOptionalPath && worst.MayAffectOnlyNodes ? worst with { Status = StepStatus.Inconclusive } : worst;
     }
+
+    /// <summary>
+    /// Returns whether retransmissions hide a broken endpoint or path. A SYN that a node drops leaves no conntrack
+    /// entry, so kube-proxy selects an endpoint again for the retransmission. If every SYN was retransmitted, the path
+    /// was only slow.
+    /// </summary>
+    private static bool LosesFirstSyns(PortResult port) =>
+        port.Retransmitted >= MinSuspiciousRetransmissions && port.Retransmitted < port.Accepted;
 
     private static string Describe(IcmpErrorKind kind) => kind switch
     {
@@ -98,6 +110,14 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
                 step, StepStatus.Inconclusive,
                 $"{failedCount} {syns} got no SYN-ACK from {target.Address}, but {source} replied directly.",
                 CheckReason.SynReplyNotTranslated);
+        }
+
+        if (LosesFirstSyns(port))
+        {
+            return new StepResult(
+                step, StepStatus.Failed,
+                $"{failedCount + port.Retransmitted} {syns} got no reply to their first transmission.",
+                CheckReason.SynPartialLoss);
         }
 
         return EvaluateSilence(port, $"{failedCount} {syns} got no reply");

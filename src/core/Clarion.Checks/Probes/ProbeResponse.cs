@@ -29,6 +29,9 @@ public sealed record NeighborReply(string Mac, string? Gateway = null);
 /// <param name="Refused">The number of SYNs that were answered with a RST.</param>
 public sealed record PortResult(int Port, int Sent, int Accepted, int Refused)
 {
+    /// <summary>The number of accepted SYNs whose SYN-ACK arrived only after a retransmission.</summary>
+    public int Retransmitted { get; init; }
+
     /// <summary>The source of a SYN-ACK that did not come from the load balancer IP and port, or null.</summary>
     public string? UntranslatedSource { get; init; }
 

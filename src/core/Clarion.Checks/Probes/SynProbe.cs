@@ -99,6 +99,7 @@ public sealed class SynProbe : IProbe
         var error = portAttempts.Find(attempt => attempt.Outcome == Outcome.IcmpError);
         return new PortResult(port, Sent: portAttempts.Count, Count(Outcome.Accepted), Count(Outcome.Refused))
         {
+            Retransmitted = portAttempts.Count(attempt => attempt is { Outcome: Outcome.Accepted, Transmissions: > 1 }),
             UntranslatedSource =
                 portAttempts.Find(attempt => attempt.Outcome == Outcome.Untranslated)?.Replier.ToString(),
             IcmpError = error?.IcmpKind,
