@@ -73,6 +73,32 @@ public sealed class CheckEvaluationTests
     }
 
     [Fact]
+    public void Silence_through_the_router_points_to_the_router_although_the_probing_node_runs_the_endpoint()
+    {
+        var (target, planner) = CheckScenario.Read(CheckScenario.CreateBgp("n2", "n3"));
+
+        var step = new SynEvaluator(CheckStep.BgpTcp, target, planner.GetRouterPaths()[0][0])
+            .Evaluate(new ProbeResponse { Ports = [new PortResult(80, 8, 0, 0)] });
+
+        Assert.Equal((StepStatus.Inconclusive, CheckReason.SynNoReplyFromRouter), (step.Status, step.Reason));
+    }
+
+    [Theory]
+    [InlineData("203.0.113.11/24", CheckOutcome.Inconclusive)]
+    [InlineData("198.51.100.11/24", CheckOutcome.Passed)]
+    public void Probes_alone_do_not_verify_a_BGP_only_IP_in_a_subnet_of_a_node(string subnet, CheckOutcome expected)
+    {
+        var cluster = CheckScenario.CreateBgp("n1", "n2");
+        CheckScenario.AddInterface(cluster, "n1", "eth1", subnet);
+        var (target, planner) = CheckScenario.Read(cluster);
+
+        var step = StepPreconditions.DescribeSkippedResolution(target, planner);
+
+        Assert.Equal(expected, Conclude(step, SynPassed, NotConnected));
+        Assert.Equal(CheckOutcome.Passed, Conclude(step, SynPassed, Connected));
+    }
+
+    [Fact]
     public void Silent_ECMP_node_fails_although_the_client_connects_through_another_node()
     {
         var silent = EvaluateSyns(["n1"], new PortResult(443, 8, 0, 0));

@@ -51,12 +51,18 @@ public static class StepPreconditions
     }
 
     /// <summary>Returns why step 2 sent no request.</summary>
-    public static StepResult DescribeSkippedResolution(CheckTarget target, ProbePlanner planner) =>
-        FindSkipReason(CheckStep.Neighbor, target) ?? Skip(
-            CheckStep.Neighbor,
+    public static StepResult DescribeSkippedResolution(CheckTarget target, ProbePlanner planner)
+    {
+        const CheckStep Step = CheckStep.Neighbor;
+        // The probes of step 4 are addressed to a node or a router, so they pass although local clients fail.
+        if (target.Owners.IsEmpty && !target.BgpAnnouncements.IsEmpty && planner.IsOnNodeSubnet)
+            return Skip(Step, "The IP is advertised only over BGP, but clients in its subnet need ARP or NDP.");
+        return FindSkipReason(Step, target) ?? Skip(
+            Step,
             planner.IsOnNodeSubnet
                 ? "No other node has a running speaker and an interface in the IP's subnet."
                 : "No other node has a running speaker and shares a network with the owner.");
+    }
 
     /// <summary>Returns the result for a path on which no origin has a usable source address.</summary>
     public static StepResult DescribeMissingSource(CheckStep step, CheckTarget target, ProbePath path) => Skip(

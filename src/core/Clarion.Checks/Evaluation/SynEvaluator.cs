@@ -127,6 +127,16 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
     {
         var prober = path.Origin.Node.Name;
         var mayExplainAllLoss = target.HasSessionAffinity || target.EndpointNodes?.All(node => node == prober) == true;
+        if (!IsDirect && port.Accepted == 0 && target.HasEndpointOn(prober) && mayExplainAllLoss)
+        {
+            // Most data planes masquerade the traffic, so the router is the more likely cause.
+            return new StepResult(
+                step, StepStatus.Inconclusive,
+                $"{observation}, either because the router does not deliver them or because they returned to the "
+                + $"endpoint on {prober}.",
+                CheckReason.SynNoReplyFromRouter);
+        }
+
         if (target.HasEndpointOn(prober) && (port.Accepted > 0 || mayExplainAllLoss))
         {
             return new StepResult(
