@@ -27,7 +27,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         ["10.0.9.3"] = ["failed", "Neighbor failed NeighborForeignHost"],
         ["fd00:10::8:103"] = ["failed", "Neighbor failed NeighborForeignHost"],
         ["10.0.9.4"] = ["passed", "Layer2Tcp overridden", "Client passed"],
-        ["10.0.9.5"] = ["failed", "Layer2Tcp inconclusive SynReturnsToSender"],
+        ["10.0.9.5"] = ["failed", "Layer2Tcp failed SynPartialLoss"],
         ["10.0.9.6"] = ["failed", "Layer2Tcp passed", "Client failed ClientCannotConnect"],
         ["10.0.9.7"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
         ["fd00:10::8:107"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
