@@ -39,8 +39,19 @@ public sealed class HealthDebouncerTests
     [Fact]
     public void Rolling_restart_does_not_add_up_to_a_grace_period()
     {
-        for (var second = 0; second < 100; second++)
+        for (var second = 0; second < 1000; second++)
             Assert.Null(Update(second, HealthState.Degraded, "SessionDown", node: $"node-{second / 10}"));
+    }
+
+    [Theory]
+    [InlineData(HealthState.Down, 60)]
+    [InlineData(HealthState.Degraded, 120)]
+    public void Problem_with_a_changing_cause_is_published_after_a_longer_period(HealthState state, int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
+            Assert.Null(Update(second, state, $"Cause{second % 2}"));
+
+        Assert.Equal($"{state}: Cause0", Update(seconds, state, "Cause0"));
     }
 
     [Fact]

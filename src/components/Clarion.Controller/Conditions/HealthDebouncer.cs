@@ -6,6 +6,7 @@ namespace Clarion.Controller.Conditions;
 /// <summary>
 /// Decides when a verdict becomes a condition. A new Service, a failover and a rolling restart all pass through
 /// unhealthy verdicts, so a problem must have the same cause for a grace period. A recovery is published at once.
+/// A problem whose cause keeps changing is published after a longer period.
 /// </summary>
 /// <param name="gracePeriod">The grace period for Down. The other states wait for a multiple of it.</param>
 internal sealed class HealthDebouncer(TimeSpan gracePeriod)
@@ -18,6 +19,9 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
     /// a dead node.
     /// </summary>
     private const int TransientFactor = 6;
+
+    /// <summary>The multiple for a Service that stays unhealthy while the cause keeps changing (120s).</summary>
+    private const int ChangingCauseFactor = 12;
 
     private Dictionary<ServiceName, Candidate> candidates = [];
 
@@ -39,14 +43,13 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
             verdict => verdict.State != HealthState.Healthy && !verdict.Addresses.IsEmpty);
         foreach (var verdict in unhealthy)
         {
-            var cause = new Cause(verdict.State, verdict.Findings[0].Reason.Code, verdict.Findings[0].Node);
-            var previous = previousCandidates.GetValueOrDefault(verdict.Name);
-            var candidate = previous?.Cause == cause ? previous : new Candidate(cause, now);
+            var candidate = previousCandidates.GetValueOrDefault(verdict.Name) ?? new Candidate();
+            candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Reason.Code, verdict.Findings[0].Node), now);
             candidates[verdict.Name] = candidate;
 
             var current = published.GetValueOrDefault(verdict.Name);
             var isRecovering = current is { IsDown: true } && verdict.State != HealthState.Down;
-            var dueAt = candidate.Since + GetGracePeriod(verdict);
+            var dueAt = GetDueTime(candidate, verdict, current);
             if (isRecovering || dueAt <= now)
             {
                 result[verdict.Name] = HealthConditions.Create(verdict);
@@ -61,6 +64,16 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
         return result.ToImmutable();
     }
 
+    private Instant GetDueTime(Candidate candidate, ServiceHealth verdict, HealthConditions? current)
+    {
+        List<Instant> times = [candidate.CauseSince + GetGracePeriod(verdict)];
+        if (verdict.State == HealthState.Down && current is not { IsDown: true })
+            times.Add(candidate.StateSince + (gracePeriod * TransientFactor));
+        if (current is null)
+            times.Add(candidate.SameNodesSince + (gracePeriod * ChangingCauseFactor));
+        return times.Min();
+    }
+
     private TimeSpan GetGracePeriod(ServiceHealth verdict)
     {
         if (verdict.State == HealthState.Down)
@@ -71,5 +84,28 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
 
     private sealed record Cause(HealthState State, string Reason, NodeName? Node);
 
-    private sealed record Candidate(Cause Cause, Instant Since);
+    /// <summary>The history of a Service since it was last healthy.</summary>
+    private sealed class Candidate
+    {
+        private readonly HashSet<NodeName?> nodes = [];
+        private Cause? lastCause;
+
+        public Instant CauseSince { get; private set; }
+
+        public Instant StateSince { get; private set; }
+
+        /// <summary>When a cause last named a new node. A rolling restart keeps moving on to new nodes.</summary>
+        public Instant SameNodesSince { get; private set; }
+
+        public void Observe(Cause cause, Instant now)
+        {
+            if (cause != lastCause)
+                CauseSince = now;
+            if (cause.State != lastCause?.State)
+                StateSince = now;
+            if (nodes.Add(cause.Node))
+                SameNodesSince = now;
+            lastCause = cause;
+        }
+    }
 }
