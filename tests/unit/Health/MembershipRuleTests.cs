@@ -25,6 +25,19 @@ public sealed class MembershipRuleTests
         Assert.Contains(text, finding.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Silent", true)]
+    [InlineData("Reachable", false)]
+    public void Speaker_that_no_node_receives_may_be_unresponsive(string gossipAtThirdNode, bool expected)
+    {
+        var cluster = CreateCluster("a", "b", "c")
+            .ReportPeer("a", CreatePeer("b", "Silent", "Reachable", "Silent"))
+            .ReportPeer("c", CreatePeer("b", "Silent", "Reachable", gossipAtThirdNode));
+
+        var finding = HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "GossipBlocked");
+        Assert.Equal(expected, finding.Text.Contains("restart the speaker on node b", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Stopped_speaker_and_dead_node_are_not_reported_as_a_firewall()
     {

@@ -22,12 +22,40 @@ internal sealed class BlockedTrafficRules : HealthRules
         // Without layer 2, no IP depends on the speakers' failure detection.
         var impact = cluster.Configuration.L2Rules.IsEmpty ? Impact.Notice : Impact.Degraded;
         return paths.OrderBy(group => group.Key).Select(group =>
-            group.Key.ToFinding(impact, CauseRank.Membership, Describe(group.Key, [.. group])) with
+            CreateFinding(group.Key, impact, [.. group], cluster) with
             {
                 Node = FindNode(group.Key, group),
                 Subject = $"Node/{GetNode(group.Key, group.First())}",
                 Affects = address => address.UsesLayer2,
             });
+    }
+
+    private static HealthFinding CreateFinding(
+        MembershipHealthReason reason, Impact impact, List<FailedPath> paths, ObservedCluster cluster)
+    {
+        var finding = reason.ToFinding(impact, CauseRank.Membership, Describe(reason, paths));
+        if (reason != MembershipHealthReason.GossipBlocked || FindSilentSender(paths, cluster) is not { } sender)
+            return finding;
+        var detail = $"Gossip on UDP port {paths[0].Port} does not arrive from {sender} to "
+            + $"{NameList.Format(paths.Select(path => path.Observer.Value))}, so either the port is blocked or the "
+            + $"speaker on {sender} is unresponsive";
+        return reason.ToFinding(impact, CauseRank.Membership, detail) with
+        {
+            Fix = $"Allow the port in the firewall or, if it is open, restart the speaker on node {sender}.",
+        };
+    }
+
+    /// <summary>
+    /// Returns the sender of all paths if no node receives its messages. A hung speaker with a Ready pod leaves its
+    /// last report behind, so it cannot be distinguished from a firewall that blocks one direction.
+    /// </summary>
+    private static string? FindSilentSender(List<FailedPath> paths, ObservedCluster cluster)
+    {
+        var sender = paths[0].Peer;
+        var isReceived = cluster.Reporting.SelectMany(entry => entry.Report.Membership.Peers).Any(peer =>
+            peer.Node == sender
+            && peer.Gossip is nameof(GossipReachability.Reachable) or nameof(GossipReachability.Blocked));
+        return !isReceived && paths.TrueForAll(path => path.Peer == sender) ? sender : null;
     }
 
     private static MembershipHealthReason? Diagnose(
