@@ -1,5 +1,6 @@
 using Clarion.Linux.Links;
 using Clarion.Membership;
+using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Speaker.Observers;
 
@@ -30,6 +31,7 @@ internal sealed class ServedInterfaceMonitor(
 
     private Configuration? lastConfiguration;
     private ImmutableArray<string> lastInterfaces = [];
+    private LabelSet lastLabels = LabelSet.Empty;
     private Instant refreshAt;
     private MembershipInput.ServedInterfacesChanged? posted;
 
@@ -48,16 +50,20 @@ internal sealed class ServedInterfaceMonitor(
         var interfaces = getInterfaces();
         if (getConfiguration() is not { } configuration)
             return;
-        var isUnchanged = ReferenceEquals(configuration, lastConfiguration) && interfaces.SequenceEqual(lastInterfaces);
+        var node = informers.Nodes.Store.Objects.FirstOrDefault(candidate => candidate.Metadata.Name == self.Value);
+        var labels = LabelSet.From(node?.Metadata.Labels);
+        var isUnchanged = ReferenceEquals(configuration, lastConfiguration) && interfaces.SequenceEqual(lastInterfaces)
+            && labels.Equals(lastLabels);
         if ((isUnchanged && now < refreshAt) || FindNodeAddress() is not { } nodeAddress)
             return;
 
         lastConfiguration = configuration;
         lastInterfaces = interfaces;
+        lastLabels = labels;
         refreshAt = now + RefreshInterval;
         var subnets = configuration.L2Rules.IsEmpty ? [] : AddressTable.Read();
         var served = new ServedInterfaceSelector(interfaces, subnets, name => DefaultGateway.Find(name) is not null)
-            .Select(configuration, nodeAddress);
+            .Select(configuration, nodeAddress, labels);
         if (posted?.NodeAddress == nodeAddress && posted.Interfaces.SequenceEqual(served))
             return;
 

@@ -1,5 +1,6 @@
 using Clarion.Linux.Links;
 using Clarion.Membership.Paths;
+using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 
 namespace Clarion.Speaker.Gossip;
@@ -18,11 +19,13 @@ internal sealed class ServedInterfaceSelector(
     private const int MaxInterfaces = 16;
 
     /// <summary>Returns the served interfaces, sorted by name.</summary>
-    public ImmutableArray<ServedInterface> Select(Configuration configuration, IpAddress nodeAddress)
+    public ImmutableArray<ServedInterface> Select(Configuration configuration, IpAddress nodeAddress, LabelSet labels)
     {
+        // A node that no L2Advertisement selects owns no IP, but still observes the other nodes on their networks.
+        var ownRules = configuration.L2Rules.RemoveAll(rule => !rule.SelectsNode(labels));
         var names = new SortedSet<string>(StringComparer.Ordinal);
         var hasRangeWithoutSubnet = false;
-        foreach (var rule in configuration.L2Rules)
+        foreach (var rule in ownRules.IsEmpty ? configuration.L2Rules : ownRules)
         {
             if (!rule.Interfaces.IsEmpty)
             {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Clarion.Linux.Links;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Pools;
+using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
 using Clarion.Speaker.Gossip;
@@ -36,8 +37,25 @@ public sealed class ServedInterfaceSelectorTests
         var selector = new ServedInterfaceSelector(
             [.. Subnets.Select(subnet => subnet.Interface)], Subnets, name => name == "cluster");
 
-        var selected = selector.Select(configuration, Subnets[0].Address);
+        var selected = selector.Select(configuration, Subnets[0].Address, LabelSet.Empty);
         Assert.Equal(expected, string.Join(' ', selected.Select(served => $"{served.Name}:{served.HasNodeAddress}")));
+    }
+
+    [Theory]
+    [InlineData("lan", "lan")]
+    [InlineData("none", "lan storage")]
+    public void Advertisements_for_other_nodes_count_only_if_none_selects_this_node(string label, string expected)
+    {
+        static L2Rule CreateRule(string name) => new(name)
+        {
+            Interfaces = [name],
+            NodeSelectors = [new Selector([new Requirement(name, SelectorOperator.Exists, [])])],
+        };
+        var configuration = new Configuration { L2Rules = [CreateRule("lan"), CreateRule("storage")] };
+        var selector = new ServedInterfaceSelector(["lan", "storage"], Subnets, _ => false);
+
+        var selected = selector.Select(configuration, Subnets[0].Address, LabelSet.From([new(label, "")]));
+        Assert.Equal(expected, string.Join(' ', selected.Select(served => served.Name)));
     }
 
     private static InterfaceSubnet CreateSubnet(string name, string text, int length)
