@@ -14,6 +14,9 @@ internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnou
     /// <summary>The number of probes in a round. Detection still works if two of them are lost.</summary>
     public const int ProbesPerRound = 3;
 
+    /// <summary>The maximum number of replying hosts that are recorded. Their MAC addresses can be forged.</summary>
+    public const int MaxReplyingHosts = 256;
+
     public static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(4);
 
     /// <summary>
@@ -105,7 +108,8 @@ internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnou
         // A host that used the address first would have replied by now, so this host is a newcomer.
         isDefending |= Verdict == AddressVerdict.Free && now - roundStartedAt >= LateReplyWindow;
         isInService |= isDefending || Verdict.IsConflictWithNode;
-        replyingMacs.Add(mac);
+        if (replyingMacs.Count < MaxReplyingHosts)
+            replyingMacs.Add(mac);
     }
 
     /// <summary>

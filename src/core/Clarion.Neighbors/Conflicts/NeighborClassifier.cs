@@ -7,6 +7,9 @@ namespace Clarion.Neighbors.Conflicts;
 /// </summary>
 internal sealed class NeighborClassifier
 {
+    /// <summary>The maximum number of recorded nodes and routers. Their MAC addresses can be forged.</summary>
+    public const int MaxHosts = 10_000;
+
     /// <summary>A documentation address (RFC 5737). Only a router that performs proxy ARP replies for it.</summary>
     public static readonly IpAddress ProxyArpTestAddress = IpAddress.FromBytes([192, 0, 2, 1]);
 
@@ -84,6 +87,8 @@ internal sealed class NeighborClassifier
 
     public void OnBindingObserved(IpAddress address, MacAddress mac)
     {
+        if (routerMacs.Count + nodeMacs.Count >= MaxHosts)
+            return;
         if (address == ProxyArpTestAddress)
             routerMacs.Add(mac);
         else if (probedAddresses.Contains(address))
