@@ -86,6 +86,39 @@ public sealed class FlowFactsTests
         Assert.False(IsParticipant(MemberStatus.SpeakerGone, 5));
     }
 
+    [Theory]
+    [InlineData(false, MemberStatus.Unknown, 30)]
+    [InlineData(true, MemberStatus.SpeakerGone, 300)]
+    public void Node_with_a_stopped_speaker_causes_a_fallback(bool hasStarted, MemberStatus status, int second)
+    {
+        var participants = new FlowParticipants(new NodeName("n1"));
+        var pod = JsonSerializer.Deserialize("""{"spec": {"nodeName": "n2"}}""", ApiJson.Default.Pod)!;
+        var flowNodes = new FlowNodes([pod], []);
+
+        Assert.False(CausesFallback(participants, flowNodes, hasStarted ? MemberStatus.Present : status, 0));
+        Assert.False(CausesFallback(participants, flowNodes, status, second - 1));
+        Assert.True(CausesFallback(participants, flowNodes, status, second));
+        Assert.False(CausesFallback(participants, flowNodes, MemberStatus.Present, second + 1));
+    }
+
+    [Fact]
+    public void Dead_node_that_still_looks_Ready_causes_no_fallback()
+    {
+        var participants = new FlowParticipants(new NodeName("n1"));
+        var flowNodes = CreateFlowNodes(new NodeFlowReport(FlowReason.Stable));
+
+        Assert.False(CausesFallback(participants, flowNodes, MemberStatus.Gone, 0));
+        Assert.False(CausesFallback(participants, flowNodes, MemberStatus.Gone, 50));
+    }
+
+    private static bool CausesFallback(FlowParticipants participants, FlowNodes nodes, MemberStatus status, int second)
+    {
+        var members = ImmutableSortedDictionary<NodeName, MemberStatus>.Empty.Add(new NodeName("n2"), status);
+        var now = Instant.Zero + TimeSpan.FromSeconds(second);
+        participants.Update([OtherNode], nodes, new MembershipState(default, members), now);
+        return participants.FindNodesWithoutSpeaker([OtherNode], nodes, now).Count > 0;
+    }
+
     private static FlowNodes CreateFlowNodes(NodeFlowReport report)
     {
         var speaker = JsonSerializer.Deserialize(

@@ -101,8 +101,38 @@ public sealed class FlowRuleTests
         FindingAssert.IsHealthy(cluster.Evaluate(Address));
 
         cluster.Pods.Remove("n2");
+        Change("n1", section => section with { NodesWithoutSpeaker = ["n2"] });
 
         AssertCause(HealthState.Degraded, "PodsWithoutSpeaker", "Node n2 runs pods");
+    }
+
+    [Fact]
+    public void Gap_between_two_speaker_pods_is_not_a_fallback()
+    {
+        cluster.Pods.Remove("n2");
+
+        AssertCause(HealthState.Unknown, "PathNotVerified", "Node n2");
+    }
+
+    [Fact]
+    public void Speaker_that_does_not_start_degrades_the_IP_once_another_node_falls_back()
+    {
+        cluster.Pods["n2"] = cluster.Pods["n2"] with { Status = new("Pending") };
+        Assert.Equal("PathNotVerified", cluster.EvaluateService("db").Flows!.Reason.Code);
+
+        Change("n1", section => section with { NodesWithoutSpeaker = ["n2"] });
+
+        Assert.Equal("PodsWithoutSpeaker", cluster.EvaluateService("db").Flows!.Reason.Code);
+    }
+
+    [Fact]
+    public void Failed_path_to_a_carrier_that_is_not_Ready_is_reported()
+    {
+        var node = cluster.Nodes["n2"];
+        cluster.Nodes["n2"] = node with { Status = node.Status with { Conditions = [] } };
+        ReportPath("n1", new StableFlowsPath { Address = "192.0.2.12", State = "Blocked" });
+
+        Assert.Equal("PathBlocked", cluster.EvaluateService("db").Flows!.Reason.Code);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Clarion.Api.Core;
+using Clarion.Flows.Planning;
 using Clarion.Inputs.Flows;
 using Clarion.Membership;
 
@@ -15,7 +16,11 @@ internal sealed class FlowParticipants(NodeName localNode)
     /// </summary>
     private static readonly TimeSpan SpeakerGracePeriod = TimeSpan.FromMinutes(5);
 
+    /// <summary>How long the speaker of a new or rebooted node may take to start without causing a fallback.</summary>
+    private static readonly TimeSpan StartGracePeriod = TimeSpan.FromSeconds(30);
+
     private Dictionary<string, Instant>? lastSeen;
+    private Dictionary<string, Instant> unreadySince = [];
 
     /// <summary>Updates the set from the current Nodes and the gossip membership.</summary>
     /// <returns>The participating nodes, sorted by name.</returns>
@@ -35,6 +40,28 @@ internal sealed class FlowParticipants(NodeName localNode)
 
         lastSeen = nextLastSeen;
         return participants;
+    }
+
+    /// <summary>
+    /// Returns the Ready nodes that do not participate because they have no running speaker. Their pods receive traffic
+    /// only through kube-proxy. A node that has just died is not among them, because its speaker pod still looks Ready.
+    /// Call this method after each <see cref="Update"/>.
+    /// </summary>
+    public List<FlowNode> FindNodesWithoutSpeaker(IEnumerable<Node> nodes, FlowNodes flowNodes, Instant now)
+    {
+        var unready = nodes.Where(node => flowNodes.IsReady(node) && !flowNodes.HasReadySpeaker(node)).ToList();
+        unreadySince = unready.Select(node => node.Metadata.Name)
+            .ToDictionary(name => name, name => unreadySince.GetValueOrDefault(name, now));
+        var stopped =
+            from entry in unreadySince
+            where now - entry.Value >= StartGracePeriod
+            select new FlowNode(new NodeName(entry.Key), [], new NodeFlowReport(FlowReason.PodsWithoutSpeaker));
+        return
+        [
+            .. flowNodes.GetNodesWithoutSpeaker(unready).UnionBy(stopped, node => node.Name)
+                .Where(node => lastSeen?.ContainsKey(node.Name.Value) != true)
+                .OrderBy(node => node.Name),
+        ];
     }
 
     /// <summary>Returns when a node's speaker was last seen, or <c>null</c> if the node does not participate.</summary>

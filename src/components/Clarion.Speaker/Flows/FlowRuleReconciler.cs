@@ -105,8 +105,8 @@ internal sealed class FlowRuleReconciler(
         nodes = nodes.ConvertAll(node => node.Name == options.Node ? node with { Report = check.Report } : node);
         var knownNodes =
             nodes.UnionBy(flowNodes.GetRunningNodes(informers.Nodes.Store.Objects), node => node.Name.Value).ToList();
-        var liveNodes = nodes
-            .UnionBy(flowNodes.GetNodesWithoutSpeaker(informers.Nodes.Store.Objects), node => node.Name.Value).ToList();
+        var withoutSpeaker = participants.FindNodesWithoutSpeaker(informers.Nodes.Store.Objects, flowNodes, now);
+        List<FlowNode> liveNodes = [.. nodes, .. withoutSpeaker];
         var plans = services
             .Select(service => FlowPlan.Create(service, liveNodes))
             // If no participating node can carry the Service's traffic, also consider the nodes that the API server
@@ -123,7 +123,9 @@ internal sealed class FlowRuleReconciler(
 
         Publish(check.Report);
         var hasRules = check.Report.Reason == FlowReason.Stable;
-        Volatile.Write(ref section, sectionBuilder.Build(check, hasRules ? networks : [], plans, failingSince is null));
+        Volatile.Write(
+            ref section,
+            sectionBuilder.Build(check, hasRules ? networks : [], plans, withoutSpeaker, failingSince is null));
         if (hasRules)
             return new ActiveFlowPlans(plans, [.. nodes.Select(node => node.Name)], check.LocalSubnets[0], networks);
         paths.Clear();

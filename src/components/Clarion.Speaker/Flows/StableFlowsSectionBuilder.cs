@@ -9,12 +9,20 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
     /// <summary>The limit of listed paths. An IP that depends on a path beyond the limit is not listed.</summary>
     public const int MaxPaths = 100;
 
+    /// <summary>The limit of listed nodes without a speaker.</summary>
+    private const int MaxNodesWithoutSpeaker = 100;
+
     private HashSet<IpAddress> listedAddresses = [];
 
     /// <param name="networks">The networks that the rules were built for. Empty if the node has no rules.</param>
+    /// <param name="withoutSpeaker">The Ready nodes that the plans exclude because they have no speaker.</param>
     /// <param name="isApplied">Whether the kernel accepted the latest rules.</param>
     public StableFlowsSection Build(
-        NodeCheck check, IReadOnlyList<NodeNetwork> networks, IReadOnlyList<FlowPlan> plans, bool isApplied)
+        NodeCheck check,
+        IReadOnlyList<NodeNetwork> networks,
+        IReadOnlyList<FlowPlan> plans,
+        IReadOnlyList<FlowNode> withoutSpeaker,
+        bool isApplied)
     {
         var paths = (
             from network in networks
@@ -41,6 +49,8 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
         }
 
         listedAddresses = addresses;
+        var nodesWithPods = plans.SelectMany(plan => plan.Service.Ports).SelectMany(port => port.Endpoints)
+            .Select(endpoint => endpoint.Node.Value);
         return new StableFlowsSection
         {
             IsEnabled = true,
@@ -48,6 +58,10 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
             Detail = check.Report.Detail.Length > 0 ? check.Report.Detail : null,
             Interfaces = [.. check.Uplinks.Select(uplink => uplink.Name)],
             Addresses = [.. addresses.Order().Select(address => address.ToString())],
+            NodesWithoutSpeaker =
+            [
+                .. withoutSpeaker.Select(node => node.Name.Value).Intersect(nodesWithPods).Take(MaxNodesWithoutSpeaker),
+            ],
             Paths = [.. paths.Take(MaxPaths).Select(path => CreatePath(path.Network, path.Address))],
         };
     }

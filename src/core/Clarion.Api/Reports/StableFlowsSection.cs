@@ -23,6 +23,9 @@ public sealed record StableFlowsSection
 
     /// <summary>The paths to other nodes that have failed or could not be probed. Working paths are left out.</summary>
     public IReadOnlyList<StableFlowsPath> Paths { get; init => field = value ?? []; } = [];
+
+    /// <summary>The Ready nodes that have pods of a Service with stable flows, but no running speaker.</summary>
+    public IReadOnlyList<string> NodesWithoutSpeaker { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>The path on which a node forwards packets to another node.</summary>

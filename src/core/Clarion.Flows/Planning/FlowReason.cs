@@ -63,7 +63,7 @@ public static class FlowReasons
             FlowReason.InterfaceInVrf => $"Interface {detail} of node {node} belongs to a VRF.",
             FlowReason.NoClientInterface =>
                 $"Node {node} has none of the interfaces in --flow-interfaces{suffix}, so it cannot reply to clients.",
-            FlowReason.PodsWithoutSpeaker => $"Node {node} runs pods of the Service, but no speaker.",
+            FlowReason.PodsWithoutSpeaker => $"Node {node} runs pods of the Service, but no working speaker.",
             FlowReason.NoNodeAddress =>
                 $"Node {node} has no InternalIP of the required IP family on any of its interfaces.",
             _ => $"Node {node} reports {reason}{suffix}.",
@@ -169,7 +169,7 @@ public static class FlowReasons
             "Add the node's interface for client traffic to the Helm value speaker.stableFlows.interfaces."),
         FlowReason.PodsWithoutSpeaker => (
             "A node runs pods of the Service but no speaker, so stable flows cannot deliver traffic to those pods.",
-            "Run a speaker on the node, or keep the Service's pods on nodes with a speaker."),
+            "Run or repair the speaker on the node, or keep the Service's pods on nodes with a speaker."),
         FlowReason.NoNodeAddress => (
             "A node has no InternalIP of the Service's IP family on any of its interfaces.",
             "Set the kubelet's --node-ip option to one address of each IP family."),

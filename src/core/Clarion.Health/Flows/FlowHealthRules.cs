@@ -32,7 +32,11 @@ internal sealed class FlowHealthRules : HealthRules
         var activeNodes = cluster.Flows.Nodes
             .Where(node => node.Node.Report.Reason == FlowReason.Stable && !inactiveNodes.Contains(node.Node.Name))
             .ToList();
-        return [.. CheckPlan(plan), .. CheckPaths(plan, activeNodes), .. CheckReports(plan, activeNodes)];
+        return
+        [
+            .. CheckPlan(plan, cluster.Flows), .. CheckPaths(plan, activeNodes, cluster.Flows),
+            .. CheckReports(plan, activeNodes),
+        ];
     }
 
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
@@ -48,16 +52,27 @@ internal sealed class FlowHealthRules : HealthRules
         }
     }
 
-    private static IEnumerable<HealthFinding> CheckPlan(FlowPlan plan) =>
-        from problem in plan.Problems
-        group problem by problem.Reason into problems
-        let detail = (plan with { Problems = [.. problems] }).Detail
-        select Create(problems.Key, Impact.Degraded, detail) with { Node = problems.First().Node };
+    private static IEnumerable<HealthFinding> CheckPlan(FlowPlan plan, ObservedFlows flows)
+    {
+        foreach (var problems in plan.Problems.GroupBy(problem => problem.Reason))
+        {
+            // Between two speaker pods of a rolling restart, a node keeps its rules and the other nodes still use it.
+            var isUnconfirmed = problems.Key == FlowReason.PodsWithoutSpeaker
+                && !problems.Any(problem => flows.NodesWithoutSpeaker.Contains(problem.Node!.Value));
+            var detail = (plan with { Problems = [.. problems] }).Detail;
+            var finding = isUnconfirmed
+                ? Create(FlowReason.PathNotVerified, Impact.Unknown, detail)
+                : Create(problems.Key, Impact.Degraded, detail);
+            yield return finding with { Node = problems.First().Node };
+        }
+    }
 
     /// <summary>Returns one finding for each kind of failure. It names the first pair of nodes.</summary>
-    private static IEnumerable<HealthFinding> CheckPaths(FlowPlan plan, List<ObservedFlowNode> nodes)
+    private static IEnumerable<HealthFinding> CheckPaths(
+        FlowPlan plan, List<ObservedFlowNode> nodes, ObservedFlows flows)
     {
-        foreach (var failures in nodes.SelectMany(node => FindFailedPaths(plan, node)).GroupBy(path => path.State))
+        var failedPaths = nodes.SelectMany(node => FindFailedPaths(plan, node, flows));
+        foreach (var failures in failedPaths.GroupBy(path => path.State))
         {
             var first = failures.First();
             var finding = Describe(first);
@@ -72,7 +87,7 @@ internal sealed class FlowHealthRules : HealthRules
         }
     }
 
-    private static IEnumerable<FailedPath> FindFailedPaths(FlowPlan plan, ObservedFlowNode node)
+    private static IEnumerable<FailedPath> FindFailedPaths(FlowPlan plan, ObservedFlowNode node, ObservedFlows flows)
     {
         var name = node.Node.Name;
         foreach (var path in node.Section?.Paths ?? [])
@@ -81,13 +96,16 @@ internal sealed class FlowHealthRules : HealthRules
                 continue;
 
             // A drained node attracts no traffic, so it forwards packets only if it is a carrier.
-            var carrier = plan.Ports
+            var ports = plan.Ports
                 .Where(port => new PathStatus(state).HasFailed(port.Port.Protocol))
                 .Where(port => !node.Node.IsDrained || port.Slots.Carriers.Any(other => other.Node == name))
-                .SelectMany(port => port.Slots.Carriers)
-                .FirstOrDefault(other => other.Address == peer);
-            if (carrier is not null)
-                yield return new FailedPath(name, carrier.Node, state, path);
+                .ToList();
+            var readyCarriers = ports.SelectMany(port => port.Slots.Carriers)
+                .Where(other => other.Address == peer).Select(other => other.Node);
+            var notReadyCarriers = flows.NotReadyNodes[peer].Where(other => ports.Exists(port =>
+                port.Port.Address.Family == peer.Family && port.Port.Endpoints.Any(pod => pod.Node == other)));
+            foreach (var carrier in readyCarriers.Union(notReadyCarriers))
+                yield return new FailedPath(name, carrier, state, path);
         }
     }
 

@@ -10,6 +10,15 @@ internal sealed class ObservedFlows
 {
     public ObservedFlows(HealthInput input, IReadOnlyDictionary<NodeName, ObservedNode> nodes)
     {
+        NodesWithoutSpeaker = nodes.Values.SelectMany(node => node.Report?.StableFlows.NodesWithoutSpeaker ?? [])
+            .Select(name => new NodeName(name))
+            .Where(name => nodes.GetValueOrDefault(name)?.Report is null)
+            .ToHashSet();
+        NotReadyNodes = (
+            from node in nodes.Values
+            where node.State == ReportState.NodeNotReady
+            from address in IpAddress.ParseDistinct((node.Resource.Status.Addresses ?? []).Select(item => item.Address))
+            select (Address: address, node.Name)).ToLookup(entry => entry.Address, entry => entry.Name);
         Nodes =
         [
             .. input.FlowNodes
@@ -26,11 +35,19 @@ internal sealed class ObservedFlows
     /// <summary>The live nodes, or no nodes if no Service requests stable flows.</summary>
     public IReadOnlyList<ObservedFlowNode> Nodes { get; }
 
+    /// <summary>The nodes that a speaker has excluded from its plans because they have no running speaker.</summary>
+    public IReadOnlySet<NodeName> NodesWithoutSpeaker { get; }
+
+    /// <summary>The NotReady nodes by address. The speakers use them as carriers while they respond.</summary>
+    public ILookup<IpAddress, NodeName> NotReadyNodes { get; }
+
     /// <summary>The plan of each Service that has an IP and requests stable flows.</summary>
     public IReadOnlyDictionary<ServiceName, FlowPlan> Plans { get; }
 
-    private static ObservedFlowNode Observe(FlowNode node, StableFlowsSection? section)
+    private ObservedFlowNode Observe(FlowNode node, StableFlowsSection? section)
     {
+        if (NodesWithoutSpeaker.Contains(node.Name))
+            return new ObservedFlowNode(node with { Report = new NodeFlowReport(FlowReason.PodsWithoutSpeaker) }, null);
         if (node.Report.Reason != FlowReason.Stable || section is null or { IsEnabled: true, Reason: null })
             return new ObservedFlowNode(node, null);
         if (!section.IsEnabled)
