@@ -1881,6 +1881,11 @@ spec:
                     mac:
                       type: string
                       description: "The MAC address. It is absent if the interface is not an Ethernet interface."
+                    memberMacs:
+                      type: array
+                      items:
+                        type: string
+                      description: "The other MAC addresses of a bond's members. In balance-alb mode, they appear in ARP replies."
                     name:
                       type: string
                       description: "The interface name."
@@ -1888,7 +1893,7 @@ spec:
                       type: array
                       items:
                         type: string
-                      description: "The on-link prefixes other than the subnets of the addresses, such as a prefix from a router advertisement."
+                      description: "The on-link prefixes other than the subnets of the addresses, such as a prefix from a router advertisement. For an interface without a carrier, the list includes the subnets that the interface has lost."
                     parent:
                       type: string
                       description: "The interface below this one, such as the parent of a VLAN. It is absent if there is none."
@@ -2077,6 +2082,11 @@ spec:
               isEnabled:
                 type: boolean
                 description: "Whether the speaker runs with stable flows enabled."
+              nodesWithoutSpeaker:
+                type: array
+                items:
+                  type: string
+                description: "The Ready nodes that have pods of a Service with stable flows, but no running speaker."
               paths:
                 type: array
                 items:

@@ -88,11 +88,10 @@ internal static class DrainCommand
     {
         var name = new NodeName(node);
         var plan = new DrainPlan(dryRun, name);
-        var isCheckIncomplete = !dryRun.Snapshot.CanComputePlacement || !dryRun.Snapshot.Reports.IsLoaded;
-        if (!isForced && (plan.StrandedAddresses.Count > 0 || isCheckIncomplete))
+        if (!isForced && (plan.StrandedAddresses.Count > 0 || plan.IsIncomplete))
         {
             var strandedCount = plan.StrandedAddresses.DistinctBy(entry => entry.Address).Count();
-            var cause = isCheckIncomplete
+            var cause = plan.IsIncomplete
                 ? "it is unknown whether other nodes can serve its IPs"
                 : $"no other node can serve {Cell.FormatCount(strandedCount, "IP")}";
             return CreateOutcome(

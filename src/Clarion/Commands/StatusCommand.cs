@@ -59,7 +59,8 @@ internal static class StatusCommand
                 PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },
                 LimitRows(NodesCommand.CreateTable(dryRun), "Nodes", "clarion nodes"),
                 LimitRows(WarningsCommand.CreateTable(findings), "Warnings", "clarion warnings"),
-                notChecked),
+                notChecked,
+                DryRun.CreateUntestedPathSection(problems > 0)),
             problems > 0);
     }
 

@@ -39,9 +39,9 @@ internal static class WarningsCommand
                 ? "No problems found."
                 : "No problems found, but some checks could not be run.",
         };
+        var hasProblem = findings.Exists(finding => finding.Level == FindingLevel.Problem);
         return CommandOutcome.FromDocument(
-            new Document(table, notChecked),
-            findings.Exists(finding => finding.Level == FindingLevel.Problem));
+            new Document(table, notChecked, DryRun.CreateUntestedPathSection(hasProblem)), hasProblem);
     }
 
     private static Cell[] CreateRow(Finding finding) =>

@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Health;
+using Clarion.Health.Facts;
 using Clarion.Health.Layer2;
 using Clarion.Inputs;
 using Clarion.Ipam;
@@ -143,7 +144,9 @@ internal sealed class DryRun
         planner.Handle([.. placementInputs, CreateOwnersInput(Planner)], Instant.Zero, new Outbox<ServicePlacement>());
         if (!planner.ClusterState.Nodes.TryGetValue(node, out var facts))
             return planner;
-        planner.Handle([new PlacementInput.NodeUpdated(facts with { IsExcluded = true })], Instant.Zero,
+        var failures = GetFailedNodes().Where(name => name != node)
+            .Select(name => new PlacementInput.NodeRemoved(name));
+        planner.Handle([.. failures, new PlacementInput.NodeUpdated(facts with { IsExcluded = true })], Instant.Zero,
             new Outbox<ServicePlacement>());
         // Remove the node as well. Otherwise the simulated exclusion label would be reported as the reason why a
         // Service is unannounced.
@@ -151,6 +154,14 @@ internal sealed class DryRun
             new Outbox<ServicePlacement>());
         return planner;
     }
+
+    /// <summary>Returns the nodes that cannot take over an IP, even if Kubernetes lists them as Ready.</summary>
+    public IEnumerable<NodeName> GetFailedNodes() =>
+        from node in Health.Nodes.Values
+        where node.State is ReportState.NodeDead or ReportState.SpeakerStopped
+            || node.Report?.Speaker.IsKubeProxyUnhealthy == true
+        orderby node.Name
+        select node.Name;
 
     private static PlacementInput.OwnersUpdated CreateOwnersInput(Planner planner)
     {
@@ -178,6 +189,13 @@ internal sealed class DryRun
     {
         Title = "Not checked",
     };
+
+    /// <summary>Creates the line that states the limits of a report. It is empty if the report has a problem.</summary>
+    public static Section CreateUntestedPathSection(bool hasProblem)
+    {
+        const string Text = "Routers, firewalls and NetworkPolicies were not tested. To test them, run clarion check.";
+        return new TextSection("untestedPath", hasProblem ? [] : [Text]) { IsHumanReadableOnly = true };
+    }
 
     /// <summary>Returns one sentence for each health check that could not be made.</summary>
     public IReadOnlyList<string> GetUncheckedHealth()

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
+using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
@@ -64,7 +65,7 @@ public sealed class Speaker : IDisposable
         probes = new ProbeEndpoint(
             () => informers.Services.Store.Objects.Where(service => service.Spec.Type == "LoadBalancer"
                 && ServiceParser.IsManaged(service, options.LoadBalancerClass)),
-            () => Configuration?.Peers.Select(peer => peer.Address) ?? [],
+            () => CheckInputReader.ReadPeerAddresses(Configuration?.Peers ?? [], informers.Nodes.Store.Objects),
             () => Links?.Current,
             time);
         configurations = new ConfigurationView(

@@ -1,6 +1,9 @@
 using Clarion.Api.Reports;
+using Clarion.Api.Vocabulary;
 using Clarion.Checks.Evaluation;
+using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
+using Clarion.Primitives;
 using Clarion.Tests.Unit.Health;
 
 namespace Clarion.Tests.Unit.Checks;
@@ -82,6 +85,34 @@ public sealed class ProbePlannerTests
 
         Assert.Equal(("n3", "router 192.0.2.2"), (Assert.Single(paths).Origin.Node.Name, paths[0].NextHopName));
         Assert.Empty(CheckScenario.Read(CheckScenario.CreateBgp("n1", "n2", "n3")).Planner.GetRouterPaths());
+    }
+
+    [Fact]
+    public void Peer_address_from_a_Node_annotation_counts_as_a_router()
+    {
+        var cluster = new TestCluster("n1", "n2").AddPeer("router");
+        var peer = cluster.Configuration.BgpPeers[0];
+        var source = new Dictionary<string, string> { [Annotations.PeerAddressFrom] = "clarion-lb.dev/router" };
+        peer = peer with { Metadata = peer.Metadata with { Annotations = source } };
+        cluster.Configuration = cluster.Configuration with { BgpPeers = [peer] };
+        var node = cluster.Nodes["n1"];
+        var value = new Dictionary<string, string> { ["clarion-lb.dev/router"] = "192.0.2.7" };
+        cluster.Nodes["n1"] = node with { Metadata = node.Metadata with { Annotations = value } };
+
+        var addresses =
+            CheckInputReader.ReadPeerAddresses(cluster.CreateInput().Cluster.Configuration.Peers, cluster.Nodes.Values);
+        Assert.Contains(IpAddress.ParseOrThrow("192.0.2.7"), addresses);
+    }
+
+    [Fact]
+    public void MAC_address_of_a_bond_member_identifies_its_node()
+    {
+        var bond = new HostInterface { Name = "bond0", MemberMacs = ["02:00:00:00:07:01"] };
+        var cluster = CheckScenario.CreateLayer2("192.0.2.100", "n1").ChangeReport(
+            "n1", report => report with { Host = report.Host with { Interfaces = [.. report.Host.Interfaces, bond] } });
+
+        Assert.True(MacAddress.TryParse(bond.MemberMacs[0], out var mac));
+        Assert.Equal("n1", CheckScenario.Read(cluster).Planner.FindNode(mac));
     }
 
     [Fact]

@@ -68,7 +68,8 @@ internal static class CheckCommand
             return error;
 
         var health = dryRun.Health;
-        var reader = new CheckInputReader(health, dryRun.Configuration.Peers.Select(peer => peer.Address).ToHashSet());
+        var reader = new CheckInputReader(
+            health, CheckInputReader.ReadPeerAddresses(dryRun.Configuration.Peers, dryRun.Snapshot.Nodes.Items));
         var targets = (
             from service in services
             from address in service.Request.AssignedAddresses

@@ -22,6 +22,7 @@ internal sealed class ProbeClient(ClusterSession session, IReadOnlyDictionary<st
 
     private readonly SemaphoreSlim requestSlots = new(MaxConcurrentRequests);
     private readonly SemaphoreSlim tokenLock = new(1);
+    private readonly UnreachableSpeakers unreachable = new();
 
     /// <summary>Why no token is available. The request is not repeated, because it would fail for each probe.</summary>
     private ApiError? tokenError;
@@ -33,8 +34,10 @@ internal sealed class ProbeClient(ClusterSession session, IReadOnlyDictionary<st
         await requestSlots.WaitAsync(cancellationToken);
         try
         {
+            if (unreachable.FindSkipReason(origin.Node.Name) is { } reason)
+                return ProbeResponse.FromError(reason);
             return (await GetTokenAsync(cancellationToken)).TryGet(out var token, out var error)
-                ? await SendAsync(speakersByNode[origin.Node.Name], request, token, cancellationToken)
+                ? await SendAsync(origin.Node.Name, request, token, cancellationToken)
                 : ProbeResponse.FromError(error.Message);
         }
         finally
@@ -50,14 +53,16 @@ internal sealed class ProbeClient(ClusterSession session, IReadOnlyDictionary<st
     }
 
     private async Task<ProbeResponse> SendAsync(
-        ComponentPod pod, ProbeRequest request, string token, CancellationToken cancellationToken)
+        string node, ProbeRequest request, string token, CancellationToken cancellationToken)
     {
+        var pod = speakersByNode[node];
         var headers = new Dictionary<string, string> { [ViewerAuthorizer.TokenHeader] = token };
         for (var attempt = 1; ; attempt++)
         {
             var result = await session.Client.GetFromPodAsync(
                 (pod.Object.Metadata.Key, pod.StatusPort), request.ToPathAndQuery(), headers,
                 ProbeJson.Default.ProbeResponse, RequestTimeout, cancellationToken);
+            unreachable.Record(node, result.Error);
             if (result.TryGet(out var response, out var error))
                 return response;
             if (error.Reason != ApiErrorReason.TooManyRequests || attempt == MaxAttempts)

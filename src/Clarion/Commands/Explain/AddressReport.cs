@@ -48,12 +48,14 @@ internal static class AddressReport
             .. holderNames.Concat(unmanagedServiceNames).Select(name => $"For details, run clarion explain {name}")
                 .DefaultIfEmpty(GetAdvice(dryRun, address, pool, frozenPool)),
         ];
+        var hasProblem = findings.Exists(finding => finding.Level == FindingLevel.Problem);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("address", facts) { Title = $"Address {address}" },
                 new TextSection("whatToDo", advice) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection(holders.Count > 0 ? dryRun.Health.Unchecked : [])),
-            findings.Exists(finding => finding.Level == FindingLevel.Problem));
+                dryRun.CreateNotCheckedSection(holders.Count > 0 ? dryRun.Health.Unchecked : []),
+                DryRun.CreateUntestedPathSection(hasProblem || holders.Count == 0)),
+            hasProblem);
     }
 
     private static Cell CreatePoolCell(DryRun dryRun, IpAddress address, AddressPool? pool, FrozenPool? frozenPool)

@@ -32,14 +32,16 @@ internal static class GatewayReport
                 finding => serviceFindings.Length == 0 || finding.Reason.Code is not
                 (nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable))),
         ];
+        var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
         return CommandOutcome.FromDocument(
             new Document(
                 CreateSummary(dryRun, gateway, service),
                 GatewayCommand.CreateTable(view, [gateway]) with { Title = "Listeners" },
                 CreateRoutesTable(view, gateway),
                 new TextSection("whatToDo", [.. ServiceReport.GetAdvice(dryRun, findings)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors])),
-            findings.Any(finding => finding.Level == FindingLevel.Problem));
+                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors]),
+                DryRun.CreateUntestedPathSection(hasProblem)),
+            hasProblem);
     }
 
     private static FactsSection CreateSummary(

@@ -23,6 +23,7 @@ internal static class ServiceReport
             .. GetConfigurationFindings(dryRun, service),
             .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
+        var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
         return CommandOutcome.FromDocument(
             new Document([
                 CreateSummary(dryRun, service),
@@ -42,8 +43,9 @@ internal static class ServiceReport
                 .. FlowSections.Create(dryRun, service),
                 TrafficSections.CreateEventsTable(dryRun, context),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, findings)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. context.ReadErrors])]),
-            findings.Any(finding => finding.Level == FindingLevel.Problem));
+                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. context.ReadErrors]),
+                DryRun.CreateUntestedPathSection(hasProblem)]),
+            hasProblem);
     }
 
     public static IEnumerable<Cell> GetAdvice(DryRun dryRun, Finding[] findings)

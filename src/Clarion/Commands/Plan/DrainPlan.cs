@@ -34,6 +34,9 @@ internal sealed class DrainPlan
     /// <summary>The IPs that no other node can serve with a protocol that the node uses for them, sorted.</summary>
     public IReadOnlyList<StrandedAddress> StrandedAddresses { get; }
 
+    /// <summary>Whether an input of the prediction could not be read, so that more IPs may be stranded.</summary>
+    public bool IsIncomplete => !dryRun.Snapshot.CanComputePlacement || !dryRun.Snapshot.Reports.IsLoaded;
+
     public TableSection CreateStrandedTable() => new(
         "stranded",
         [new Column("ADDRESS", "address"), new Column("SERVICE", "services"), new Column("CAUSE", "cause")],
@@ -54,7 +57,13 @@ internal sealed class DrainPlan
         from address in placed.Addresses
         let cause = DescribeLayer2Obstacle(placed, address)
         where cause is not null
-        select new StrandedAddress(address, cause);
+        select new StrandedAddress(address, cause + DescribeFailedNodes());
+
+    private string DescribeFailedNodes() => dryRun.GetFailedNodes().Where(name => name != node).ToList() switch
+    {
+        [] => "",
+        var names => $" The node, its speaker or kube-proxy has failed on {string.Join(", ", names)}.",
+    };
 
     private string? DescribeLayer2Obstacle(PlacedGroup placed, IpAddress address)
     {

@@ -77,7 +77,7 @@ internal static class PlanCommand
                 plan.CreateStrandedTable(),
                 GroupCells.CreateLoadTable(dryRun.Snapshot.CanComputePlacement ? loads : []),
                 dryRun.CreateNotCheckedSection(dryRun.Health.Unchecked)),
-            hasProblem: plan.StrandedAddresses.Count > 0);
+            hasProblem: plan.StrandedAddresses.Count > 0 || plan.IsIncomplete);
     }
 
     private static CommandOutcome ReportRebalance(DryRun dryRun)

@@ -27,6 +27,9 @@ public sealed record HostInterface
     /// <summary>The MAC address. It is absent if the interface is not an Ethernet interface.</summary>
     public string? Mac { get; init; }
 
+    /// <summary>The other MAC addresses of a bond's members. In balance-alb mode, they appear in ARP replies.</summary>
+    public IReadOnlyList<string> MemberMacs { get; init => field = value ?? []; } = [];
+
     /// <summary>Whether the interface is up and has a carrier.</summary>
     public bool HasCarrier { get; init; }
 
@@ -43,6 +46,7 @@ public sealed record HostInterface
 
     /// <summary>
     /// The on-link prefixes other than the subnets of the addresses, such as a prefix from a router advertisement.
+    /// For an interface without a carrier, the list includes the subnets that the interface has lost.
     /// </summary>
     public IReadOnlyList<string> OnLinkPrefixes { get; init => field = value ?? []; } = [];
 

@@ -3,6 +3,8 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
 using Clarion.Health;
 using Clarion.Health.Facts;
+using Clarion.Model.Peers;
+using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 
 namespace Clarion.Checks.Planning;
@@ -20,6 +22,15 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
     /// <summary>Returns the IP addresses in a Node's <c>status.addresses</c>.</summary>
     public static ImmutableArray<IpAddress> ReadNodeAddresses(Node node) =>
         IpAddress.ParseDistinct((node.Status.Addresses ?? []).Select(address => address.Address));
+
+    /// <summary>Returns the addresses that BGPPeers specify, directly or through Node annotations.</summary>
+    public static IReadOnlySet<IpAddress> ReadPeerAddresses(IReadOnlyList<Peer> peers, IEnumerable<Node> nodes)
+    {
+        var perNode = peers.Where(peer => peer.NodeSources.PeerAddress is not null).SelectMany(peer => nodes
+            .Where(node => peer.SelectsNode(LabelSet.From(node.Metadata.Labels)))
+            .Select(node => peer.ResolveForNode(LabelSet.From(node.Metadata.Annotations), out _)));
+        return peers.Concat(perNode.OfType<Peer>()).Select(peer => peer.Address).ToHashSet();
+    }
 
     /// <summary>Creates the target for one IP of a Service.</summary>
     /// <param name="endpoints">The usable endpoints of the IP's family, or null if they could not be read.</param>
@@ -54,7 +65,17 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
         return new CheckNode(node.Name.Value, ReadNodeAddresses(node.Resource), [.. interfaces])
         {
             CanProbe = node.Report is not null,
+            MemberMacs = [.. ReadMemberMacs(host)],
         };
+    }
+
+    private static IEnumerable<MacAddress> ReadMemberMacs(HostSection host)
+    {
+        foreach (var text in host.Interfaces.SelectMany(reported => reported.MemberMacs))
+        {
+            if (MacAddress.TryParse(text, out var mac))
+                yield return mac;
+        }
     }
 
     /// <summary>

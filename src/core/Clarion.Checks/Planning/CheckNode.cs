@@ -7,6 +7,9 @@ public sealed record CheckNode(
 {
     /// <summary>Whether a speaker is running on the node, so that the node can send probes.</summary>
     public bool CanProbe { get; init; } = true;
+
+    /// <summary>The MAC addresses of the members of the node's bonds.</summary>
+    public ImmutableArray<MacAddress> MemberMacs { get; init; } = [];
 }
 
 /// <summary>An Ethernet interface that has a carrier.</summary>

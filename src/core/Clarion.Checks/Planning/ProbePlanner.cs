@@ -83,8 +83,8 @@ public sealed class ProbePlanner(CheckTarget target, IReadOnlyList<CheckNode> no
     }
 
     /// <summary>Returns the name of the node that has a MAC address, or null if no node has reported it.</summary>
-    public string? FindNode(MacAddress mac) =>
-        nodes.FirstOrDefault(node => node.Interfaces.Any(link => link.Mac == mac))?.Name;
+    public string? FindNode(MacAddress mac) => nodes.FirstOrDefault(
+        node => node.Interfaces.Any(link => link.Mac == mac) || node.MemberMacs.Contains(mac))?.Name;
 
     private static ProbePath CreateRouterPath(ProbeOrigin origin, IpAddress router) =>
         new ProbePath(origin, new NextHop.Router(router), $"router {router}");

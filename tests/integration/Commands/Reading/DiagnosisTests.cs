@@ -227,6 +227,20 @@ public sealed class DiagnosisTests
             (await RecordedCli.RunAsync(api, "warnings")).Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("warnings")]
+    [InlineData("status")]
+    [InlineData("explain web")]
+    public async Task Report_without_a_problem_names_what_was_not_tested(string command)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        var table = await RecordedCli.RunAsync(api, command);
+        var json = await RecordedCli.RunAsync(api, $"{command} -o json");
+
+        Assert.Contains("NetworkPolicies were not tested", table.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("NetworkPolicies", json.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Suggested_fixes_use_the_detected_Clarion_namespace()
     {

@@ -65,6 +65,30 @@ public sealed class DrainTests
         Assert.DoesNotContain(api.Requests, request => request.StartsWith("PATCH", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("speakerreports")]
+    [InlineData("nodes")]
+    public async Task Plan_fails_when_an_input_cannot_be_read(string resource)
+    {
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        var run = await RecordedCli.RunAsync(api.Forbid(resource), "plan drain n2");
+
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Drain_is_rejected_when_one_other_node_is_dead_and_kube_proxy_is_unhealthy_on_the_other()
+    {
+        const string DeadPeer = "{peers: [{node: n3, status: Gone, isKernelDead: true}]}";
+        await using var api = await RecordedApiServer.StartAsync("uneven");
+        api.SetReport("n1", "membership", DeadPeer).SetReport("n2", "membership", DeadPeer);
+        Assert.DoesNotContain("192.0.2.5", await GetStrandedAddressesAsync(api, "n2"));
+
+        api.Modify("SpeakerReport", "n1", report => report["speaker"]!["isKubeProxyUnhealthy"] = true);
+
+        Assert.Contains("192.0.2.5", await GetStrandedAddressesAsync(api, "n2"));
+    }
+
     private static async Task AssertRejectedAsync(RecordedApiServer api, string node, params string[] addresses)
     {
         Assert.Equal(addresses, await GetStrandedAddressesAsync(api, node));

@@ -28,6 +28,7 @@ internal sealed class HostMonitor(
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
 
     private readonly FrameReporter frameReporter = new(logger);
+    private readonly SubnetHistory subnetHistory = new();
     private ImmutableArray<HostFinding> findings = [];
     private AnnouncerView checkedView = AnnouncerView.Empty;
     private Errno lastRouteError;
@@ -96,7 +97,8 @@ internal sealed class HostMonitor(
 
         findings = currentFindings;
         Volatile.Write(ref network, current);
-        Volatile.Write(ref section, HostSectionBuilder.Build(current, view, currentFindings));
+        Volatile.Write(
+            ref section, subnetHistory.AddLostSubnets(HostSectionBuilder.Build(current, view, currentFindings)));
         OnChecked?.Invoke();
     }
 }

@@ -69,6 +69,7 @@ public static class HostSectionBuilder
         {
             Name = link.Name,
             Mac = link.Mac?.ToString(),
+            MemberMacs = link.Kind == "bond" ? [.. FindMemberMacs(network, link)] : [],
             HasCarrier = link.Flags.HasFlag(LinkFlags.Running),
             UnusableReason = verdict == InterfaceVerdict.Usable ? null : verdict.ToString(),
             Addresses =
@@ -78,6 +79,12 @@ public static class HostSectionBuilder
             IsOverlay = link.Kind is "vxlan" or "geneve",
         };
     }
+
+    private static IEnumerable<string> FindMemberMacs(HostNetwork network, Link bond) => network.Links.Values
+        .Where(member => member.Master == bond.Index && member.Mac != bond.Mac)
+        .Select(member => member.Mac?.ToString())
+        .OfType<string>()
+        .Order(StringComparer.Ordinal);
 
     private static HostSettingProblem CreateProblem(HostFinding finding) => new()
     {
