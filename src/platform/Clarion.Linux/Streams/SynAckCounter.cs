@@ -14,6 +14,12 @@ public sealed class SynAckCounter : IDisposable
     /// <summary>Limits the segments that one call reads, so that forged segments cannot stall the caller.</summary>
     private const int MaxSegmentsPerRead = 16;
 
+    /// <summary>
+    /// Limits the segments that are discarded at the start. A new raw socket receives all TCP traffic of the node, and
+    /// a default receive buffer of 16 MiB holds fewer segments than this.
+    /// </summary>
+    private const int MaxUnfilteredSegments = 65_536;
+
     /// <summary>The receive buffer size, which holds a few segments. The kernel drops further ones.</summary>
     private const int ReceiveBufferBytes = 8_192;
 
@@ -46,7 +52,7 @@ public sealed class SynAckCounter : IDisposable
             socket.Connect(remote);
             socket.Blocking = false;
             // Discard the segments that arrived before the filter and the addresses were set.
-            _ = ReadCount();
+            _ = ReadSegments(MaxUnfilteredSegments);
         }
         catch
         {
@@ -56,11 +62,15 @@ public sealed class SynAckCounter : IDisposable
     }
 
     /// <summary>Returns the number of SYN-ACK segments received since the last call, at most 16.</summary>
-    public int ReadCount()
+    public int ReadCount() => ReadSegments(MaxSegmentsPerRead);
+
+    public void Dispose() => socket.Dispose();
+
+    private int ReadSegments(int limit)
     {
         Span<byte> buffer = stackalloc byte[1];
         var count = 0;
-        while (count < MaxSegmentsPerRead)
+        while (count < limit)
         {
             _ = socket.Receive(buffer, SocketFlags.None, out var error);
             if (error != SocketError.Success)
@@ -70,8 +80,6 @@ public sealed class SynAckCounter : IDisposable
 
         return count;
     }
-
-    public void Dispose() => socket.Dispose();
 
     private unsafe void AttachFilter(IpFamily family, int port)
     {
