@@ -1,0 +1,1 @@
+"""Provides the network, the cluster and the clients for the stock-kernel suite."""
