@@ -1,0 +1,122 @@
+using Clarion.Testing.Processes;
+using Clarion.Testing.Waiting;
+
+namespace Clarion.Tests.E2E.Faults;
+
+/// <summary>Injects one fault or a pair of faults, and compares <c>clarion check</c> with the client.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>Create the Service. Unless the fault exists from the start, wait until the client and the check pass.</item>
+/// <item>Inject the faults. For a single fault, wait until the client has the expected result.</item>
+/// <item>Run both checks. A silent outage fails the trial at once. A diagnosis may take several rounds.</item>
+/// </list>
+/// </remarks>
+internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> faults, CancellationToken cancellation)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
+
+    /// <summary>The time that a speaker gets to report an announcement that the client has already used.</summary>
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(3);
+
+    private Observation? observation;
+
+    /// <summary>The expectations apply only to a single fault, because one fault can hide or heal another.</summary>
+    private Fault? SingleFault => faults is [var fault] ? fault : null;
+
+    /// <summary>Runs the trial. The caller restores the cluster.</summary>
+    public async Task<TrialResult> RunAsync()
+    {
+        try
+        {
+            await service.RunAsync($"{faults[0].Prepare}\ncreate_service", cancellation);
+            if (faults[0].Inject is not null)
+                await WaitUntilWorkingAsync();
+            foreach (var script in faults.Select(fault => fault.Inject).OfType<string>())
+                await service.RunAsync(script, cancellation);
+            var problems = await ObserveAsync();
+            return new TrialResult(observation, problems);
+        }
+        catch (Exception exception) when (exception is CommandFailedException or TimeoutException)
+        {
+            return new TrialResult(observation, [exception.Message]);
+        }
+    }
+
+    private async Task WaitUntilWorkingAsync()
+    {
+        await Eventually.WaitUntilAsync(
+            "the client succeeds before the fault", Timeout, service.RequestAsync,
+            results => !results.Any(result => result.HasFailed), cancellation);
+        await Eventually.WaitUntilAsync(
+            "the verdict is Healthy and no step fails before the fault", Timeout, service.CheckFromClientAsync,
+            check => check.Entries.Count > 0
+                && check.Entries.All(entry => entry.Verdict == "Healthy" && entry.Result != "failed"),
+            cancellation);
+    }
+
+    /// <summary>Observes the Service until the result is clear, and returns the problems.</summary>
+    private async Task<IReadOnlyList<string>> ObserveAsync()
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        var hadFalseAlarm = false;
+        while (true)
+        {
+            observation = await ObserveOnceAsync();
+            var hasTimedOut = TimeProvider.System.GetElapsedTime(start) > Timeout;
+            if (!await IsClientUnchangedAsync(observation))
+            {
+                if (hasTimedOut)
+                    return ["The client's result keeps changing."];
+                continue;
+            }
+
+            List<string> outages = [.. observation.FindSilentOutages()];
+            List<string> alarms = [.. observation.FindFalseAlarms()];
+            List<string> problems = [.. outages, .. alarms, .. observation.FindErrors()];
+            if (SingleFault is { } fault)
+                problems.AddRange([.. FindUnexpectedClients(observation), .. observation.FindWrongDiagnoses(fault)]);
+            if (problems.Count == 0 || outages.Count > 0 || (alarms.Count > 0 && hadFalseAlarm) || hasTimedOut)
+                return problems;
+
+            hadFalseAlarm = alarms.Count > 0;
+            await Task.Delay(hadFalseAlarm ? ReportDelay : TimeSpan.FromSeconds(1), TimeProvider.System, cancellation);
+        }
+    }
+
+    private async Task<Observation> ObserveOnceAsync()
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        var client = await service.RequestAsync(cancellation);
+        while (!client.All(IsExpected) && TimeProvider.System.GetElapsedTime(start) < Timeout)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, cancellation);
+            client = await service.RequestAsync(cancellation);
+        }
+
+        var checks = await Task.WhenAll(
+            service.CheckFromClientAsync(cancellation),
+            service.CheckFromElsewhereAsync(faults.Any(fault => fault.AffectsOnlyClients), cancellation));
+        return new Observation(client, checks[0], checks[1]);
+    }
+
+    /// <summary>
+    /// Returns whether the client's result still holds after the checks. If it does not, the checks ran while the fault
+    /// took effect or healed, and prove nothing.
+    /// </summary>
+    private async Task<bool> IsClientUnchangedAsync(Observation current) =>
+        (await service.RequestAsync(cancellation)).Select(result => result.HasFailed)
+        .SequenceEqual(current.Client.Select(result => result.HasFailed));
+
+    private bool IsExpected(ClientResult result) =>
+        SingleFault is not { } fault || fault.ShouldFail(result.Address.AddressFamily) == result.HasFailed;
+
+    private IEnumerable<string> FindUnexpectedClients(Observation current) =>
+        from result in current.Client
+        where !IsExpected(result)
+        select $"The client unexpectedly {(result.HasFailed ? "fails" : "succeeds")} on {result.Address}.";
+}
+
+/// <summary>The outcome of a <see cref="FaultTrial"/>.</summary>
+/// <param name="Observation">The last observation, or null if the trial ended before the first one.</param>
+/// <param name="Problems">The violated expectations. The trial has passed if there are none.</param>
+internal sealed record TrialResult(Observation? Observation, IReadOnlyList<string> Problems);

@@ -1,0 +1,36 @@
+using Clarion.Testing.Clusters;
+using Clarion.Testing.Processes;
+
+namespace Clarion.Tests.E2E.Faults;
+
+/// <summary>Runs the scripts, the client and the CLI for the Service of one fault or one pair of faults.</summary>
+/// <param name="number">The value of <c>$N</c>, which makes the names and IPs unique.</param>
+internal sealed class FaultyService(LabCluster cluster, ServiceSetup setup, int number)
+{
+    /// <summary>The folder with the scripts, relative to the root of the repository.</summary>
+    public const string ScriptFolder = "tests/e2e/Faults";
+
+    /// <summary>Runs a script with the variables and functions of functions.sh.</summary>
+    /// <exception cref="CommandFailedException">A command of the script failed.</exception>
+    public Task<string> RunAsync(string script, CancellationToken cancellation) =>
+        (CreateCommand(script) with { TimeLimit = TimeSpan.FromMinutes(5) }).RunOrThrowAsync(cancellation);
+
+    public Task<IReadOnlyList<ClientResult>> RequestAsync(CancellationToken cancellation) =>
+        RealClient.RequestAsync(setup, setup.GetAddresses(number), cancellation);
+
+    public Task<CheckOutput> CheckFromClientAsync(CancellationToken cancellation) =>
+        CheckAsync("on the client", "on $CLIENT clarion check $NAME", cancellation);
+
+    /// <summary>Runs the check on the machine of the tests, which has no route to any load balancer IP.</summary>
+    /// <param name="triesToConnect">Whether to leave out <c>--no-connect</c>.</param>
+    public Task<CheckOutput> CheckFromElsewhereAsync(bool triesToConnect, CancellationToken cancellation) =>
+        triesToConnect
+            ? CheckAsync("without a route", "clarion check $NAME", cancellation)
+            : CheckAsync("with --no-connect", "clarion check $NAME --no-connect", cancellation);
+
+    private async Task<CheckOutput> CheckAsync(string location, string command, CancellationToken cancellation) =>
+        CheckOutput.Parse(location, await CreateCommand($"{command} -o json").RunAsync(cancellation));
+
+    private Command CreateCommand(string script) =>
+        cluster.CreateShellCommand($"source {ScriptFolder}/functions.sh\n{setup.FormatVariables(number)}\n{script}");
+}
