@@ -13,6 +13,7 @@ public sealed class ProbedPathTests
     private ProbedPath path = CreatePath(PathState.Pending);
     private ushort podMtu = 1500;
     private bool isControlProbeFastest;
+    private bool isFragmentableProbeSlowest;
     private long nonce;
     private Instant now = Instant.Zero;
 
@@ -90,6 +91,18 @@ public sealed class ProbedPathTests
     }
 
     [Fact]
+    public void Fragmentable_probe_that_arrives_after_the_others_does_not_count_as_lost()
+    {
+        path = CreatePath(PathState.Verified);
+        isFragmentableProbeSlowest = true;
+        podMtu = 1450;
+
+        RunRounds(2 * ProbedPath.ConfirmationRounds);
+
+        Assert.Equal(PathState.Verified, path.Status.State);
+    }
+
+    [Fact]
     public void Loss_of_different_probes_in_consecutive_rounds_does_not_fail_a_path()
     {
         path = CreatePath(PathState.Verified);
@@ -161,7 +174,8 @@ public sealed class ProbedPathTests
             now = path.NextRound;
             path.BeginRound(plan, ++nonce, now, outbox);
             var delivered = outbox.Items.ToArray().Where(probe => isLost?.Invoke(probe) != true)
-                .OrderByDescending(probe => isControlProbeFastest && probe.Message.Kind == ProbeKind.Control);
+                .OrderByDescending(probe => isControlProbeFastest && probe.Message.Kind == ProbeKind.Control)
+                .ThenBy(probe => isFragmentableProbeSlowest && probe.Message.Kind == ProbeKind.Fragmentable);
             foreach (var probe in delivered)
                 path.OnAck(probe.Message.CreateAck(podMtu), ushort.MaxValue, now);
         }

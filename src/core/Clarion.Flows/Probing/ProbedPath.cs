@@ -32,6 +32,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
     private static readonly TimeSpan InitialSilenceTimeout = TimeSpan.FromSeconds(10);
 
     private Round? round;
+    private long? endedRoundNonce;
     private int roundCount;
     private int contradictingRounds;
     private PathState lastObservedState;
@@ -83,12 +84,15 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
         outbox.Add(new OutgoingProbe(message with { Kind = ProbeKind.Control }));
     }
 
-    /// <summary>Records an ack. Acks of other rounds are ignored.</summary>
+    /// <summary>Records an ack of the current round, or a late ack of the previous fragmentable probe.</summary>
     /// <param name="localPodMtu">
     /// This node's pod MTU in bytes. It counts too, because a datagram can return here after visiting the carrier.
     /// </param>
     public void OnAck(ProbeMessage ack, int localPodMtu, Instant now)
     {
+        // Jitter can reorder the probes or their acks, and a round does not wait for this one.
+        if (ack.Kind == ProbeKind.Fragmentable && ack.Nonce == endedRoundNonce)
+            fragmentableMisses = 0;
         if (round is not { } current || ack.Nonce != current.Nonce)
             return;
         current.Acked.Add(ack.Kind);
@@ -125,6 +129,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
         if (round is not { } completed)
             return;
         round = null;
+        endedRoundNonce = completed.Nonce;
         if (!completed.Acked.Contains(ProbeKind.Control))
         {
             OnSilence(completed.StartedAt, now);
