@@ -66,7 +66,8 @@ public sealed partial class BfdTests
         // A connection collision results in two OPEN messages (RFC 4271, section 6.8).
         Assert.InRange((int)view["messagesSent"]!["open"]!, 1, 2);
         Assert.InRange((int)view["messagesReceived"]!["open"]!, 1, 2);
-        foreach (var field in new[] { "since", "messagesSent", "messagesReceived" })
+        // The router closes a connection that arrives while it is still loading its configuration.
+        foreach (var field in new[] { "since", "messagesSent", "messagesReceived", "lastError" })
             view.Remove(field);
         Assert.Equal(
             """
