@@ -16,9 +16,6 @@ internal static class RealClient
 
     private const int Port = 80;
 
-    /// <summary>The timeout allows for one retransmission of a SYN.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.5);
-
     /// <summary>Sends concurrent requests to each IP, each from another source port.</summary>
     public static async Task<IReadOnlyList<ClientResult>> RequestAsync(
         ServiceSetup setup, IReadOnlyList<IPAddress> addresses, CancellationToken cancellation) =>
@@ -30,7 +27,8 @@ internal static class RealClient
         var sockets = await NamespaceThread.RunAsync(
             new LabHost(setup.Client),
             () => Enumerable.Range(0, RequestCount).Select(_ => CreateSocket(setup, address)).ToList());
-        var replies = await Task.WhenAll(sockets.Select(socket => TryRequestAsync(socket, address, cancellation)));
+        var replies = await Task.WhenAll(
+            sockets.Select(socket => TryRequestAsync(socket, address, setup.RequestTimeout, cancellation)));
         return new ClientResult(address, replies.Count(hasReply => hasReply), RequestCount);
     }
 
@@ -45,12 +43,13 @@ internal static class RealClient
     }
 
     /// <summary>Sends one request and disposes of the socket.</summary>
-    private static async Task<bool> TryRequestAsync(Socket socket, IPAddress address, CancellationToken cancellation)
+    private static async Task<bool> TryRequestAsync(
+        Socket socket, IPAddress address, TimeSpan requestTimeout, CancellationToken cancellation)
     {
         var isTcp = socket.ProtocolType == ProtocolType.Tcp;
         var request = isTcp ? "GET / HTTP/1.0\r\n\r\n"u8.ToArray() : new byte[DatagramBytes];
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(Timeout);
+        timeout.CancelAfter(requestTimeout);
         try
         {
             await socket.ConnectAsync(address, Port, timeout.Token);

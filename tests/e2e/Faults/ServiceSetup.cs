@@ -26,6 +26,9 @@ public sealed record ServiceSetup
     /// <summary>The host that sends the requests and runs step 5.</summary>
     public string Client { get; init; } = "client";
 
+    /// <summary>The client's timeout for a request. The default allows for the retransmission of a SYN.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(2.5);
+
     /// <summary>The IPv4 address that the client connects to. <c>$N</c> is unique, from 101 to 250.</summary>
     public string IPv4 { get; init; } = "10.89.0.$N";
 

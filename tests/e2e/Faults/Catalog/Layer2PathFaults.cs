@@ -39,7 +39,8 @@ internal static class Layer2PathFaults
         },
         new Fault("one of three pods is unreachable", Outage.Both, "Layer2Tcp failed SynPartialLoss")
         {
-            Setup = ServiceSetup.Layer2 with { Endpoints = "all" },
+            // A retransmission after 1 s can reach another pod, which would make the client's result random.
+            Setup = ServiceSetup.Layer2 with { Endpoints = "all", RequestTimeout = TimeSpan.FromSeconds(0.9) },
             Inject = "filter_service n1 'ip daddr 10.244.3.0/24 drop' 'ip6 daddr fd44:0:0:3::/64 drop'",
         },
         new Fault("switch filters ARP and NDP", Outage.Both, "Neighbor inconclusive NeighborNoReply")

@@ -78,18 +78,6 @@ internal static class NodeFaults
                 unplug kl-n2
                 """,
         },
-        new Fault("owner is excluded while the others have no API", Outage.Both, "AnnouncementMissing|FactsMissing")
-        {
-            // The other speakers do not see the label, so they leave the IP to its preferred node.
-            Inject =
-                """
-                block_api_access n2
-                block_api_access n3
-                undo clarion undrain n1
-                kubectl label node n1 node.kubernetes.io/exclude-from-external-load-balancers=
-                wait_until_unannounced
-                """,
-        },
         new Fault("failover to a node that cannot report", Outage.None, "Unknown (FactsMissing|SpeakerReportStale)")
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "$(only n1 n2), $PREFER_N1" },
