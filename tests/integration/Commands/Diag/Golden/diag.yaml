@@ -1,5 +1,5 @@
 bundle:
   file: FOLDER/fault.tar.gz
-  files: "32 files"
+  files: "33 files"
 missing: []
 exit 0
