@@ -70,6 +70,23 @@ public sealed class ServedNetworkTests
     }
 
     [Fact]
+    public void Firewall_that_blocks_ICMP_and_gossip_on_one_of_two_nodes_is_reported_and_moves_no_address()
+    {
+        var cluster = new VirtualCluster(seed: 2, nodeCount: 2, addressCount: 12);
+        cluster.Start();
+        var startTime = cluster.Now;
+        var open = cluster.Nodes[0];
+        var blocked = cluster.Nodes[1];
+        blocked.DropsPings = true;
+        blocked.DropsGossip = true;
+        cluster.Run(20);
+
+        AssertNoOwnerChanged(cluster, startTime);
+        Assert.Equal(IcmpReachability.Blocked, open.GetReachability(blocked).Icmp);
+        Assert.Equal(GossipReachability.Blocked, blocked.GetReachability(open).Gossip);
+    }
+
+    [Fact]
     public void Blocked_gossip_is_reported_only_by_the_node_that_does_not_receive_it()
     {
         var cluster = new VirtualCluster(seed: 3, nodeCount: 2, addressCount: 4);

@@ -54,6 +54,17 @@ public sealed class PacketPathTests
         Assert.NotEqual(0, forwardedCount);
     }
 
+    /// <summary>A carrier would drop a datagram above the pod MTU if forwarding had set the flag.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Packet.DontFragmentFlag)]
+    public void Forwarded_datagram_has_the_DF_flag_only_if_the_client_set_it(int flags)
+    {
+        var (_, sent) = CreateNodes("-1")[0].Receive(Datagram with { FragmentFlags = flags });
+
+        Assert.Equal(flags, Assert.Single(sent).Packet.FragmentFlags);
+    }
+
     [Fact]
     public void Broadcast_frame_is_not_forwarded() =>
         Assert.All(CreateNodes("111"), node => Assert.Empty(node.Receive(Datagram with { IsBroadcast = true }).Sent));

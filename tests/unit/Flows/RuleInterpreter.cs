@@ -10,6 +10,7 @@ internal sealed class RuleInterpreter
 {
     private readonly Dictionary<string, Chain> chains;
     private readonly Dictionary<string, Dictionary<UInt128, string?>> sets;
+    private readonly List<Statement[]> outputRules;
 
     public RuleInterpreter(FlowPlan plan, int node, Dictionary<IpAddress, PathStatus>? paths = null)
     {
@@ -17,6 +18,8 @@ internal sealed class RuleInterpreter
         var network = new NodeNetwork(name, addresses[0], default, [], [new(1)]) { Paths = paths ?? [] };
         var table = FlowRules.CreateTable(network, [plan], 0);
         chains = table.Chains.ToDictionary(chain => chain.Name);
+        outputRules =
+            [.. table.Chains.Where(chain => chain.Hook?.Point == HookPoint.Output).SelectMany(chain => chain.Rules)];
         sets = table.Sets.ToDictionary(
             set => set.Name,
             set => (set.Elements ?? []).ToDictionary(item => ConcatenateKey(item.Values), item => item.Chain));
@@ -38,11 +41,14 @@ internal sealed class RuleInterpreter
                 case SetTtl ttl:
                     packet = packet with { Ttl = ttl.Value };
                     break;
+                case SetFragmentFlags flags:
+                    packet = Apply(flags, packet);
+                    break;
                 case Duplicate copy:
                     // The dup statement decrements the TTL only in the prerouting hook.
                     Assert.True(chains["steer"].Hook!.Point == HookPoint.Prerouting);
                     // The kernel does not check for underflow, so a TTL of 0 becomes 255.
-                    sent.Add(((int)copy.Neighbor.Value, packet with { Ttl = (packet.Ttl - 1) & 0xff }));
+                    sent.Add(((int)copy.Neighbor.Value, SendCopy(packet with { Ttl = (packet.Ttl - 1) & 0xff })));
                     break;
                 case VerdictMapLookup map:
                     return Run(sets[map.Map.Name][ReadKey(map.Key, packet)]!, packet, sent);
@@ -55,6 +61,22 @@ internal sealed class RuleInterpreter
 
         return true;
     }
+
+    /// <summary>Sets the Don't Fragment flag, as the dup statement does, and then runs the output hook.</summary>
+    private Packet SendCopy(Packet original)
+    {
+        var copy = original with { FragmentFlags = original.FragmentFlags | Packet.DontFragmentFlag };
+        foreach (var rule in outputRules)
+        {
+            foreach (var flags in rule.TakeWhile(item => Matches(item, copy)).OfType<SetFragmentFlags>())
+                copy = Apply(flags, copy);
+        }
+
+        return copy;
+    }
+
+    private static Packet Apply(SetFragmentFlags flags, Packet packet) =>
+        packet with { FragmentFlags = (packet.FragmentFlags & ~flags.Clear) | flags.Set };
 
     private bool Matches(Statement statement, Packet packet) => statement switch
     {
@@ -74,6 +96,7 @@ internal sealed class RuleInterpreter
             Field.Protocol => (uint)packet.Protocol,
             Field.PacketType => packet.IsBroadcast ? 1u : 0u,
             Field.Ttl => (uint)packet.Ttl,
+            Field.FragmentFlags => (uint)packet.FragmentFlags,
             Field.TcpFlags or Field.IcmpType => packet.FlagsOrType,
             Field.ConntrackState => packet.IsInvalid ? 1u : 8u,
             Field.ConntrackStatus => packet.IsTracked ? 8u : 0u,
@@ -87,6 +110,12 @@ internal sealed class RuleInterpreter
 /// <summary>The properties of a packet that the rules match on.</summary>
 internal sealed record Packet(IpProtocol Protocol, uint FlagsOrType = 0, bool IsInvalid = false)
 {
+    /// <summary>The Don't Fragment bit of <see cref="FragmentFlags"/> (RFC 791, section 3.1).</summary>
+    public const int DontFragmentFlag = 0x4000;
+
+    /// <summary>The flags and fragment offset field of the IPv4 header.</summary>
+    public int FragmentFlags { get; init; }
+
     public int Slot { get; init; }
 
     public int Ttl { get; init; } = 64;

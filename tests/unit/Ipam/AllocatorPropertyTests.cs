@@ -75,15 +75,16 @@ public sealed class AllocatorPropertyTests
             var expected = GetSatisfiedServices(cluster);
             cluster.Reinstall(random);
             cluster.Advance(TimeSpan.FromHours(1));
+            AssertAddressesKept(cluster, expected);
+
             var pools = configuration.Pools.ToArray();
             random.Shuffle(pools);
             for (var count = 1; count <= pools.Length; count++)
             {
                 cluster.Configure(configuration with { Pools = [.. pools.Take(count)] });
                 cluster.Advance(TimeSpan.FromMinutes(4));
+                AssertAddressesKept(cluster, expected);
             }
-
-            AssertAddressesKept(cluster, expected);
         });
 
     [Theory]
@@ -102,12 +103,31 @@ public sealed class AllocatorPropertyTests
             cluster.Configure(configuration with { Pools = configuration.Pools.Remove(pool) });
         cluster.Advance(TimeSpan.FromSeconds(gapSeconds));
         var renamed = pool with { Name = new PoolName("renamed") };
-        foreach (var request in cluster.Requests.Values.Where(request => request.RequestedPool == pool.Name).ToList())
-            cluster.Put(request with { RequestedPool = renamed.Name });
+        RequestRenamedPool(cluster, pool.Name, renamed.Name);
         cluster.Configure(configuration with { Pools = configuration.Pools.Replace(pool, renamed) });
 
         AssertAddressesKept(cluster, expected, canBeRequestedByAnother: gapSeconds > 0);
     });
+
+    [Fact]
+    public void Renaming_a_pool_by_creating_the_new_one_first_changes_no_address() =>
+        ForAllFinalStates((cluster, random) =>
+        {
+            var configuration = cluster.Configuration;
+            if (configuration.Pools.IsEmpty)
+                return;
+            var pool = configuration.Pools[random.Next(configuration.Pools.Length)];
+            var renamed = pool with { Name = new PoolName("renamed") };
+            var expected = GetSatisfiedServices(cluster);
+            cluster.Configure(configuration with { StandbyPools = [new StandbyPool(renamed, pool.Name)] });
+            RequestRenamedPool(cluster, pool.Name, renamed.Name);
+            cluster.Advance(TimeSpan.FromHours(1));
+            AssertAddressesKept(cluster, expected);
+
+            cluster.Configure(configuration with { Pools = configuration.Pools.Replace(pool, renamed) });
+            cluster.Advance(TimeSpan.FromHours(1));
+            AssertAddressesKept(cluster, expected);
+        });
 
     [Theory]
     [InlineData(false)]
@@ -117,19 +137,52 @@ public sealed class AllocatorPropertyTests
         {
             var expected = GetSatisfiedServices(original)
                 .FindAll(request => MayRegain(request, original.Configuration));
-            var backup = expected.Select(request => request with { ExternalAddresses = [] }).ToArray();
-            random.Shuffle(backup);
-            var cluster = Cluster.Create();
-            foreach (var (name, labels) in original.Namespaces)
-                cluster.SetNamespaceLabels(name, labels);
+            var cluster = CreateWithNamespaces(original);
             if (!arePoolsRestoredLast)
                 cluster.Configure(original.Configuration);
-            foreach (var request in backup)
-                cluster.Restore(request);
+            RestoreInRandomOrder(cluster, expected, random);
             cluster.Configure(original.Configuration);
 
             AssertAddressesKept(cluster, expected);
         });
+
+    [Fact]
+    public void Restored_Services_regain_their_addresses_before_older_Services_without_a_record_are_served() =>
+        ForAllFinalStates((original, random) =>
+        {
+            var expected = GetSatisfiedServices(original)
+                .FindAll(request => MayRegain(request, original.Configuration));
+            var cluster = CreateWithNamespaces(original);
+            // The pools are too small for all Services, so the newcomers would also take reserved addresses.
+            for (var index = 0; index < 8; index++)
+                cluster.Put($"newcomer{index}");
+            RestoreInRandomOrder(cluster, expected, random);
+            cluster.Configure(original.Configuration);
+
+            AssertAddressesKept(cluster, expected);
+        });
+
+    private static Cluster CreateWithNamespaces(Cluster original)
+    {
+        var cluster = Cluster.Create();
+        foreach (var (name, labels) in original.Namespaces)
+            cluster.SetNamespaceLabels(name, labels);
+        return cluster;
+    }
+
+    private static void RestoreInRandomOrder(Cluster cluster, List<ServiceRequest> services, Random random)
+    {
+        var backup = services.Select(request => request with { ExternalAddresses = [] }).ToArray();
+        random.Shuffle(backup);
+        foreach (var request in backup)
+            cluster.Restore(request);
+    }
+
+    private static void RequestRenamedPool(Cluster cluster, PoolName oldName, PoolName newName)
+    {
+        foreach (var request in cluster.Requests.Values.Where(request => request.RequestedPool == oldName).ToList())
+            cluster.Put(request with { RequestedPool = newName });
+    }
 
     /// <summary>Returns the Services that have all their addresses from an active pool.</summary>
     private static List<ServiceRequest> GetSatisfiedServices(Cluster cluster) =>
