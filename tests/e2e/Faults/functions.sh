@@ -154,7 +154,11 @@ filter_service() {
 }
 
 # block_api_access NODE: affects only the speaker, which uses the API server's cluster IP unlike the kubelet.
-block_api_access() { add_chain "$1" inet 'output priority 0' 'ct original ip daddr 10.96.0.1 drop'; }
+# Both directions are blocked, because an open watch would still deliver events without their acknowledgment.
+block_api_access() {
+    local hook
+    for hook in input output; do add_chain "$1" inet "$hook priority 0" 'ct original ip daddr 10.96.0.1 drop'; done
+}
 
 # filter_port NODE RULES: filters the frames that the switch sends to the node.
 filter_port() { add_chain lan netdev "egress device kl-$1 priority 0" "$2"; }

@@ -87,6 +87,12 @@ internal static partial class Log
         + "none of the interfaces in their L2Advertisement is usable")]
     public static partial void Transferring(ILogger logger, int count, IpAddress first, NodeName node);
 
+    [LoggerMessage(1342, LogLevel.Warning,
+        "Transferring {Count} IPs, including {First}, to node {Node} because this node is no longer eligible and no "
+        + "other node has claimed them. Check that the other speakers can reach the API server")]
+    public static partial void TransferringAfterHandoverTimeout(
+        ILogger logger, int count, IpAddress first, NodeName node);
+
     [LoggerMessage(1350, LogLevel.Warning,
         "Gossip from node {Node} to node {LocalNode} does not arrive on UDP port {Port}, although the speaker on "
         + "{Node} responds on the served network. Allow UDP port {Port} between nodes in the firewall")]

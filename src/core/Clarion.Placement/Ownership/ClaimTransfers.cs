@@ -1,4 +1,3 @@
-using Clarion.Membership;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
@@ -7,10 +6,11 @@ using Clarion.Placement.Layer2;
 namespace Clarion.Placement.Ownership;
 
 /// <summary>
-/// Transfers the groups that this node owns but cannot serve. Other nodes do not know this node's health, so this node
-/// claims such a group on behalf of the next node in rank. The ranked nodes form a ring. If no node can serve the
-/// group, the group travels around the ring and returns. It then stays on this node until the next attempt, with
-/// exponential backoff (docs/decisions/0403).
+/// Transfers the groups that this node must give up for a reason that the other nodes do not know: it cannot serve
+/// them, or it has become ineligible and the other nodes have not received that change. This node claims such a group
+/// on behalf of the next node in rank. The ranked nodes form a ring. If no node can serve the group, the group travels
+/// around the ring and returns. It then stays on this node until the next attempt, with exponential backoff
+/// (docs/decisions/0403).
 /// </summary>
 internal sealed class ClaimTransfers(NodeName self)
 {
@@ -28,7 +28,7 @@ internal sealed class ClaimTransfers(NodeName self)
     /// <summary>The last attempt for each group, keyed by the group's first Service.</summary>
     private readonly Dictionary<ServiceName, Attempt> attempts = [];
 
-    private readonly List<(IpAddress Address, NodeName Destination)> pending = [];
+    private readonly List<(IpAddress Address, NodeName Destination, TransferCause Cause)> pending = [];
 
     /// <summary>This node's usable interfaces and the health of its kube-proxy.</summary>
     public PlacementInput.HealthUpdated Health { get; set; } = new([], IsKubeProxyUnhealthy: false);
@@ -61,14 +61,24 @@ internal sealed class ClaimTransfers(NodeName self)
             return;
 
         var service = eligibility.Included[0].Service;
-        var lastAttempt = attempts.GetValueOrDefault(service.Name);
         var isOwner = chosenNode == self && cluster.Owners.GetValueOrDefault(service.Addresses[0]) == self;
         if (!isOwner)
-            lastAttempt?.IsOnOtherNode = true;
+            attempts.GetValueOrDefault(service.Name)?.IsOnOtherNode = true;
         else if (CanServe(cluster, eligibility))
             Remove(service.Name);
         else
-            TransferIfDue(cluster, service.Name, lastAttempt, now);
+            TransferIfDue(cluster, service.Name, TransferCause.Unhealthy, now);
+    }
+
+    /// <summary>
+    /// Transfers a group that this node has stopped announcing but still claims. Nodes that consider this node eligible
+    /// would otherwise respect the claim indefinitely.
+    /// </summary>
+    public void OnHandoverTimeout(ClusterState cluster, GroupEligibility eligibility, Instant now)
+    {
+        if (eligibility.Included is [{ Service: var service }, ..]
+            && cluster.Owners.GetValueOrDefault(service.Addresses[0]) == self)
+            TransferIfDue(cluster, service.Name, TransferCause.HandoverTimeout, now);
     }
 
     public void Remove(ServiceName service) => attempts.Remove(service);
@@ -86,21 +96,21 @@ internal sealed class ClaimTransfers(NodeName self)
         return [.. dueAttempts.Select(entry => entry.Key)];
     }
 
-    /// <summary>Removes and returns the pending transfers, with one request per destination node.</summary>
-    public ImmutableArray<MembershipInput.TransferAddresses> TakeRequests()
+    /// <summary>Removes and returns the pending transfers, with one request per destination and cause.</summary>
+    public ImmutableArray<ClaimTransfer> TakeRequests()
     {
         if (pending.Count == 0)
             return [];
 
         var requests = pending
-            .GroupBy(transfer => transfer.Destination, transfer => transfer.Address)
-            .Select(addresses => new MembershipInput.TransferAddresses([.. addresses], addresses.Key))
+            .GroupBy(transfer => (transfer.Destination, transfer.Cause), transfer => transfer.Address)
+            .Select(addresses => new ClaimTransfer([.. addresses], addresses.Key.Destination, addresses.Key.Cause))
             .ToImmutableArray();
         pending.Clear();
         return requests;
     }
 
-    private void TransferIfDue(ClusterState cluster, ServiceName service, Attempt? lastAttempt, Instant now)
+    private void TransferIfDue(ClusterState cluster, ServiceName service, TransferCause cause, Instant now)
     {
         // The planner may have considered only a subset of the nodes, but the ring needs all of them.
         var eligibility = GroupEligibility.Compute(cluster, cluster.GetGroup(service), [.. cluster.Nodes.Values]);
@@ -113,7 +123,7 @@ internal sealed class ClaimTransfers(NodeName self)
 
         // A different ring may contain a healthy node, so it resets the backoff.
         var retryCount = 0;
-        if (lastAttempt is not null && lastAttempt.Ring.SequenceEqual(ring))
+        if (attempts.TryGetValue(service, out var lastAttempt) && lastAttempt.Ring.SequenceEqual(ring))
         {
             var notBefore = lastAttempt.IsOnOtherNode ? lastAttempt.StartedAt + RingTraversalTime : lastAttempt.RetryAt;
             if (now < notBefore)
@@ -132,7 +142,7 @@ internal sealed class ClaimTransfers(NodeName self)
 
         var destination = ring[(ring.IndexOf(self) + 1) % ring.Count];
         foreach (var address in eligibility.Included.SelectMany(included => included.Service.Addresses).Distinct())
-            pending.Add((address, destination));
+            pending.Add((address, destination, cause));
     }
 
     private sealed record Attempt(Instant StartedAt, Instant RetryAt, int RetryCount, List<NodeName> Ring)

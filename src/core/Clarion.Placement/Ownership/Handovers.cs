@@ -3,6 +3,7 @@ namespace Clarion.Placement.Ownership;
 /// <summary>
 /// Tracks the groups that this node must give up, for example because it is being drained. The other nodes may learn
 /// of the reason later, so this node keeps announcing a group until one of them claims it or the handover times out.
+/// After a timeout, <see cref="ClaimTransfers"/> assigns the group to another node.
 /// </summary>
 internal sealed class Handovers
 {
@@ -35,6 +36,10 @@ internal sealed class Handovers
 
         return now < deadline;
     }
+
+    /// <summary>Returns whether the handover of a group has timed out and has not ended since.</summary>
+    public bool HasTimedOut(IpAddress rankAddress, Instant now) =>
+        deadlines.TryGetValue(rankAddress, out var deadline) && now >= deadline;
 
     /// <summary>Ends a handover because the group has moved or may stay on this node.</summary>
     public void End(IpAddress rankAddress) => deadlines.Remove(rankAddress);

@@ -29,6 +29,7 @@ namespace Clarion.Placement.Ownership;
 /// <item>A ready and eligible owner keeps its addresses, so there is no automatic failback. The exceptions are
 /// preferred nodes, rebalancing and transfers by an owner that cannot serve traffic. An owner outside the
 /// subnet of an address stops being eligible when a node in that subnet is available.</item>
+/// <item>An ineligible owner transfers the addresses that no other node claims during the handover.</item>
 /// <item>Every wait for another node has a timeout, and <see cref="NextDeadline"/> covers all of them.</item>
 /// <item>This type does no I/O, reads no clock and is not thread-safe.</item>
 /// </list>

@@ -5,11 +5,11 @@ namespace Clarion.Placement.Ownership;
 /// <summary>The changes of ownership that one <see cref="IpOwnership.Update"/> decided.</summary>
 /// <param name="Claimed">The addresses that this node claims. A shared address appears once per Service.</param>
 /// <param name="Released">This node's addresses that no Service uses anymore.</param>
-/// <param name="Transferred">The addresses that this node owns but cannot serve, grouped by destination node.</param>
+/// <param name="Transferred">The addresses that this node assigns to other nodes.</param>
 public sealed record OwnershipChanges(
     ImmutableArray<ClaimedAddress> Claimed,
     ImmutableArray<IpAddress> Released,
-    ImmutableArray<MembershipInput.TransferAddresses> Transferred)
+    ImmutableArray<ClaimTransfer> Transferred)
 {
     /// <summary>The result of an update that changed no ownership.</summary>
     public static OwnershipChanges None { get; } = new([], [], []);
@@ -32,8 +32,21 @@ public sealed record OwnershipChanges(
         if (!Released.IsEmpty)
             yield return new MembershipInput.ReleaseAddresses(Released);
         foreach (var transfer in Transferred)
-            yield return transfer;
+            yield return new MembershipInput.TransferAddresses(transfer.Addresses, transfer.Destination);
     }
+}
+
+/// <summary>A set of this node's addresses that it claims on behalf of another node.</summary>
+public sealed record ClaimTransfer(ImmutableArray<IpAddress> Addresses, NodeName Destination, TransferCause Cause);
+
+/// <summary>The reason for a <see cref="ClaimTransfer"/>.</summary>
+public enum TransferCause
+{
+    /// <summary>This node's kube-proxy is unhealthy, or none of the listed interfaces is usable.</summary>
+    Unhealthy,
+
+    /// <summary>This node is no longer eligible, and no other node claimed the addresses during the handover.</summary>
+    HandoverTimeout,
 }
 
 /// <summary>An address that this node claims.</summary>

@@ -138,7 +138,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     }
 
     /// <summary>
-    /// Starts, continues or ends the handover of a group. A handover is needed when this node announces a group, is no
+    /// Starts, continues or ends the handover of a group. A handover is needed when this node owns a group, is no
     /// longer eligible for it, and another node could take it.
     /// </summary>
     /// <returns>True if this node must keep announcing the group for now.</returns>
@@ -149,17 +149,20 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
         Instant now)
     {
         var group = eligibility.Group;
-        var isAnnouncing = eligibility.Owner == self
-            && eligibility.Included.All(included => placements.GetValueOrDefault(included.Service.Name)?.Owner == self);
-        var needsHandover = isAnnouncing
+        var needsHandover = eligibility.Owner == self
             && KnowsOtherSpeakers
             && !IsEligible(group, self)
             && group.Eligible.Any(eligible => cluster.Candidates.Contains(eligible.Node));
-        if (needsHandover)
-            return handovers.StartOrContinue(group.RankAddress, now);
+        if (!needsHandover)
+        {
+            handovers.End(group.RankAddress);
+            return false;
+        }
 
-        handovers.End(group.RankAddress);
-        return false;
+        // A speaker that has restarted announces nothing yet, but its claim must still be transferred after a timeout.
+        var isAnnouncing =
+            eligibility.Included.All(included => placements.GetValueOrDefault(included.Service.Name)?.Owner == self);
+        return handovers.StartOrContinue(group.RankAddress, now) && isAnnouncing;
     }
 
     /// <summary>Returns whether a group must stay with the node that recently took it from this node.</summary>
@@ -198,11 +201,14 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     /// <summary>
     /// Acts on the final placement of a group. If another node was chosen, this node waits for its claim. If this node
     /// was chosen, it claims the addresses, or transfers them if it already owns them and cannot serve them.
+    /// It also transfers a group that no other node has claimed by the end of a handover.
     /// </summary>
     public void OnGroupPlaced(ClusterState cluster, GroupEligibility eligibility, NodeName? chosenNode, Instant now)
     {
         expectedClaims.OnGroupPlaced(eligibility, chosenNode, IsReceivingClaims, now);
-        if (IsReceivingClaims)
+        if (IsReceivingClaims && handovers.HasTimedOut(eligibility.Group.RankAddress, now))
+            transfers.OnHandoverTimeout(cluster, eligibility, now);
+        else if (IsReceivingClaims)
             transfers.OnGroupPlaced(cluster, eligibility, chosenNode, now);
         if (chosenNode != self)
             return;

@@ -4,6 +4,7 @@ namespace Clarion.Tests.E2E.Faults.Catalog;
 internal static class NodeFaults
 {
     private const string DropPings = "icmp type echo-request drop; icmpv6 type echo-request drop";
+    private const string OwnerUnknown = "Unknown (FactsMissing|SpeakerReportStale)";
     private const string FailedOver = "Neighbor passed : Only the owner n[23] ";
 
     public static IReadOnlyList<Fault> All { get; } =
@@ -78,7 +79,20 @@ internal static class NodeFaults
                 unplug kl-n2
                 """,
         },
-        new Fault("failover to a node that cannot report", Outage.None, "Unknown (FactsMissing|SpeakerReportStale)")
+        new Fault("owner is excluded while the others have no API", Outage.None, OwnerUnknown)
+        {
+            // The other speakers do not see the label, so the owner transfers the IP. The new owner cannot report it.
+            Inject =
+                """
+                block_api_access n2
+                block_api_access n3
+                undo clarion undrain n1
+                kubectl label node n1 node.kubernetes.io/exclude-from-external-load-balancers=
+                retry prints SpeakerReportStale clarion warnings -o json
+                forget_neighbors
+                """,
+        },
+        new Fault("failover to a node that cannot report", Outage.None, OwnerUnknown)
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "$(only n1 n2), $PREFER_N1" },
             Inject =
