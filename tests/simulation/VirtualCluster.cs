@@ -72,7 +72,7 @@ internal sealed class VirtualCluster
 
     public bool HasApiServer { get; private set; } = true;
 
-    /// <summary>Whether a gateway replies to ARP requests.</summary>
+    /// <summary>Whether a gateway replies to probes.</summary>
     public bool HasGateway { get; set; } = true;
 
     /// <summary>Whether rebalancing is enabled: speakers take over addresses from nodes with a higher load.</summary>
@@ -164,7 +164,7 @@ internal sealed class VirtualCluster
     public void Send(VirtualNode from, Transmission transmission)
     {
         SentCount++;
-        if (transmission.Kind == TransmissionKind.GatewayArpRequest)
+        if (transmission.Kind == TransmissionKind.GatewayProbe)
         {
             // Both the request and the reply can be lost.
             if (HasGateway && IsConnected(from, NodeInterface) && !IsLost() && !IsLost())

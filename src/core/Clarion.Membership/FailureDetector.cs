@@ -119,7 +119,7 @@ internal sealed class FailureDetector(
         return hasChanged;
     }
 
-    /// <summary>Records an ARP reply from a gateway, which shows that this node is not isolated.</summary>
+    /// <summary>Records a reply from a gateway, which shows that this node is not isolated.</summary>
     public void OnGatewayReply() => hasResponseInRound = true;
 
     /// <summary>Records a probe ack.</summary>
@@ -233,10 +233,10 @@ internal sealed class FailureDetector(
                 outbox.Add(Transmission.CreatePing(peer.Endpoint, Round));
         }
 
-        // With one peer left, a failure of that peer looks the same as a failure of this node's link. An ARP request to
-        // the gateway distinguishes the two cases.
+        // With one peer left, a failure of that peer looks the same as a failure of this node's link. Probing the
+        // gateway distinguishes the two cases.
         if (!hasWatchedAckInRound || liveWatchedCount <= 1)
-            outbox.Add(Transmission.CreateGatewayArpRequest());
+            outbox.Add(Transmission.CreateGatewayProbe());
     }
 
     private void EvaluateProbes(Instant now, Outbox<Transmission> outbox)

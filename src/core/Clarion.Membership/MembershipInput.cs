@@ -17,7 +17,7 @@ public abstract record MembershipInput
     /// <summary>Reports whether any interface on which addresses are announced has a carrier.</summary>
     public sealed record CarrierChanged(bool HasCarrier) : MembershipInput;
 
-    /// <summary>Reports that a default gateway replied to an ARP request.</summary>
+    /// <summary>Reports that a default gateway replied to an ARP request or a Neighbor Solicitation.</summary>
     /// <param name="Interface">The name of the interface on which the reply arrived.</param>
     public sealed record GatewayReplied(string Interface) : MembershipInput;
 

@@ -34,7 +34,7 @@ public sealed record MembershipState(
     public ImmutableArray<SilentLink> SilentLinks { get; init; } = [];
 
     /// <summary>
-    /// Whether an IPv4 default gateway replies to ARP requests, or null if that is not known yet. The value is kept up
+    /// Whether a default gateway replies to ARP or NDP requests, or null if that is not known yet. The value is kept up
     /// to date only in a two-node cluster, where the gateway is the tiebreaker.
     /// </summary>
     public bool? HasGateway { get; init; }

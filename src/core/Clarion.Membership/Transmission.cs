@@ -27,15 +27,15 @@ public readonly struct Transmission
     public ushort Sequence { get; }
 
     /// <summary>The message to send.</summary>
-    /// <exception cref="InvalidOperationException">The transmission is a ping or an ARP request.</exception>
+    /// <exception cref="InvalidOperationException">The transmission is a ping or a gateway probe.</exception>
     public GossipMessage Message =>
         message ?? throw new InvalidOperationException($"A transmission of kind {Kind} has no message.");
 
     public static Transmission CreatePing(GossipEndpoint destination, ushort sequence) =>
         new Transmission(TransmissionKind.Ping, destination, sequence, message: null);
 
-    public static Transmission CreateGatewayArpRequest() =>
-        new Transmission(TransmissionKind.GatewayArpRequest, destination: default, sequence: 0, message: null);
+    public static Transmission CreateGatewayProbe() =>
+        new Transmission(TransmissionKind.GatewayProbe, destination: default, sequence: 0, message: null);
 
     public static Transmission CreateMessage(GossipEndpoint destination, GossipMessage message) =>
         new Transmission(TransmissionKind.Message, destination, sequence: 0, message);
@@ -51,9 +51,10 @@ public enum TransmissionKind
     Ping,
 
     /// <summary>
-    /// An ARP request to every gateway. Report a reply as <see cref="MembershipInput.GatewayReplied"/>.
+    /// An ARP request or Neighbor Solicitation to every gateway. Report a reply as
+    /// <see cref="MembershipInput.GatewayReplied"/>.
     /// </summary>
-    GatewayArpRequest,
+    GatewayProbe,
 
     /// <summary>
     /// A gossip message to a peer's speaker. <see cref="MembershipProtocol.SelectFrameRecipient"/> returns whether the

@@ -10,7 +10,7 @@ public sealed class SubnetPlacementTests
     public async Task IP_moves_when_its_owner_leaves_the_subnet_and_loses_the_API_server()
     {
         await using var cluster = new TwoNodeCluster();
-        await cluster.StartAsync(nodeAddressPrefix: "2001:db8:8::", hasGateway: true);
+        await cluster.StartAsync(nodeAddressPrefix: "2001:db8:8::", gateway: TwoNodeCluster.HubAddress);
         var owner = await cluster.WaitForSingleOwnerAsync();
 
         await cluster.GetNode(owner).RunIpAsync("-4 address flush dev eth0");

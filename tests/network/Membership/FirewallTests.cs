@@ -7,7 +7,7 @@ public sealed class FirewallTests
     public async Task One_node_keeps_replying_and_the_log_names_the_port_and_the_nodes()
     {
         await using var cluster = new TwoNodeCluster();
-        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", hasGateway: true);
+        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: TwoNodeCluster.HubAddress);
         await cluster.GetNode(2).RunShellAsync(
             "nft 'table inet fw { chain in { type filter hook input priority 0; "
             + "icmp type echo-request drop; udp dport 7946 reject; }; }'");

@@ -7,7 +7,7 @@ public sealed class ServedNetworkTests
     public async Task One_node_keeps_replying_while_the_cluster_network_is_cut_and_a_cut_served_network_is_reported()
     {
         await using var cluster = new TwoNodeCluster();
-        await cluster.StartAsync(nodeAddressPrefix: "2001:db8:8::", hasGateway: true);
+        await cluster.StartAsync(nodeAddressPrefix: "2001:db8:8::", gateway: TwoNodeCluster.HubAddress);
         await cluster.WaitForSingleOwnerAsync();
 
         await cluster.Hub.RunIpAsync("link set cluster2 nomaster");

@@ -2,14 +2,26 @@ using Clarion.Speaker.Observers;
 
 namespace Clarion.Tests.Network.Membership;
 
-/// <summary>Tests a two-node cluster without a gateway.</summary>
+/// <summary>Tests a two-node cluster without an IPv4 gateway.</summary>
 public sealed class TiebreakerTests
 {
+    [Fact]
+    public async Task Survivor_takes_over_from_a_Ready_node_while_an_IPv6_gateway_replies()
+    {
+        await using var cluster = new TwoNodeCluster();
+        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: TwoNodeCluster.HubLinkLocalAddress);
+        var owner = await cluster.WaitForSingleOwnerAsync();
+        var survivor = owner == 1 ? 2 : 1;
+        await cluster.WaitForReportAsync(survivor, section => section.Tiebreaker == "Gateway");
+        await cluster.GetNode(owner).RunIpAsync("link set eth0 down");
+        Assert.Equal(survivor, await cluster.WaitForSingleOwnerAsync());
+    }
+
     [Fact]
     public async Task Survivor_takes_over_when_the_API_server_marks_the_owner_NotReady()
     {
         await using var cluster = new TwoNodeCluster();
-        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", hasGateway: false);
+        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: null);
         var owner = await cluster.WaitForSingleOwnerAsync();
         var survivor = owner == 1 ? 2 : 1;
         await cluster.GetNode(owner).RunIpAsync("link set eth0 down");

@@ -23,8 +23,9 @@ namespace Clarion.Tests.Network.Membership;
 internal sealed class TwoNodeCluster : IAsyncDisposable
 {
     public const string ServiceAddress = "10.9.0.200";
+    public const string HubAddress = "10.9.0.254";
+    public const string HubLinkLocalAddress = "fe80::254";
 
-    private const string HubAddress = "10.9.0.254";
     private const int ApiPort = 6443;
     private const string Namespace = Manifests.ClarionNamespace;
 
@@ -49,10 +50,10 @@ internal sealed class TwoNodeCluster : IAsyncDisposable
 
     /// <summary>Starts the cluster and waits until the speakers have reached each other.</summary>
     /// <param name="nodeAddressPrefix">The node IPs without the node number, on either network.</param>
-    /// <param name="hasGateway">Whether the nodes have a default route through the hub.</param>
-    public async Task StartAsync(string nodeAddressPrefix, bool hasGateway)
+    /// <param name="gateway">The next hop of the nodes' default route, or null for no default route.</param>
+    public async Task StartAsync(string nodeAddressPrefix, string? gateway)
     {
-        await CreateNetworkAsync(hasGateway);
+        await CreateNetworkAsync(gateway);
         var kubeconfig = await StartApiServerAsync();
         await CreateObjectsAsync(nodeAddressPrefix);
         for (var number = 1; number <= 2; number++)
@@ -127,13 +128,14 @@ internal sealed class TwoNodeCluster : IAsyncDisposable
         return resource;
     }
 
-    private async Task CreateNetworkAsync(bool hasGateway)
+    private async Task CreateNetworkAsync(string? gateway)
     {
         var lan = Track(await LabLan.CreateUnconnectedAsync());
         Hub = lan.Client;
         nodes.AddRange(lan.Node, await lan.AddMachineAsync("node2"));
         await Hub.RunShellAsync("ip link set lo up && ip link add lan up type bridge "
-            + $"&& ip link add cluster up type bridge && ip address add {HubAddress}/24 dev lan");
+            + $"&& ip link add cluster up type bridge && ip address add {HubAddress}/24 dev lan "
+            + $"&& ip address add {HubLinkLocalAddress}/64 dev lan nodad");
         for (var number = 1; number <= 2; number++)
         {
             var node = GetNode(number);
@@ -143,8 +145,8 @@ internal sealed class TwoNodeCluster : IAsyncDisposable
                 $"ip link set lan{number} master lan && ip link set cluster{number} master cluster");
             await node.RunShellAsync($"ip link set lo up && ip address add 10.9.0.{number}/24 dev eth0 "
                 + $"&& ip address add 2001:db8:8::{number}/64 dev eth1 nodad");
-            if (hasGateway)
-                await node.RunIpAsync($"route add default via {HubAddress}");
+            if (gateway is not null)
+                await node.RunIpAsync($"route add default via {gateway} dev eth0");
         }
     }
 

@@ -25,11 +25,11 @@ public sealed class FailureDetectorTests
     }
 
     [Fact]
-    public void Round_with_one_peer_sends_a_ping_and_a_gateway_ARP_request()
+    public void Round_with_one_peer_sends_a_ping_and_a_gateway_probe()
     {
         RunRound();
         Assert.Equal(
-            [TransmissionKind.Ping, TransmissionKind.GatewayArpRequest],
+            [TransmissionKind.Ping, TransmissionKind.GatewayProbe],
             outbox.Items.ToArray().Select(transmission => transmission.Kind));
     }
 

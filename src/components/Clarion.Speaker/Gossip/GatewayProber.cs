@@ -1,12 +1,13 @@
 using Clarion.Linux.Links;
 using Clarion.Linux.Packets;
-using Clarion.Neighbors.Arp;
+using Clarion.Neighbors.Conflicts;
 
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>
-/// Probes this node's IPv4 default gateways with ARP requests, because a gateway replies to ARP even if it blocks ICMP.
-/// The gossip thread owns the prober.
+/// Probes this node's default gateways with ARP requests or Neighbor Solicitations, because a gateway replies to them
+/// even if it blocks pings. An interface with gateways of both families probes only its IPv4 gateway. The gossip thread
+/// owns the prober.
 /// </summary>
 /// <param name="readAddresses">Returns the current addresses of this node's interfaces.</param>
 internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAddresses) : IDisposable
@@ -18,22 +19,22 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
     private readonly List<Link> links = [];
     private Instant? refreshAt;
 
-    /// <summary>Sends an ARP request to every gateway.</summary>
+    /// <summary>Sends a probe to every gateway.</summary>
     public void SendRequests(Instant now)
     {
         if (refreshAt is null || refreshAt <= now)
             ReopenSockets(now);
         foreach (var link in links)
         {
-            ArpFrame.CreateRequest(link.LocalMac, link.LocalAddress, link.Gateway).Write(buffer);
-            _ = link.Socket.TrySend(buffer.AsSpan(0, ArpFrame.Length), out _);
+            var length = link.Probe.Write(link.LocalMac, link.LocalAddress, buffer);
+            _ = link.Socket.TrySend(buffer.AsSpan(0, length), out _);
         }
     }
 
-    /// <summary>Reads the pending ARP frames, up to and including those of the first interface with a reply.</summary>
+    /// <summary>Reads the pending frames, up to and including those of the first interface with a reply.</summary>
     /// <returns>
-    /// The name of an interface on which a frame came from the gateway, or null if no such frame is left. Both ARP
-    /// requests and ARP replies count.
+    /// The name of an interface on which a frame came from the gateway, or null if no such frame is left. Both
+    /// requests and replies count.
     /// </returns>
     public string? ReceiveFrames(Instant now)
     {
@@ -42,9 +43,9 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
             var isGatewayAlive = false;
             while (link.Socket.TryReceive(buffer, out var length, out _))
             {
-                if (!ArpFrame.TryRead(buffer.AsSpan(0, length), out var frame, out _))
+                if (!NeighborBinding.TryRead(link.Probe.Interface, buffer.AsSpan(0, length), out var binding))
                     continue;
-                if (frame.SenderIp == link.Gateway && frame.SenderMac != link.LocalMac)
+                if (binding.Address == link.Probe.Address && binding.Mac != link.LocalMac)
                     isGatewayAlive = true;
             }
 
@@ -67,27 +68,39 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
         links.Clear();
     }
 
-    /// <summary>Opens one packet socket for each interface that has an IPv4 address and a default gateway.</summary>
+    /// <summary>Opens a packet socket for each interface with a default gateway and an address of its family.</summary>
     private void ReopenSockets(Instant now)
     {
         CloseSockets();
         refreshAt = now + RefreshTimeout;
-        var subnets = readAddresses()
-            .Where(subnet => subnet.Address.Family == IpFamily.IPv4)
-            .DistinctBy(subnet => subnet.Interface);
-        foreach (var subnet in subnets)
+        var addresses = readAddresses();
+        foreach (var (name, gateway) in DefaultGateway.ReadAll())
         {
-            if (subnet.Mac is not { } mac)
+            if (links.Exists(link => link.Interface == name))
                 continue;
-            if (DefaultGateway.Find(subnet.Interface) is not { Family: IpFamily.IPv4 } gateway)
+            if (FindSource(addresses, name, gateway.Family) is not { Mac: { } mac } source)
                 continue;
-            if (InterfaceIndexes.Find(subnet.Interface) is not { } index)
+            if (InterfaceIndexes.Find(name) is not { } index)
                 continue;
-            if (PacketSocket.TryOpen(index, PacketFilter.Arp, out var socket, out _))
-                links.Add(new Link(subnet.Interface, socket!, mac, subnet.Address, gateway));
+            var filter = gateway.Family == IpFamily.IPv4 ? PacketFilter.Arp : PacketFilter.CreateNeighborDiscovery([]);
+            if (PacketSocket.TryOpen(index, filter, out var socket, out _))
+                links.Add(new Link(name, socket!, mac, source.Address, new AddressProbe(index, gateway)));
         }
     }
 
+    /// <summary>
+    /// Selects the source address of the probes. A link-local address is preferred, because every router accepts it and
+    /// it never moves to another node. A tentative address must not be used (RFC 4862, section 5.4).
+    /// </summary>
+    private static InterfaceSubnet? FindSource(
+        ImmutableArray<InterfaceSubnet> addresses, string interfaceName, IpFamily family) =>
+        addresses
+            .Where(entry => entry.Interface == interfaceName && entry.Address.Family == family)
+            .Where(entry => !entry.Flags.HasFlag(AddressFlags.Tentative))
+            .OrderByDescending(entry => entry.Address.IsLinkLocal)
+            .Cast<InterfaceSubnet?>()
+            .FirstOrDefault();
+
     private readonly record struct Link(
-        string Interface, PacketSocket Socket, MacAddress LocalMac, IpAddress LocalAddress, IpAddress Gateway);
+        string Interface, PacketSocket Socket, MacAddress LocalMac, IpAddress LocalAddress, AddressProbe Probe);
 }

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>
-/// Performs the I/O for the <see cref="MembershipProtocol"/>: pings, gateway ARP requests, and encrypted messages over
+/// Performs the I/O for the <see cref="MembershipProtocol"/>: pings, gateway probes, and encrypted messages over
 /// UDP and on the served networks. The gossip thread owns it. In an idle cluster, only received beacons allocate.
 /// </summary>
 internal sealed class GossipLoop : IDisposable
@@ -317,7 +317,7 @@ internal sealed class GossipLoop : IDisposable
                     GetSockets(transmission.Destination).SendPing(
                         transmission.Destination.Address, transmission.Sequence, now);
                     break;
-                case TransmissionKind.GatewayArpRequest:
+                case TransmissionKind.GatewayProbe:
                     gatewayProber.SendRequests(now);
                     break;
                 case TransmissionKind.Message:

@@ -5,7 +5,7 @@ namespace Clarion.Membership.Paths;
 /// </summary>
 internal sealed class ReachabilityTracker(Peers peers, MembershipTiming timing)
 {
-    /// <summary>The number of consecutive unanswered ARP requests after which the gateway is unreachable.</summary>
+    /// <summary>The number of consecutive unanswered probes after which the gateway is unreachable.</summary>
     private const int MaxUnansweredGatewayRequests = 100;
 
     private readonly List<PeerReachability> current = [];

@@ -6,7 +6,7 @@ public enum Tiebreaker
     /// <summary>No gateway replies, and the API server fails together with one of the two nodes.</summary>
     None,
 
-    /// <summary>An IPv4 default gateway replies to ARP requests.</summary>
+    /// <summary>A default gateway replies to ARP or NDP requests.</summary>
     Gateway,
 
     /// <summary>An API server on a third machine marks the failed node NotReady.</summary>

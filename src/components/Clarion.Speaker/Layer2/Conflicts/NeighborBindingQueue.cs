@@ -20,7 +20,7 @@ internal sealed class NeighborBindingQueue(Action onEnqueued)
 
     /// <summary>
     /// Whether a probe may still get a reply. While this is <c>false</c>, only bindings for announced addresses are
-    /// queued. Otherwise the default gateway's frequent replies to the failure detector's ARP requests would keep
+    /// queued. Otherwise the default gateway's frequent replies to the failure detector's probes would keep
     /// waking the loop.
     /// </summary>
     public bool IsExpectingReplies
