@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Placement.Cluster;
 
 namespace Clarion.Tests.Simulation;
 
@@ -35,6 +36,11 @@ public sealed class SeedTests
             $"{lateFailovers.Count} of {gaps.Count} failovers were late. Slowest: {lateFailovers.FirstOrDefault()}");
     }
 
+    /// <summary>Renaming the Services changes their hash codes, as the hash seed of another process would.</summary>
+    [Fact]
+    public void Run_does_not_depend_on_hash_codes() =>
+        Assert.Equal(RecordLossyRun(servicePrefix: "a"), RecordLossyRun(servicePrefix: "b"));
+
     [Fact]
     public void Invariants_hold_in_a_large_cluster_where_each_node_probes_only_some_peers()
     {
@@ -67,5 +73,21 @@ public sealed class SeedTests
             Assert.Equal(TimeSpan.Zero, cluster.History.GetLongestConflict(startTime, cluster.Now));
             Assert.Equal(orphanedAddressCount, cluster.History.CountMoves(startTime));
         });
+    }
+
+    /// <summary>Describes a run with failovers, a split brain and transfers whose claims need many datagrams.</summary>
+    private static string RecordLossyRun(string servicePrefix)
+    {
+        var cluster = new VirtualCluster(seed: 1, nodeCount: 5, addressCount: 400, servicePrefix) { LossRate = 0.05 };
+        var startTime = cluster.Now;
+        cluster.Start();
+        cluster.Partition(cluster.Nodes.Take(2));
+        cluster.Run(2);
+        cluster.HealPartitions();
+        cluster.Run(2);
+        cluster.Nodes[0].PowerOff();
+        cluster.Nodes[2].Handle(new PlacementInput.HealthUpdated([], IsKubeProxyUnhealthy: true));
+        cluster.Run(2);
+        return $"{cluster.SentCount} packets\n{cluster.History.Describe(startTime)}";
     }
 }

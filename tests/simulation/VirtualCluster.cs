@@ -20,7 +20,7 @@ internal sealed class VirtualCluster
     private readonly HashSet<VirtualNode> unplugged = [];
     private long nextSequence;
 
-    public VirtualCluster(int seed, int nodeCount, int addressCount)
+    public VirtualCluster(int seed, int nodeCount, int addressCount, string servicePrefix = "s")
     {
         Random = new(seed);
         Nodes = [.. Enumerable.Range(1, nodeCount).Select(number => new VirtualNode(this, number))];
@@ -34,8 +34,8 @@ internal sealed class VirtualCluster
             Observed(DefaultConfiguration),
             .. Nodes.Select(node => Observed(Node(node.Name.Value) with { IsReady = true })),
             .. Nodes.Select(node => ReadyPod(node.Name.Value)),
-            .. Addresses.SelectMany(
-                (address, i) => new[] { Observed(Service($"s{i}", address)), Endpoints($"s{i}", "x") }),
+            .. Addresses.Select((address, i) => Observed(Service($"{servicePrefix}{i}", address))),
+            .. Addresses.Select((_, i) => Endpoints($"{servicePrefix}{i}", "x")),
         ];
     }
 

@@ -255,7 +255,8 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
             desiredAddresses = isSilent ? [] :
             [
                 .. ownership!.Placements.Values.Where(placement => placement.Owner == Name)
-                    .SelectMany(placement => placement.Addresses),
+                    .SelectMany(placement => placement.Addresses)
+                    .Order(),
             ];
             conflictDetector.Handle(
                 new ConflictInput.AddressesDesired(Link, desiredAddresses, previouslyAnnounced), now, conflictProbes);

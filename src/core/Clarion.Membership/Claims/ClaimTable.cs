@@ -25,6 +25,10 @@ public readonly record struct Claim(IpAddress Address, NodeName Owner, long Epoc
 /// tables that have received the same claims are equal despite duplicates, delays and reordering.
 /// This is what resolves a split brain.
 /// </summary>
+/// <remarks>
+/// New claims are sorted by address. Callers take the addresses from hash tables, whose order differs between
+/// processes, and a simulation must send the same datagrams in every process.
+/// </remarks>
 internal sealed class ClaimTable
 {
     /// <summary>
@@ -129,6 +133,7 @@ internal sealed class ClaimTable
         var epoch = GetNextEpoch(minEpoch);
         return addresses
             .Where(address => !IsOwner(owner, address))
+            .Order()
             .Select(address => new Claim(address, owner, epoch))
             .ToImmutableArray();
     }
@@ -139,6 +144,7 @@ internal sealed class ClaimTable
         var epoch = GetNextEpoch(minEpoch);
         return addresses
             .Where(address => IsOwner(owner, address))
+            .Order()
             .Select(address => new Claim(address, owner, epoch) { IsReleased = true })
             .ToImmutableArray();
     }

@@ -96,7 +96,7 @@ internal sealed class ClaimTransfers(NodeName self)
         return [.. dueAttempts.Select(entry => entry.Key)];
     }
 
-    /// <summary>Removes and returns the pending transfers, with one request per destination and cause.</summary>
+    /// <summary>Removes and returns the pending transfers, grouped and sorted by destination and cause.</summary>
     public ImmutableArray<ClaimTransfer> TakeRequests()
     {
         if (pending.Count == 0)
@@ -104,6 +104,7 @@ internal sealed class ClaimTransfers(NodeName self)
 
         var requests = pending
             .GroupBy(transfer => (transfer.Destination, transfer.Cause), transfer => transfer.Address)
+            .OrderBy(addresses => addresses.Key)
             .Select(addresses => new ClaimTransfer([.. addresses], addresses.Key.Destination, addresses.Key.Cause))
             .ToImmutableArray();
         pending.Clear();
