@@ -66,6 +66,7 @@ public sealed class Speaker : IDisposable
             () => informers.Services.Store.Objects.Where(service => service.Spec.Type == "LoadBalancer"
                 && ServiceParser.IsManaged(service, options.LoadBalancerClass)),
             () => CheckInputReader.ReadPeerAddresses(Configuration?.Peers ?? [], informers.Nodes.Store.Objects),
+            () => informers.Nodes.Store.Objects.SelectMany(node => CheckInputReader.ReadNodeAddresses(node)),
             () => Links?.Current,
             time);
         configurations = new ConfigurationView(

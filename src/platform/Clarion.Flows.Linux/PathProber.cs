@@ -142,7 +142,9 @@ public sealed class PathProber : IDisposable
     {
         if (podMtuExpiresAt is null || now >= podMtuExpiresAt)
         {
-            podMtu = ushort.CreateSaturating(current.DatagramPods.Min(RouteMtu.Find) ?? ushort.MaxValue);
+            // A pod without a route has been deleted. It receives no datagrams, so it does not limit their size.
+            var lowestMtu = current.DatagramPods.Min(pod => RouteMtu.Find(pod, out _));
+            podMtu = ushort.CreateSaturating(lowestMtu ?? ushort.MaxValue);
             podMtuExpiresAt = now + PodMtuLifetime;
         }
 

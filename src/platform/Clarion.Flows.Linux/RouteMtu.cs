@@ -11,8 +11,10 @@ public static class RouteMtu
     private const int IP_MTU = 14, IPV6_MTU = 24;
 
     /// <summary>Returns the MTU toward an address in bytes, or <c>null</c> without a route. Sends no packet.</summary>
-    public static int? Find(IpAddress destination)
+    /// <param name="error">The operating system's description of the failure, or an empty string.</param>
+    public static int? Find(IpAddress destination, out string error)
     {
+        error = "";
         try
         {
             var address = destination.ToIPAddress();
@@ -25,8 +27,9 @@ public static class RouteMtu
                 socket.GetRawSocketOption(LibC.IPPROTO_IPV6, IPV6_MTU, value);
             return MemoryMarshal.Read<int>(value);
         }
-        catch (SocketException)
+        catch (SocketException exception)
         {
+            error = exception.Message;
             return null;
         }
     }

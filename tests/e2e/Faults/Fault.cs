@@ -26,8 +26,9 @@ public sealed record Fault(string Name, Outage Outage, string? Diagnosis)
     public FaultScope Scope { get; init; }
 
     /// <summary>
-    /// Whether the fault leaves every path between the nodes intact. Only step 5 can find such a fault, so the check
-    /// with <c>--no-connect</c> is replaced with an ordinary check from a machine without a route to the IP.
+    /// Whether the fault leaves every path between the nodes intact, because it is on the client's side or in the
+    /// application. Only step 5 can find such a fault, so the check with <c>--no-connect</c> is replaced with
+    /// an ordinary check from a machine without a route to the IP.
     /// </summary>
     public bool AffectsOnlyClients { get; init; }
 

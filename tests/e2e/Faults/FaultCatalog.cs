@@ -8,7 +8,7 @@ internal static class FaultCatalog
     public static IReadOnlyList<Fault> All { get; } =
     [
         .. ServiceFaults.All, .. AddressFaults.All, .. Layer2PathFaults.All, .. SecondLanFaults.All, .. NodeFaults.All,
-        .. BgpRouteFaults.All, .. BgpSessionFaults.All, .. StableFlowFaults.All,
+        .. BgpRouteFaults.All, .. BgpSessionFaults.All, .. StableFlowFaults.All, .. DataFaults.All,
     ];
 
     /// <summary>Returns a random sample of the pairs of faults that apply to the same kind of Service.</summary>

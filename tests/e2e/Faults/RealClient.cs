@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Lan;
 
@@ -13,6 +14,9 @@ internal static class RealClient
 
     /// <summary>A datagram of this size fits the MTU of the LAN, but not a pod MTU of 1450.</summary>
     private const int DatagramBytes = 1450;
+
+    /// <summary>The length of a large request's query. The web server repeats the query in its response.</summary>
+    private const int LargeQueryBytes = 3000;
 
     private const int Port = 80;
 
@@ -28,7 +32,7 @@ internal static class RealClient
             new LabHost(setup.Client),
             () => Enumerable.Range(0, RequestCount).Select(_ => CreateSocket(setup, address)).ToList());
         var replies = await Task.WhenAll(
-            sockets.Select(socket => TryRequestAsync(socket, address, setup.RequestTimeout, cancellation)));
+            sockets.Select(socket => TryRequestAsync(socket, address, setup, cancellation)));
         return new ClientResult(address, replies.Count(hasReply => hasReply), RequestCount);
     }
 
@@ -44,12 +48,12 @@ internal static class RealClient
 
     /// <summary>Sends one request and disposes of the socket.</summary>
     private static async Task<bool> TryRequestAsync(
-        Socket socket, IPAddress address, TimeSpan requestTimeout, CancellationToken cancellation)
+        Socket socket, IPAddress address, ServiceSetup setup, CancellationToken cancellation)
     {
-        var isTcp = socket.ProtocolType == ProtocolType.Tcp;
-        var request = isTcp ? "GET / HTTP/1.0\r\n\r\n"u8.ToArray() : new byte[DatagramBytes];
+        var query = setup.SendsLargeRequests ? "?" + new string('0', LargeQueryBytes) : "";
+        var request = setup.IsUdp ? new byte[DatagramBytes] : Encoding.ASCII.GetBytes($"GET /{query} HTTP/1.0\r\n\r\n");
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(requestTimeout);
+        timeout.CancelAfter(setup.RequestTimeout);
         try
         {
             await socket.ConnectAsync(address, Port, timeout.Token);

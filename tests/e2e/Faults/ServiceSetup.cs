@@ -49,6 +49,9 @@ public sealed record ServiceSetup
     /// <summary>Whether the Service uses UDP port 80 instead of TCP port 80.</summary>
     public bool IsUdp { get; init; }
 
+    /// <summary>Whether the client's HTTP requests, and therefore the responses, need full-size packets.</summary>
+    public bool SendsLargeRequests { get; init; }
+
     /// <summary>Additional fields of the Service's spec.</summary>
     public string Spec { get; init; } = "";
 

@@ -163,6 +163,15 @@ block_api_access() {
 # filter_port NODE RULES: filters the frames that the switch sends to the node.
 filter_port() { add_chain lan netdev "egress device kl-$1 priority 0" "$2"; }
 
+readonly DROP_LARGE='meta length > 1300 drop'
+
+# drop_large_replies NODE: makes the switch drop the node's full-size HTTP and ICMP packets, like a port with a lower
+# MTU. Other protocols are exempt, so that the kubelet and the speaker still reach the API server.
+drop_large_replies() {
+    add_chain lan netdev "ingress device kl-$1 priority 0" \
+        "tcp sport 80 $DROP_LARGE; meta l4proto { icmp, ipv6-icmp } $DROP_LARGE"
+}
+
 # Removes the Service's IPs from the client's neighbor table.
 forget_neighbors() {
     local address

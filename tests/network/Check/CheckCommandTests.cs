@@ -33,6 +33,13 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         ["fd00:10::8:107"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
         ["10.0.9.8"] = ["inconclusive", "Neighbor passed", "Layer2Tcp skipped", "Client skipped"],
         ["10.0.9.9"] = ["failed", "Layer2Tcp passed", "Client failed ClientHandshakeIncomplete"],
+        ["10.0.9.10"] = ["failed", "Layer2Tcp failed MtuBlackHole", "Client failed MtuBlackHole"],
+        ["fd00:10::8:110"] = ["failed", "Layer2Tcp failed MtuBlackHole", "Client failed MtuBlackHole"],
+        ["10.0.9.11"] = ["failed", "Layer2Tcp passed", "Client failed MtuBlackHole"],
+        ["fd00:10::8:111"] = ["failed", "Layer2Tcp passed", "Client failed MtuBlackHole"],
+        ["10.0.9.12"] = ["passed", "Layer2Tcp passed", "Client passed"],
+        ["10.0.9.13"] = ["failed", "Layer2Tcp passed", "Client failed ApplicationNoResponse"],
+        ["fd00:10::8:113"] = ["failed", "Layer2Tcp passed", "Client failed ApplicationNoResponse"],
         ["10.77.0.1"] = ["failed", "Layer2Tcp passed", "Client failed ClientCannotConnect"],
         ["192.168.10.1"] = ["passed", "Neighbor skipped", "BgpTcp passed", "Client passed"],
         ["192.168.10.2"] = ["failed", "BgpTcp passed", "BgpTcp failed SynNoReply"],
@@ -51,6 +58,37 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
             "every IP has the expected result", FaultyLab.Timeout,
             async _ => FindMismatches(await lab.CheckAsync("client", "admin", "-o", "json")),
             mismatches => mismatches.Length == 0, Cancellation);
+    }
+
+    // A node does not ping itself, so two nodes need the fault.
+    [Theory]
+    [InlineData("10.0.8.1", "output", "n1 n2", "3 Layer 2 +failed +Node n[12] ")]
+    [InlineData("fd00:10::8:1", "output", "n1 n2", "3 Layer 2 +failed +Node n[12] ")]
+    [InlineData("10.0.8.1", "input", "client", "5 Client +failed +The announcing node ")]
+    [InlineData("fd00:10::8:1", "input", "client", "5 Client +failed +The announcing node ")]
+    public async Task Check_finds_a_black_hole_that_drops_only_full_size_replies(
+        string address, string hook, string machines, string expected)
+    {
+        var table = $"table inet replies {{ chain faults {{ type filter hook {hook} priority 0; "
+            + "icmp type echo-reply meta length > 1492 drop; icmpv6 type echo-reply meta length > 1492 drop; }; }";
+        await lab.StartAsync();
+        var before = await WaitForExitCodeAsync(0, "client", "admin", address);
+        Assert.Contains("Packets of 1500 bytes pass.", before.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("was not tested", before.Output, StringComparison.Ordinal);
+
+        foreach (var machine in machines.Split(' '))
+            await lab.CreateCommand(machine, "nft", table).RunOrThrowAsync(Cancellation);
+        try
+        {
+            var result = await WaitForExitCodeAsync(1, "client", "admin", address);
+
+            Assert.Matches($"{expected}.* but not to pings of 1500 bytes", result.Output);
+        }
+        finally
+        {
+            foreach (var machine in machines.Split(' '))
+                await lab.CreateCommand(machine, "nft", "delete table inet replies").RunOrThrowAsync(Cancellation);
+        }
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
@@ -20,6 +22,9 @@ namespace Clarion.Tests.Network.Check;
 /// </summary>
 public sealed class FaultyLab : IAsyncDisposable
 {
+    /// <summary>The port on which each node accepts connections that it never reads.</summary>
+    private const int HungPort = 8099;
+
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private static readonly string[] Nodes = ["n1", "n2", "n3"];
@@ -30,7 +35,11 @@ public sealed class FaultyLab : IAsyncDisposable
         ("foreign-host", "10.0.9.3,fd00:10::8:103"), ("node-policy", "10.0.9.4"), ("dead-endpoint", "10.0.9.5"),
         ("client-firewall", "10.0.9.6"), ("routed", "192.168.10.1"), ("ecmp-node", "192.168.10.2"),
         ("filtered-prefix", "192.168.10.3"), ("half-open", "10.0.9.9"),
+        ("black-hole", "10.0.9.10,fd00:10::8:110"), ("client-black-hole", "10.0.9.11,fd00:10::8:111"),
+        ("no-syn-data", "10.0.9.12"),
     ];
+
+    private readonly List<Socket> hungListeners = [];
 
     private string name = "";
     private Task? startup;
@@ -64,6 +73,7 @@ public sealed class FaultyLab : IAsyncDisposable
         if (bgp is not null)
             await bgp.DisposeAsync();
         router?.Dispose();
+        hungListeners.ForEach(listener => listener.Dispose());
         if (Client is not null)
             await Client.DisposeAsync();
         if (name.Length > 0)
@@ -130,6 +140,7 @@ public sealed class FaultyLab : IAsyncDisposable
         string[] services =
         [
             CreateService("wrong-port", "10.0.9.7,fd00:10::8:107", "TCP", targetPort: 1),
+            CreateService("hung", "10.0.9.13,fd00:10::8:113", "TCP", HungPort),
             CreateService("udp", "10.0.9.8", "UDP", WebServer.Port),
             CreateService("outside-subnet", "10.77.0.1", "TCP", WebServer.Port),
             .. WebServices.Select(service => CreateService(service.Name, service.Addresses, "TCP", WebServer.Port)),
@@ -151,13 +162,30 @@ public sealed class FaultyLab : IAsyncDisposable
                 ct original ip daddr 10.0.9.5 ip daddr 10.244.3.2 drop
                 ct original ip daddr 10.0.9.6 ip saddr 10.0.0.100 drop
                 ct original ip daddr 10.0.9.9 ip saddr 10.0.0.100 tcp flags & syn == 0 drop
+                ct original ip daddr 10.0.9.10 meta length > 1300 drop
+                ct original ip6 daddr fd00:10::8:110 meta length > 1300 drop
+                ct original ip daddr 10.0.9.11 ip saddr 10.0.0.100 meta length > 1300 drop
+                ct original ip6 daddr fd00:10::8:111 ip6 saddr fd00:10::100 meta length > 1300 drop
+                ct original ip daddr 10.0.9.12 tcp flags & (syn | ack) == syn meta length > 200 drop
                 """);
+            await StartHungListenerAsync(node);
         }
 
         await AddFilterAsync("n2", "ct original ip daddr 192.168.10.2 drop");
         await RunIpAsync("control", "address add 10.0.9.3/32 dev eth0");
         await RunIpAsync("control", "address add fd00:10::8:103/128 dev eth0 nodad preferred_lft 0");
         await RunIpAsync("router", "rule add to 192.168.10.3 blackhole");
+    }
+
+    private async Task StartHungListenerAsync(string node)
+    {
+        using var machine = new Machine(LabNetwork.GetNamespacePrefix(name) + node);
+        var listener = await machine.CreateSocketAsync(
+            AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
+        hungListeners.Add(listener);
+        listener.DualMode = true;
+        listener.Bind(new IPEndPoint(IPAddress.IPv6Any, HungPort));
+        listener.Listen();
     }
 
     private Task<string> RunIpAsync(string machine, string arguments) =>

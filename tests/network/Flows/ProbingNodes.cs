@@ -70,7 +70,8 @@ internal sealed class ProbingNodes(FlowNetwork lab) : IDisposable
         var carriers = node.GetOtherCarriers(plans).Select(carrier => carrier.Address).ToList();
         var pending = carriers.Select(carrier => KeyValuePair.Create(carrier, new PathStatus(PathState.Pending)));
         node = node with { Paths = probers[number].Statuses.UnionBy(pending, path => path.Key).ToDictionary() };
-        var targets = carriers.Select(carrier => ProbeTarget.Create(node, carrier, RouteMtu.Find(carrier)!.Value));
+        var targets = carriers.Select(
+            carrier => ProbeTarget.Create(node, carrier, RouteMtu.Find(carrier, out _)!.Value));
         probers[number].SetPlan(ProbePlan.Create(node, plans, [.. targets])!, now);
         return FlowDataPlane.Apply(node, plans, 0);
     }

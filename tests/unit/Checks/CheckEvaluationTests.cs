@@ -127,7 +127,7 @@ public sealed class CheckEvaluationTests
     public void Summary_states_that_only_the_client_step_failed()
     {
         var client = ClientEvaluator.Evaluate(
-            CreateTarget(), ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)]);
+            CreateTarget(), ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)], []);
 
         var result = CheckResult.Conclude([SynPassed, client], HealthState.Healthy);
 
@@ -140,7 +140,7 @@ public sealed class CheckEvaluationTests
     {
         var failure = new ConnectFailure(80, 0, "Not acknowledged", IsRefused: false) { HasSynAck = true };
 
-        var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, null, [failure]);
+        var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, null, [failure], []);
 
         Assert.Equal(StepStatus.Failed, client.Status);
         Assert.Equal(CheckReason.ClientHandshakeIncomplete, client.Reason);
@@ -161,10 +161,11 @@ public sealed class CheckEvaluationTests
     public void Machine_that_is_not_a_client_is_neither_a_success_nor_a_failure()
     {
         var restricted = CreateTarget() with { SourceRanges = [Prefix.Create(CreateTarget().Address, 24)] };
-        var noRoute = ClientEvaluator.Evaluate(CreateTarget(), null, null, []);
+        var noRoute = ClientEvaluator.DescribeMissingRoute(CreateTarget(), null, "Network is unreachable");
         var notAllowed = ClientEvaluator.Evaluate(
-            restricted, ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)]);
+            restricted, ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)], []);
 
+        Assert.EndsWith(": Network is unreachable.", noRoute.Message, StringComparison.Ordinal);
         Assert.Equal(CheckOutcome.Inconclusive, Conclude(SynPassed, noRoute));
         Assert.Equal(CheckOutcome.Inconclusive, Conclude(SynPassed, notAllowed));
     }
@@ -173,7 +174,7 @@ public sealed class CheckEvaluationTests
     public void Connection_from_a_pod_overrides_nothing()
     {
         var silent = EvaluateSyns(["n1"], new PortResult(443, 8, 0, 0));
-        var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, "in a pod", []);
+        var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, "in a pod", [], []);
 
         Assert.Equal(CheckOutcome.Inconclusive, Conclude(silent, client));
     }

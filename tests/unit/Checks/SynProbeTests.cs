@@ -27,6 +27,24 @@ public sealed class SynProbeTests
             sent.Where(segment => !IsSyn(segment)));
     }
 
+    [Theory]
+    [InlineData(new byte[] { 2, 4, 5, 80 }, 1360)]
+    [InlineData(new byte[] { 1, 3, 3, 7, 2, 4, 5, 180 }, 1460)]
+    [InlineData(new byte[] { 9, 0, 9, 255, 2, 4, 5, 180 }, null)]
+    public void Probe_reports_the_MSS_option_of_the_SYN_ACK(byte[] options, int? expected)
+    {
+        const int DataOffsetIndex = 32;
+        byte[] AddOptions(byte[] packet)
+        {
+            packet[DataOffsetIndex] += (byte)(options.Length / 4 << 4);
+            return [.. packet, .. options];
+        }
+
+        var (result, _) = Run("192.0.2.12", "192.0.2.100", syn => [AddOptions(Reply(syn))]);
+
+        Assert.Equal(expected, result.Mss);
+    }
+
     [Fact]
     public void Probe_retransmits_a_lost_SYN_from_the_same_port()
     {
@@ -70,6 +88,8 @@ public sealed class SynProbeTests
     [InlineData("192.0.2.12", "192.0.2.100", 3, 1, IcmpErrorKind.HostUnreachable)]
     [InlineData("192.0.2.12", "192.0.2.100", 3, 13, IcmpErrorKind.Prohibited)]
     [InlineData("192.0.2.12", "192.0.2.100", 11, 0, IcmpErrorKind.TimeExceeded)]
+    [InlineData("192.0.2.12", "192.0.2.100", 3, 4, IcmpErrorKind.PacketTooBig)]
+    [InlineData("2001:db8::12", "2001:db8::100", 2, 0, IcmpErrorKind.PacketTooBig)]
     [InlineData("192.0.2.12", "192.0.2.100", 5, 1, null)]
     [InlineData("2001:db8::12", "2001:db8::100", 1, 0, IcmpErrorKind.NetworkUnreachable)]
     [InlineData("2001:db8::12", "2001:db8::100", 1, 4, IcmpErrorKind.PortUnreachable)]

@@ -96,8 +96,8 @@ internal sealed class AddressCheck(
         if (StepPreconditions.FindSkipReason(CheckStep.Client, target) is { } skipped)
             return skipped;
         return connector is null
-            ? StepPreconditions.Skip(CheckStep.Client, "The option --no-connect is set.")
-            : await connector.ConnectAsync(target, cancellationToken);
+            ? ClientEvaluator.DescribeDisabledStep(target)
+            : await connector.ConnectAsync(target, planner.GetAnnouncerAddresses(), cancellationToken);
     }
 
     private async Task<IReadOnlyList<StepResult>> ProbeAllAsync(
@@ -114,10 +114,19 @@ internal sealed class AddressCheck(
             if (path.CreateRequest(target) is not { } request)
                 continue;
             var evaluator = new SynEvaluator(step, target, path);
-            var result = evaluator.Evaluate(await probes.SendAsync(path.Origin, request, cancellationToken));
+            var response = await probes.SendAsync(path.Origin, request, cancellationToken);
             // A brief disturbance, such as a slow neighbor lookup for one pod, does not repeat.
-            if (result.Reason == CheckReason.SynPartialLoss)
-                result = evaluator.Evaluate(await probes.SendAsync(path.Origin, request, cancellationToken));
+            if (evaluator.Evaluate(response).Reason == CheckReason.SynPartialLoss)
+                response = await probes.SendAsync(path.Origin, request, cancellationToken);
+            var result = evaluator.Evaluate(response);
+            if (result.Status == StepStatus.Passed)
+            {
+                var mtuEvaluator = new MtuEvaluator(result, target, path, planner.GetEchoTargets(path));
+                return mtuEvaluator.CreateRequest(request, response) is { } fullSizeRequest
+                    ? await ProbeMtuAsync(mtuEvaluator, path.Origin, fullSizeRequest, cancellationToken)
+                    : mtuEvaluator.DescribeUnknownMss();
+            }
+
             if (result.Status != StepStatus.Inconclusive)
                 return result;
             if (best is null || best.Reason == CheckReason.ProbeUnavailable)
@@ -125,5 +134,22 @@ internal sealed class AddressCheck(
         }
 
         return best ?? StepPreconditions.DescribeMissingSource(step, target, paths[0]);
+    }
+
+    /// <summary>Sends full-size packets, and smaller ones for comparison if SYNs are lost.</summary>
+    private async Task<StepResult> ProbeMtuAsync(
+        MtuEvaluator evaluator, ProbeOrigin origin, TcpProbeRequest request, CancellationToken cancellationToken)
+    {
+        var fullSize = await probes.SendAsync(origin, request, cancellationToken);
+        var lostCount = MtuEvaluator.CountLostSyns(fullSize);
+        if (lostCount == 0)
+            return evaluator.Evaluate(fullSize, control: null);
+
+        var controlRequest = request with { PacketBytes = MtuEvaluator.ControlPacketBytes, EchoTargets = [] };
+        var control = await probes.SendAsync(origin, controlRequest, cancellationToken);
+        // Partial loss can be a brief disturbance, such as a terminating pod, so it must repeat.
+        if (lostCount < request.SynCount)
+            fullSize = await probes.SendAsync(origin, request, cancellationToken);
+        return evaluator.Evaluate(fullSize, control);
     }
 }

@@ -48,7 +48,8 @@ internal static class CheckCommand
             [
                 "For each IP, the command checks (1) that the Service has ready endpoints, (2) that only the owner "
                 + "replies to ARP or NDP, (3) that the owner accepts TCP SYNs from another node, (4) that each BGP "
-                + "node and the router do so, and (5) that this machine can connect.",
+                + "node and the router do so, and (5) that this machine can connect. Steps 3 to 5 also send "
+                + "full-size packets, and step 5 sends a request to HTTP and TLS ports.",
                 "The exit code is 0 if the path was verified, 1 if a step failed or an IP is Degraded or Down, and 4 "
                 + "if nothing failed but the path could not be verified.",
             ],
@@ -92,6 +93,9 @@ internal static class CheckCommand
 
         List<CheckedSubject> subjects = [.. checkedAddresses.Concat(pending).OrderBy(subject => subject.Service)];
         List<string> gaps = [.. health.Unchecked, .. targets.SelectMany(StepPreconditions.FindCoverageGaps)];
+        gaps.AddRange(CoverageGap.Summarize(
+            subjects.Where(subject => subject.Result.Outcome != CheckOutcome.Failed)
+                .SelectMany(subject => subject.Result.Steps).SelectMany(step => step.Gaps)));
         if (options.Subject is null)
             subjects.Insert(0, CheckedSubject.ForNodes(health));
         if (services.Count == 0)

@@ -5,7 +5,9 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
+using Clarion.Checks.Probes;
 using Clarion.Linux.Links;
+using Clarion.Speaker.Probing;
 
 namespace Clarion.Commands.Check;
 
@@ -13,6 +15,12 @@ namespace Clarion.Commands.Check;
 /// <param name="clusterLocation">Where the CLI runs if that is inside the cluster, or null.</param>
 internal sealed class ClientConnector(string? clusterLocation, TimeProvider time)
 {
+    /// <summary>
+    /// The size in bytes of the ICMP messages that full-size pings are compared with. It fits the minimum MTU of IPv6,
+    /// and exceeds the 1,024 bytes above which some firewalls drop all pings.
+    /// </summary>
+    private const int SmallPingBytes = 1_100;
+
     /// <summary>The timeout per connection. It allows for two retransmissions and for a failed ARP lookup.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
 
@@ -30,13 +38,36 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
     }
 
     /// <summary>Connects to all TCP ports concurrently, and stops for each port at its first failure.</summary>
-    public async Task<StepResult> ConnectAsync(CheckTarget target, CancellationToken cancellationToken)
+    /// <param name="announcerAddresses">The result of <see cref="ProbePlanner.GetAnnouncerAddresses"/>.</param>
+    public async Task<StepResult> ConnectAsync(
+        CheckTarget target, IReadOnlyList<IpAddress> announcerAddresses, CancellationToken cancellationToken)
     {
-        var localAddress = FindLocalAddress(target.Address);
-        var ports = localAddress is null ? [] : target.TcpPorts;
-        var failures = await Task.WhenAll(
-            ports.Select(port => ConnectRepeatedlyAsync(target, port, cancellationToken)));
-        return ClientEvaluator.Evaluate(target, localAddress, clusterLocation, [.. failures.OfType<ConnectFailure>()]);
+        if (FindLocalAddress(target.Address, out var error) is not { } source)
+            return ClientEvaluator.DescribeMissingRoute(target, clusterLocation, error);
+
+        var results = await Task.WhenAll(
+            target.TcpPorts.Select(port => ConnectRepeatedlyAsync(target, port, cancellationToken)));
+        var failures = results.Select(result => result.Failure).OfType<ConnectFailure>().ToList();
+
+        // Requests follow only if small packets work, so that their failure points to their size or the application.
+        var client = new ApplicationClient(time);
+        var requests = await Task.WhenAll(
+            from port in target.TcpPorts
+            where target.Protocols.GetValueOrDefault(port) != ApplicationProtocol.Unknown
+            where !failures.Exists(failure => failure.Port == port)
+            select client.RequestRepeatedlyAsync(target, port, cancellationToken));
+        var step = ClientEvaluator.Evaluate(target, source, clusterLocation, failures, requests);
+        if (step.Status != StepStatus.Passed
+            || requests.Any(request => request.Outcome == RequestOutcome.FullSizeResponse))
+            return step;
+
+        // A ping from another source address takes another path, so it shows nothing about the path to the IP.
+        var candidates = announcerAddresses.Where(address => FindLocalAddress(address, out _) == source).ToList();
+        if (candidates is not [var announcer, ..])
+            return ClientEvaluator.EvaluateEcho(target, step, echo: null);
+        var packetBytes = results.Min(result => result.PacketBytes);
+        var echo = await new EchoSender(SmallPingBytes, time).SendAsync(announcer, packetBytes, cancellationToken);
+        return ClientEvaluator.EvaluateEcho(target, step, echo);
     }
 
     /// <summary>
@@ -56,31 +87,23 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
     }
 
     /// <summary>Returns the source address for a destination, or null if there is no route. Nothing is sent.</summary>
-    private static IpAddress? FindLocalAddress(IpAddress destination)
+    /// <param name="error">The operating system's description of the failure, or an empty string.</param>
+    private static IpAddress? FindLocalAddress(IpAddress destination, out string error)
     {
         const int DiscardPort = 9;
         var address = destination.ToIPAddress();
+        error = "";
         try
         {
             using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
             socket.Connect(address, DiscardPort);
             return IpAddress.From(((IPEndPoint)socket.LocalEndPoint!).Address);
         }
-        catch (SocketException)
+        catch (SocketException exception)
         {
+            error = exception.Message;
             return null;
         }
-    }
-
-    /// <summary>Returns whether the socket has sent a FIN that is not acknowledged yet (Linux, tcp(7)).</summary>
-    private static bool IsFinUnacknowledged(Socket socket)
-    {
-        const int TcpInfo = 11;
-        const byte FinWait1 = 4;
-        // The first field of struct tcp_info is the state.
-        Span<byte> state = stackalloc byte[1];
-        socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, state);
-        return state[0] == FinWait1;
     }
 
     /// <summary>
@@ -99,14 +122,15 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
             return;
         }
 
-        while (IsFinUnacknowledged(socket))
+        while (TcpInfo.Read(socket).IsFinUnacknowledged)
             await Task.Delay(StatePollInterval, time, cancellationToken);
     }
 
-    private async Task<ConnectFailure?> ConnectRepeatedlyAsync(
+    private async Task<PortConnections> ConnectRepeatedlyAsync(
         CheckTarget target, int port, CancellationToken cancellationToken)
     {
         var endpoint = new IPEndPoint(target.Address.ToIPAddress(), port);
+        var packetBytes = TcpProbeRequest.MaxPacketBytes;
         for (var successes = 0; successes < target.ConnectionsPerPort; successes++)
         {
             using var timeout = new CancellationTokenSource(ConnectTimeout, time);
@@ -117,22 +141,31 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
                 using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
                 await socket.ConnectAsync(endpoint, linked.Token);
                 hasSynAck = true;
+                var info = TcpInfo.Read(socket);
+                packetBytes = Math.Min(
+                    packetBytes, info.SendMss + info.OptionBytes + TcpSegment.GetOverhead(target.Address.Family));
                 await ConfirmHandshakeAsync(socket, linked.Token);
             }
             catch (SocketException exception)
             {
                 var isRefused = exception.SocketErrorCode == SocketError.ConnectionRefused;
-                return new ConnectFailure(port, successes, exception.Message, isRefused);
+                var failure = new ConnectFailure(port, successes, exception.Message, isRefused);
+                return new PortConnections(packetBytes, failure);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
                 var error = hasSynAck
                     ? "The SYN-ACK arrived, but the following packets were not acknowledged"
                     : $"No reply within {ConnectTimeout.TotalSeconds:0} s";
-                return new ConnectFailure(port, successes, error, IsRefused: false) { HasSynAck = hasSynAck };
+                var failure = new ConnectFailure(port, successes, error, IsRefused: false) { HasSynAck = hasSynAck };
+                return new PortConnections(packetBytes, failure);
             }
         }
 
-        return null;
+        return new PortConnections(packetBytes, Failure: null);
     }
+
+    /// <param name="PacketBytes">The size of the largest IP packet that all connections to the port allow.</param>
+    /// <param name="Failure">The first failed connection, or null.</param>
+    private sealed record PortConnections(int PacketBytes, ConnectFailure? Failure);
 }

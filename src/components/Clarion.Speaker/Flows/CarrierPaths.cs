@@ -10,6 +10,9 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
 {
     private Dictionary<IpAddress, PathStatus>? statuses;
 
+    /// <summary>The carrier addresses whose route lookup failed in the latest update.</summary>
+    private HashSet<IpAddress> unroutable = [];
+
     /// <summary>Whether a path is waiting for its first probe result.</summary>
     public bool HasPendingPath => statuses?.Values.Any(path => path.State == PathState.Pending) == true;
 
@@ -39,12 +42,24 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
     public void Probe(
         List<NodeNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
     {
+        var previouslyUnroutable = unroutable;
+        unroutable = [];
+
+        int GetRouteMtu(NodeNetwork network, Carrier carrier)
+        {
+            if (RouteMtu.Find(carrier.Address, out var error) is { } mtu)
+                return mtu;
+            if (unroutable.Add(carrier.Address) && !previouslyUnroutable.Contains(carrier.Address))
+                Log.RouteLookupFailed(logger, carrier.Node, carrier.Address, error);
+            return network.Mtu;
+        }
+
         ProbePlan? CreatePlan(NodeNetwork network)
         {
             var targets =
                 from carrier in network.GetOtherCarriers(plans)
                 where !nodes[carrier.Node].PredatesProbes
-                let target = ProbeTarget.Create(network, carrier.Address, RouteMtu.Find(carrier.Address) ?? network.Mtu)
+                let target = ProbeTarget.Create(network, carrier.Address, GetRouteMtu(network, carrier))
                 select target with { HasReadySpeaker = nodes[carrier.Node].HasReadySpeaker };
             return ProbePlan.Create(network, plans, [.. targets]);
         }

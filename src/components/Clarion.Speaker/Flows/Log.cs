@@ -24,4 +24,9 @@ internal static partial class Log
 
     [LoggerMessage(1384, LogLevel.Information, "The forwarding path to node {Node} ({Address}) works again")]
     public static partial void PathRecovered(ILogger logger, NodeName node, IpAddress address);
+
+    [LoggerMessage(1389, LogLevel.Warning,
+        "Cannot look up the route to node {Node} ({Address}): {Error}. Stable flows need a route to each node's "
+        + "InternalIP")]
+    public static partial void RouteLookupFailed(ILogger logger, NodeName node, IpAddress address, string error);
 }

@@ -14,10 +14,12 @@ namespace Clarion.Speaker.Probing;
 /// </summary>
 /// <param name="getServices">Returns the Services that Clarion manages.</param>
 /// <param name="getPeerAddresses">Returns the addresses of the BGPPeers.</param>
+/// <param name="getNodeAddresses">Returns the addresses of all Nodes.</param>
 /// <param name="getLinks">Returns the node's interfaces, or null if they are not known yet.</param>
 internal sealed class ProbeEndpoint(
     Func<IEnumerable<Service>> getServices,
     Func<IEnumerable<IpAddress>> getPeerAddresses,
+    Func<IEnumerable<IpAddress>> getNodeAddresses,
     Func<LinkSnapshot?> getLinks,
     TimeProvider time) : IDisposable
 {
@@ -88,7 +90,8 @@ internal sealed class ProbeEndpoint(
         var addresses = AddressTable.Read();
         var link = ProbeInterface.Read(request.Interface, getLinks(), addresses);
         var policy = new ProbePolicy(
-            getServices(), addresses.Select(entry => entry.Address), getPeerAddresses().Concat(link?.Gateways ?? []));
+            getServices(), addresses.Select(entry => entry.Address), getPeerAddresses().Concat(link?.Gateways ?? []),
+            getNodeAddresses());
         if (policy.FindViolation(request) is { } violation)
             return ProbeResponse.FromError(violation);
         return link is null

@@ -23,16 +23,31 @@ internal sealed class ProbeSender(TimeProvider time)
     /// <summary>The maximum number of packets that are read at a time, so that a flood cannot stall a probe.</summary>
     private const int MaxPacketsPerPoll = 1_024;
 
+    /// <summary>The size in bytes of the small ICMP messages. It is the default of ping(8).</summary>
+    private const int SmallPingBytes = 64;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
+    private readonly EchoSender echoSender = new(SmallPingBytes, time);
     private uint probeCount = (uint)RandomNumberGenerator.GetInt32(SourcePortBlocks);
 
     /// <summary>Runs a probe that <see cref="ProbePolicy"/> allows. Failures are reported in the response.</summary>
     public Task<ProbeResponse> SendAsync(
         ProbeRequest request, ProbeInterface link, CancellationToken cancellationToken) =>
         request is TcpProbeRequest tcp
-            ? SendSynsAsync(tcp, link, cancellationToken)
+            ? SendSynsAndEchoesAsync(tcp, link, cancellationToken)
             : FindRepliersAsync(request.Address, link, cancellationToken);
+
+    private async Task<ProbeResponse> SendSynsAndEchoesAsync(
+        TcpProbeRequest request, ProbeInterface link, CancellationToken cancellationToken)
+    {
+        var packetBytes = Math.Min(request.PacketBytes, link.Mtu);
+        var syns = SendSynsAsync(request with { PacketBytes = packetBytes }, link, cancellationToken);
+        var echoes = Task.WhenAll(
+            request.EchoTargets.Select(target => echoSender.SendAsync(target, packetBytes, cancellationToken)));
+        await Task.WhenAll(syns, echoes);
+        return await syns with { PacketBytes = packetBytes, Echoes = await echoes };
+    }
 
     private async Task<ProbeResponse> FindRepliersAsync(
         IpAddress address, ProbeInterface link, CancellationToken cancellationToken)

@@ -18,6 +18,8 @@ public enum CheckReason
     SynNotTranslated,
     SynNotRouted,
     SynReplyNotTranslated,
+    MtuBlackHole,
+    ApplicationNoResponse,
     ClientCannotConnect,
     ClientHandshakeIncomplete,
     ClientHasNoRoute,
@@ -31,7 +33,8 @@ public static class CheckReasons
     private const string RunOnClient = "Run the command on a client outside the cluster.";
 
     public static ReasonCatalog<CheckReason> Catalog { get; } = new(reason =>
-        DescribeNeighborReason(reason) ?? DescribeSynReason(reason) ?? DescribeOtherReason(reason));
+        DescribeNeighborReason(reason) ?? DescribeSynReason(reason) ?? DescribeDataReason(reason)
+        ?? DescribeOtherReason(reason));
 
     private static (string, string)? DescribeNeighborReason(CheckReason reason) => reason switch
     {
@@ -85,6 +88,19 @@ public static class CheckReasons
         CheckReason.SynReplyNotTranslated => (
             "A SYN-ACK arrived from a pod's address instead of the load balancer IP.",
             "Verify that the announcing node masquerades traffic that it forwards to other nodes."),
+        _ => null,
+    };
+
+    private static (string, string)? DescribeDataReason(CheckReason reason) => reason switch
+    {
+        CheckReason.MtuBlackHole => (
+            "Small packets pass, but full-size packets are dropped without an ICMP error.",
+            "Set the same MTU on the interfaces, switch ports and tunnels of this path, or lower the MTU of the pods."),
+        CheckReason.ApplicationNoResponse => (
+            "An HTTP or TLS request was acknowledged, but the response did not arrive. The application hangs, or its "
+            + "full-size packets are dropped.",
+            "Check the logs of the pods and the MTU of the return path, or set appProtocol: tcp if the port uses "
+            + "another protocol."),
         _ => null,
     };
 

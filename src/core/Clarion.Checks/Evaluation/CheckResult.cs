@@ -70,6 +70,9 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
         if (first.Step != CheckStep.Client)
             return $"Step {(int)first.Step} failed.";
 
+        if (first.Reason is CheckReason.MtuBlackHole or CheckReason.ApplicationNoResponse)
+            return "Step 5 failed: this machine can connect, but cannot exchange data.";
+
         // The client's failure shows that an earlier silence was not caused by a policy for node addresses.
         var silent = steps.Find(
             step => step is { Status: StepStatus.Inconclusive, Reason: not (null or CheckReason.ProbeUnavailable) });

@@ -10,6 +10,9 @@ public sealed record StepResult(CheckStep Step, StepStatus Status, string Messag
     /// Inconclusive results are always overridden.
     /// </summary>
     public bool MayAffectOnlyNodes { get; init; }
+
+    /// <summary>What the step could not test although it passed. Gaps do not change the outcome.</summary>
+    public IReadOnlyList<CoverageGap> Gaps { get; init; } = [];
 }
 
 /// <summary>The steps of <c>clarion check</c>. Steps 1 to 5 have these numbers in the output.</summary>

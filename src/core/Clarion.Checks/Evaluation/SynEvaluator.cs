@@ -16,8 +16,6 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
 
     private bool IsDirect => path.NextHop is NextHop.Node;
 
-    private string Route => $"from {path.Origin} {(IsDirect ? "to" : "through")} {path.NextHopName}";
-
     /// <summary>Returns the result for a probe that a speaker did not send.</summary>
     /// <param name="error">The cause, as a lowercase clause.</param>
     public static StepResult DescribeUnsentProbe(CheckStep step, ProbeOrigin origin, string error) => new(
@@ -55,7 +53,8 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
             return new StepResult(
                 step, StepStatus.Passed,
                 $"All {response.Ports.Sum(port => port.Sent)} SYNs to "
-                + $"{CheckText.FormatPorts(response.Ports.Select(port => port.Port))} {Route} got a SYN-ACK.");
+                + $"{CheckText.FormatPorts(response.Ports.Select(port => port.Port))} {path.Description} got a "
+                + "SYN-ACK.");
         }
 
         // The router of a layer 2 IP is only one way in. Clients on the owner's link do not depend on it.
@@ -83,7 +82,7 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
     private StepResult EvaluateFailedPort(PortResult port)
     {
         var failedCount = port.Sent - port.Accepted;
-        var syns = $"of {port.Sent} SYNs to port {port.Port} {Route}";
+        var syns = $"of {port.Sent} SYNs to port {port.Port} {path.Description}";
         if (port.Refused > 0)
         {
             return new StepResult(

@@ -1,6 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
+using Clarion.Checks.Probes;
 using Clarion.Health;
 using Clarion.Health.Facts;
 using Clarion.Model.Peers;
@@ -41,6 +42,9 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
         return new CheckTarget(request.Name, address)
         {
             Ports = request.Ports,
+            Protocols = (service.Spec.Ports ?? []).Where(port => port.Protocol is null or "TCP")
+                .DistinctBy(port => port.Port)
+                .ToImmutableDictionary(port => port.Port, ApplicationRequest.IdentifyProtocol),
             SourceRanges = [.. ReadSourceRanges(service)],
             HasSessionAffinity = service.Spec.SessionAffinity == "ClientIP",
             EndpointNodes = endpoints?.Select(endpoint => endpoint.NodeName ?? "").ToList(),

@@ -24,6 +24,9 @@ public sealed record CheckTarget(ServiceName Service, IpAddress Address)
     /// <summary>The Service's ports.</summary>
     public ImmutableArray<PortKey> Ports { get; init; } = [];
 
+    /// <summary>The protocol of each TCP port, by port number. The protocol of a missing port is unknown.</summary>
+    public ImmutableDictionary<int, ApplicationProtocol> Protocols { get; init; } = [];
+
     /// <summary>The Service's <c>spec.loadBalancerSourceRanges</c>. If empty, every source is allowed.</summary>
     public ImmutableArray<Prefix> SourceRanges { get; init; } = [];
 

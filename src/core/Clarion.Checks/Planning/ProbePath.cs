@@ -30,6 +30,9 @@ public sealed record ProbeOrigin(CheckNode Node, CheckInterface Interface)
 /// <param name="NextHopName">The next hop in messages, such as <c>node n1</c> or <c>router 192.0.2.1</c>.</param>
 public sealed record ProbePath(ProbeOrigin Origin, NextHop NextHop, string NextHopName)
 {
+    /// <summary>The path in messages, such as <c>from n2 (eth0) to node n1</c>.</summary>
+    public string Description => $"from {Origin} {(NextHop is NextHop.Node ? "to" : "through")} {NextHopName}";
+
     /// <summary>Creates the request for the origin's speaker, or returns null if no source address is usable.</summary>
     public TcpProbeRequest? CreateRequest(CheckTarget target) => Origin.FindSource(target) is { } source
         ? new TcpProbeRequest(

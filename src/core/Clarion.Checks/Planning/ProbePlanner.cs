@@ -82,6 +82,48 @@ public sealed class ProbePlanner(CheckTarget target, IReadOnlyList<CheckNode> no
         return gatewayPaths.Count > 0 ? [gatewayPaths] : [];
     }
 
+    /// <summary>
+    /// Returns the nodes that get full-size echo requests from a path's origin, by address: the announcing node and the
+    /// nodes of the endpoints. A SYN-ACK is always small, so only an echo reply shows that a node can send large
+    /// packets. A path through a router has no such nodes.
+    /// </summary>
+    public IReadOnlyDictionary<IpAddress, string> GetEchoTargets(ProbePath path)
+    {
+        var targets = new Dictionary<IpAddress, string>();
+        if (path.NextHop is not NextHop.Node nextHop)
+            return targets;
+        var announcer = FindNode(nextHop.Mac);
+        var candidates = nodes.Where(node => node.Name == announcer || target.HasEndpointOn(node.Name))
+            .Where(node => node.Name != path.Origin.Node.Name && !node.NodeAddresses.IsEmpty)
+            .OrderByDescending(node => node.Name == announcer)
+            .Take(TcpProbeRequest.MaxEchoTargets);
+        foreach (var node in candidates)
+        {
+            var address = node.NodeAddresses.OrderByDescending(path.Origin.Interface.IsOnLink)
+                .ThenByDescending(candidate => candidate.Family == target.Address.Family)
+                .First();
+            targets[address] = node.Name;
+        }
+
+        return targets;
+    }
+
+    /// <summary>
+    /// Returns the addresses of the first announcing node that a client can ping to test the MTU. They have the IP's
+    /// family, and addresses in the IP's subnet come first.
+    /// </summary>
+    public IReadOnlyList<IpAddress> GetAnnouncerAddresses()
+    {
+        if (nodes.FirstOrDefault(candidate => target.IsAnnouncedBy(candidate.Name)) is not { } node)
+            return [];
+        return
+        [
+            .. node.Interfaces.SelectMany(link => link.Addresses).Where(local => local.HasNeighbor(target.Address))
+                .Select(local => local.Address)
+                .Concat(node.NodeAddresses.Where(address => address.Family == target.Address.Family)),
+        ];
+    }
+
     /// <summary>Returns the name of the node that has a MAC address, or null if no node has reported it.</summary>
     public string? FindNode(MacAddress mac) => nodes.FirstOrDefault(
         node => node.Interfaces.Any(link => link.Mac == mac) || node.MemberMacs.Contains(mac))?.Name;

@@ -7,7 +7,7 @@ public readonly record struct IcmpError(IpAddress Sender, IcmpErrorKind Kind, Tc
 {
     private const int HeaderLength = 8;
 
-    /// <summary>Parses a Destination Unreachable or Time Exceeded message. Redirects are not errors.</summary>
+    /// <summary>Parses a Destination Unreachable, Packet Too Big or Time Exceeded message, but no Redirect.</summary>
     public static bool TryRead(IpPacket packet, out IcmpError error)
     {
         error = default;
@@ -25,6 +25,7 @@ public readonly record struct IcmpError(IpAddress Sender, IcmpErrorKind Kind, Tc
         (IpPacket.Icmp, 3, 0 or 6) or (IpPacket.IcmpV6, 1, 0) => IcmpErrorKind.NetworkUnreachable,
         (IpPacket.Icmp, 3, 1 or 7) or (IpPacket.IcmpV6, 1, 3) => IcmpErrorKind.HostUnreachable,
         (IpPacket.Icmp, 3, 3) or (IpPacket.IcmpV6, 1, 4) => IcmpErrorKind.PortUnreachable,
+        (IpPacket.Icmp, 3, 4) or (IpPacket.IcmpV6, 2, _) => IcmpErrorKind.PacketTooBig,
         (IpPacket.Icmp, 3, _) or (IpPacket.IcmpV6, 1, _) => IcmpErrorKind.Prohibited,
         (IpPacket.Icmp, 11, _) or (IpPacket.IcmpV6, 3, _) => IcmpErrorKind.TimeExceeded,
         _ => null,
@@ -42,4 +43,7 @@ public enum IcmpErrorKind
     Prohibited,
 
     TimeExceeded,
+
+    /// <summary>Fragmentation Needed (RFC 1191) or Packet Too Big (RFC 8201).</summary>
+    PacketTooBig,
 }

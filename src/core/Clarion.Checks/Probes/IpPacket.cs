@@ -53,11 +53,14 @@ public readonly ref struct IpPacket
         return true;
     }
 
+    /// <summary>Returns the length in bytes of a header without options or extension headers.</summary>
+    public static int GetHeaderLength(IpFamily family) => family == IpFamily.IPv4 ? IPv4HeaderLength : IPv6HeaderLength;
+
     /// <summary>Writes the header of a packet and returns the header's length in bytes.</summary>
     public static int WriteHeader(
         IpAddress source, IpAddress destination, byte protocol, int payloadLength, Span<byte> bytes)
     {
-        var header = bytes[..(source.Family == IpFamily.IPv4 ? IPv4HeaderLength : IPv6HeaderLength)];
+        var header = bytes[..GetHeaderLength(source.Family)];
         header.Clear();
         source.WriteBytes(header[^(2 * source.ByteCount)..]);
         destination.WriteBytes(header[^source.ByteCount..]);

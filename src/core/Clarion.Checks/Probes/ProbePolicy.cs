@@ -7,8 +7,12 @@ namespace Clarion.Checks.Probes;
 /// <param name="Services">The Services that Clarion manages.</param>
 /// <param name="LocalAddresses">The addresses of the speaker's node.</param>
 /// <param name="Routers">The gateways of the requested interface and the addresses of the BGP peers.</param>
+/// <param name="NodeAddresses">The addresses in <c>status.addresses</c> of all Nodes.</param>
 public sealed record ProbePolicy(
-    IEnumerable<Service> Services, IEnumerable<IpAddress> LocalAddresses, IEnumerable<IpAddress> Routers)
+    IEnumerable<Service> Services,
+    IEnumerable<IpAddress> LocalAddresses,
+    IEnumerable<IpAddress> Routers,
+    IEnumerable<IpAddress> NodeAddresses)
 {
     /// <summary>Returns why a request is not allowed, as a lowercase clause, or null if it is allowed.</summary>
     public string? FindViolation(ProbeRequest request)
@@ -28,6 +32,8 @@ public sealed record ProbePolicy(
             return $"{tcp.Source} is not an address of the node";
         if (tcp.NextHop is NextHop.Router router && !Routers.Contains(router.Address))
             return $"{router.Address} is neither a gateway on {request.Interface} nor the address of a BGPPeer";
+        if (tcp.EchoTargets.Except(NodeAddresses).ToList() is [var unknownAddress, ..])
+            return $"{unknownAddress} is not the address of a Node";
         return null;
     }
 }

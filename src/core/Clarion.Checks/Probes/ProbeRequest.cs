@@ -28,9 +28,15 @@ public abstract record ProbeRequest(IpAddress Address, string Interface)
 
         ImmutableArray<int> ports = [.. getParameter("ports").Split(',').Select(ParseNumber).Distinct()];
         var request = new TcpProbeRequest(
-            address, interfaceName, source, nextHop, ports, SynsPerPort: ParseNumber(getParameter("count")));
+            address, interfaceName, source, nextHop, ports, SynsPerPort: ParseNumber(getParameter("count")))
+        {
+            PacketBytes = ParseNumber(getParameter("size")),
+            EchoTargets = IpAddress.ParseDistinct(getParameter("echo").Split(',')),
+        };
         var isInRange = ports.Length <= TcpProbeRequest.MaxPorts && !ports.Contains(0)
-            && request.SynCount is > 0 and <= TcpProbeRequest.MaxSyns;
+            && request.SynCount is > 0 and <= TcpProbeRequest.MaxSyns
+            && request.PacketBytes <= TcpProbeRequest.MaxPacketBytes
+            && request.EchoTargets.Length <= TcpProbeRequest.MaxEchoTargets;
         return isInRange ? request : null;
     }
 
@@ -61,6 +67,18 @@ public sealed record TcpProbeRequest(
     /// <summary>The maximum number of SYNs in one request. Sending them takes half a second.</summary>
     public const int MaxSyns = 256;
 
+    /// <summary>The maximum size of a padded IP packet in bytes. It is the MTU of Ethernet (RFC 894).</summary>
+    public const int MaxPacketBytes = 1_500;
+
+    /// <summary>The maximum number of <see cref="EchoTargets"/>.</summary>
+    public const int MaxEchoTargets = 8;
+
+    /// <summary>The size in bytes to which the IP packets are padded, or 0 for no padding.</summary>
+    public int PacketBytes { get; init; }
+
+    /// <summary>The addresses of the nodes that also get ICMP echo requests of <see cref="PacketBytes"/>.</summary>
+    public ImmutableArray<IpAddress> EchoTargets { get; init; } = [];
+
     /// <summary>The total number of SYNs, not counting retransmissions.</summary>
     public int SynCount => Ports.Length * SynsPerPort;
 
@@ -72,7 +90,10 @@ public sealed record TcpProbeRequest(
             NextHop.Router router => $"router={router.Address}",
             _ => "",
         };
-        return $"{base.ToPathAndQuery()}&source={Source}&{nextHop}&ports={string.Join(',', Ports)}&count={SynsPerPort}";
+        var size = PacketBytes == 0 ? "" : $"&size={PacketBytes}";
+        var echo = EchoTargets.IsEmpty ? "" : $"&echo={string.Join(',', EchoTargets)}";
+        return $"{base.ToPathAndQuery()}&source={Source}&{nextHop}&ports={string.Join(',', Ports)}&count={SynsPerPort}"
+            + size + echo;
     }
 }
 

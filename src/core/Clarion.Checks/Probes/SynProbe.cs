@@ -38,12 +38,17 @@ public sealed class SynProbe : IProbe
         this.localMac = localMac;
         this.nextHopMac = nextHopMac;
         this.firstSourcePort = firstSourcePort;
+        // The checksum is computed over an even number of bytes.
+        var paddingBytes = Math.Max(0, request.PacketBytes - TcpSegment.GetOverhead(request.Address.Family)) & ~1;
         for (var i = 0; i < request.SynCount; i++)
         {
             var port = (ushort)request.Ports[i % request.Ports.Length];
             var syn = new TcpSegment(
                 request.Source, (ushort)(firstSourcePort + i), request.Address, port, sequence, Acknowledgment: 0,
-                TcpControlBits.Syn);
+                TcpControlBits.Syn)
+            {
+                PaddingBytes = paddingBytes,
+            };
             attempts.Add(new Attempt(syn) { DueAt = now + (SynInterval * i) });
         }
     }
@@ -85,7 +90,7 @@ public sealed class SynProbe : IProbe
         // The RST frees the endpoint's half-open connection and the conntrack entries on the path. The local kernel
         // also resets an unexpected SYN-ACK, but its RST can take another path or be dropped as invalid.
         attempt.IsClosed = true;
-        var reset = attempt.Syn with { Sequence = attempt.Syn.Sequence + 1, Flags = TcpControlBits.Rst };
+        var reset = attempt.Syn with { Sequence = attempt.NextSequence, Flags = TcpControlBits.Rst, PaddingBytes = 0 };
         return reset.WriteFrame(localMac, nextHopMac, frame);
     }
 
@@ -102,6 +107,7 @@ public sealed class SynProbe : IProbe
             Retransmitted = portAttempts.Count(attempt => attempt is { Outcome: Outcome.Accepted, Transmissions: > 1 }),
             UntranslatedSource =
                 portAttempts.Find(attempt => attempt.Outcome == Outcome.Untranslated)?.Replier.ToString(),
+            Mss = portAttempts.Min(attempt => attempt.Mss),
             IcmpError = error?.IcmpKind,
             IcmpSender = error?.Replier.ToString(),
         };
@@ -113,8 +119,10 @@ public sealed class SynProbe : IProbe
         // that reply is addressed to the masquerading node.
         if (FindOpenAttempt(reply.Destination, reply.DestinationPort) is not { } attempt
             || !reply.Flags.HasFlag(TcpControlBits.Ack)
-            || reply.Acknowledgment != attempt.Syn.Sequence + 1)
+            || !attempt.IsAcknowledgedBy(reply))
             return;
+        attempt.NextSequence = reply.Acknowledgment;
+        attempt.Mss = reply.Mss;
         attempt.Replier = reply.Source;
         if (reply.Flags.HasFlag(TcpControlBits.Rst))
         {
@@ -154,6 +162,11 @@ public sealed class SynProbe : IProbe
     {
         public TcpSegment Syn => syn;
 
+        /// <summary>The sequence number that the endpoint expects next.</summary>
+        public uint NextSequence { get; set; } = syn.Sequence + 1;
+
+        public int? Mss { get; set; }
+
         public int Transmissions { get; set; }
 
         /// <summary>When the SYN is sent next, or when it times out after the last transmission.</summary>
@@ -167,5 +180,9 @@ public sealed class SynProbe : IProbe
 
         /// <summary>Whether the final RST has been sent.</summary>
         public bool IsClosed { get; set; }
+
+        /// <summary>A reply may acknowledge only the SYN, or its padding too (RFC 9293, section 3.10.7).</summary>
+        public bool IsAcknowledgedBy(TcpSegment reply) =>
+            unchecked(reply.Acknowledgment - (syn.Sequence + 1)) <= syn.PaddingBytes;
     }
 }

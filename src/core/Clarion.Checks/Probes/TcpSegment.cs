@@ -3,7 +3,7 @@ using Clarion.Neighbors.Frames;
 
 namespace Clarion.Checks.Probes;
 
-/// <summary>A TCP segment without options or data, with its IP addresses (RFC 9293, section 3.1).</summary>
+/// <summary>The header of a TCP segment, with its IP addresses (RFC 9293, section 3.1).</summary>
 public readonly record struct TcpSegment(
     IpAddress Source,
     ushort SourcePort,
@@ -21,6 +21,20 @@ public readonly record struct TcpSegment(
     private const ushort IPv4EtherType = 0x0800;
     private const ushort Window = 1024;
 
+    private const byte EndOfOptions = 0;
+    private const byte NoOperation = 1;
+    private const byte MssOption = 2;
+    private const byte MssOptionLength = 4;
+
+    /// <summary>The maximum segment size option of a received segment in bytes, or null. It is never written.</summary>
+    public ushort? Mss { get; init; }
+
+    /// <summary>The even number of zero bytes that are written as the segment's data.</summary>
+    public int PaddingBytes { get; init; }
+
+    /// <summary>Returns the length in bytes of the IP and TCP headers without options.</summary>
+    public static int GetOverhead(IpFamily family) => IpPacket.GetHeaderLength(family) + HeaderLength;
+
     /// <summary>Parses the payload of an IP packet. The checksum is not verified, because offloads omit it.</summary>
     public static bool TryRead(IpPacket packet, out TcpSegment segment)
     {
@@ -30,6 +44,7 @@ public readonly record struct TcpSegment(
         {
             Acknowledgment = BinaryPrimitives.ReadUInt32BigEndian(packet.Payload[8..]),
             Flags = (TcpControlBits)packet.Payload[13],
+            Mss = ReadMss(packet.Payload),
         };
         return true;
     }
@@ -53,10 +68,11 @@ public readonly record struct TcpSegment(
     {
         var etherType = Source.Family == IpFamily.IPv4 ? IPv4EtherType : EthernetHeader.IPv6EtherType;
         new EthernetHeader(destinationMac, sourceMac, etherType).Write(frame);
+        var length = HeaderLength + PaddingBytes;
         var offset = EthernetHeader.Length
-            + IpPacket.WriteHeader(Source, Destination, IpPacket.Tcp, HeaderLength, frame[EthernetHeader.Length..]);
+            + IpPacket.WriteHeader(Source, Destination, IpPacket.Tcp, length, frame[EthernetHeader.Length..]);
+        frame.Slice(offset, length).Clear();
         var header = frame.Slice(offset, HeaderLength);
-        header.Clear();
         BinaryPrimitives.WriteUInt16BigEndian(header, SourcePort);
         BinaryPrimitives.WriteUInt16BigEndian(header[2..], DestinationPort);
         BinaryPrimitives.WriteUInt32BigEndian(header[4..], Sequence);
@@ -66,11 +82,26 @@ public readonly record struct TcpSegment(
         BinaryPrimitives.WriteUInt16BigEndian(header[14..], Window);
 
         // The checksum covers a pseudo-header of the addresses, the protocol and the length. In both IP versions, the
-        // addresses directly precede the TCP header.
+        // addresses directly precede the TCP header. The padding adds nothing to the sum.
         var addressesAndHeader = frame[(offset - (2 * Source.ByteCount))..(offset + HeaderLength)];
         BinaryPrimitives.WriteUInt16BigEndian(
-            header[16..], IpPacket.ComputeChecksum(addressesAndHeader, IpPacket.Tcp + HeaderLength));
-        return offset + HeaderLength;
+            header[16..], IpPacket.ComputeChecksum(addressesAndHeader, (uint)(IpPacket.Tcp + length)));
+        return offset + length;
+    }
+
+    private static ushort? ReadMss(ReadOnlySpan<byte> segment)
+    {
+        var headerLength = Math.Clamp((segment[12] >> 4) * 4, HeaderLength, segment.Length);
+        var options = segment[HeaderLength..headerLength];
+        while (options.Length >= MssOptionLength && options[0] != EndOfOptions)
+        {
+            if (options is [MssOption, MssOptionLength, ..])
+                return BinaryPrimitives.ReadUInt16BigEndian(options[2..]);
+            var optionLength = options[0] == NoOperation ? 1 : options[1];
+            options = options[Math.Clamp(optionLength, 1, options.Length)..];
+        }
+
+        return null;
     }
 }
 

@@ -3,6 +3,11 @@ namespace Clarion.Linux.Links;
 /// <summary>A network interface as last reported by the kernel.</summary>
 public sealed record Link
 {
+    /// <summary>The MTU of Ethernet in bytes, which is assumed if the kernel reports none.</summary>
+    internal const int DefaultMtu = 1_500;
+
+    private const int MinIpv6Mtu = 1_280;
+
     public required InterfaceIndex Index { get; init; }
 
     public required string Name { get; init; }
@@ -33,11 +38,14 @@ public sealed record Link
     /// <summary>A hash of the kernel's counters and bond attributes that describe the interface's path.</summary>
     internal int PathState { get; init; }
 
+    /// <summary>The MTU in bytes.</summary>
+    public int Mtu { get; init; } = DefaultMtu;
+
     /// <summary>
     /// Whether the MTU is at least the IPv6 minimum of 1,280 bytes (RFC 8200, section 5). Below that, the kernel
     /// disables IPv6 on the interface.
     /// </summary>
-    public bool HasIpv6CapableMtu { get; init; } = true;
+    public bool HasIpv6CapableMtu => Mtu >= MinIpv6Mtu;
 
     /// <summary>
     /// A number that changes whenever IPv6 may have been disabled on the interface. Disabling IPv6 removes all of the

@@ -26,7 +26,6 @@ internal static class LinkMessage
     private const ushort IFLA_INFO_SLAVE_DATA = 5;
     private const ushort IFLA_BOND_SLAVE_STATE = 1;
     private const ushort IFLA_BOND_SLAVE_MII_STATUS = 2;
-    private const uint MinIpv6Mtu = 1_280;
 
     /// <summary>A new request that dumps all links.</summary>
     public static NetlinkRequest DumpRequest =>
@@ -45,7 +44,7 @@ internal static class LinkMessage
         string? name = null;
         MacAddress? mac = null;
         InterfaceIndex? master = null;
-        var mtu = MinIpv6Mtu;
+        var mtu = Link.DefaultMtu;
         var attributes = payload[HeaderLength..];
         while (NetlinkAttribute.TryRead(ref attributes, out var attribute))
         {
@@ -56,7 +55,7 @@ internal static class LinkMessage
             else if (attribute.Type == IFLA_MASTER && attribute.Value.Length == sizeof(int))
                 master = new InterfaceIndex(MemoryMarshal.Read<int>(attribute.Value));
             else if (attribute.Type == IFLA_MTU && attribute.Value.Length == sizeof(uint))
-                mtu = MemoryMarshal.Read<uint>(attribute.Value);
+                mtu = int.CreateSaturating(MemoryMarshal.Read<uint>(attribute.Value));
         }
 
         if (name is null)
@@ -69,7 +68,7 @@ internal static class LinkMessage
             Mac = mac,
             Flags = (LinkFlags)MemoryMarshal.Read<uint>(payload[8..]),
             Master = master,
-            HasIpv6CapableMtu = mtu >= MinIpv6Mtu,
+            Mtu = mtu,
             Kind = kind,
             Parent = ReadParent(payload[HeaderLength..], kind),
             PathState = ReadPathState(payload[HeaderLength..]),

@@ -16,10 +16,12 @@ public static class ProbeFilters
     private const uint CaptureLength = 128;
 
     private static readonly Layout IPv4 = new(
-        EtherType: 0x0800, ProtocolOffset: 9, HeaderLength: 20, Icmp: 1, Unreachable: 3, TimeExceeded: 11);
+        EtherType: 0x0800, ProtocolOffset: 9, HeaderLength: 20, Icmp: 1, Unreachable: 3, TimeExceeded: 11,
+        TooBig: 3);
 
     private static readonly Layout IPv6 = new(
-        EtherType: 0x86dd, ProtocolOffset: 6, HeaderLength: 40, Icmp: 58, Unreachable: 1, TimeExceeded: 3);
+        EtherType: 0x86dd, ProtocolOffset: 6, HeaderLength: 40, Icmp: 58, Unreachable: 1, TimeExceeded: 3,
+        TooBig: 2);
 
     /// <summary>Creates the filter for a socket that sends IP packets and receives nothing.</summary>
     public static PacketFilter CreateSendOnly(IpFamily family) => new(GetLayout(family).EtherType, [Accept(0)]);
@@ -52,9 +54,10 @@ public static class ProbeFilters
             SkipIfAbove(lastPort, 1, 0),
             accept,
             drop,
-            SkipIfEqual(layout.Icmp, 0, 4),
+            SkipIfEqual(layout.Icmp, 0, 5),
             LoadByteAt(layout.HeaderLength),
-            SkipIfEqual(layout.Unreachable, 1, 0),
+            SkipIfEqual(layout.Unreachable, 2, 0),
+            SkipIfEqual(layout.TooBig, 1, 0),
             SkipIfEqual(layout.TimeExceeded, 0, 1),
             accept,
             drop,
@@ -65,5 +68,6 @@ public static class ProbeFilters
 
     /// <summary>The header offsets, the ICMP protocol number and the ICMP types of an IP family.</summary>
     private sealed record Layout(
-        ushort EtherType, uint ProtocolOffset, uint HeaderLength, uint Icmp, uint Unreachable, uint TimeExceeded);
+        ushort EtherType, uint ProtocolOffset, uint HeaderLength, uint Icmp, uint Unreachable, uint TimeExceeded,
+        uint TooBig);
 }
