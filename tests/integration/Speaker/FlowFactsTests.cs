@@ -74,9 +74,7 @@ public sealed class FlowFactsTests
         var participants = new FlowParticipants(new NodeName("n1"));
         bool IsParticipant(MemberStatus status, int minute) => participants.Update(
             [OtherNode], CreateFlowNodes(new NodeFlowReport(FlowReason.Stable)),
-            new MembershipState(
-                default, ImmutableSortedDictionary<NodeName, MemberStatus>.Empty.Add(new NodeName("n2"), status)),
-            Instant.Zero + TimeSpan.FromMinutes(minute)).Count == 1;
+            CreateMembership(status), Instant.Zero + TimeSpan.FromMinutes(minute)).Count == 1;
 
         Assert.True(IsParticipant(MemberStatus.Silent, 0));
         Assert.False(IsParticipant(MemberStatus.Gone, 0));
@@ -101,6 +99,30 @@ public sealed class FlowFactsTests
         Assert.False(CausesFallback(participants, flowNodes, MemberStatus.Present, second + 1));
     }
 
+    [Theory]
+    [InlineData(false, MemberStatus.Unknown, 0, true)]
+    [InlineData(false, MemberStatus.Silent, 0, true)]
+    [InlineData(false, MemberStatus.Present, 0, false)]
+    [InlineData(true, MemberStatus.Silent, 29, false)]
+    [InlineData(true, MemberStatus.Leaving, 29, false)]
+    [InlineData(true, MemberStatus.Leaving, 30, true)]
+    [InlineData(true, MemberStatus.SpeakerGone, 15, true)]
+    [InlineData(true, MemberStatus.Gone, 15, false)]
+    public void Speaker_counts_as_stopped_unless_it_is_restarting_or_its_node_is_dead(
+        bool hasStarted, MemberStatus status, int second, bool expected)
+    {
+        var participants = new FlowParticipants(new NodeName("n1"));
+        var pod = JsonSerializer.Deserialize("""{"spec": {"nodeName": "n2"}}""", ApiJson.Default.Pod)!;
+        var flowNodes = new FlowNodes([pod], []);
+        CausesFallback(participants, flowNodes, hasStarted ? MemberStatus.Present : status, 0);
+
+        Assert.False(CausesFallback(participants, flowNodes, status, second));
+
+        var stopped = participants.FindStoppedSpeakers(
+            [OtherNode], flowNodes, CreateMembership(status), Instant.Zero + TimeSpan.FromSeconds(second));
+        Assert.Equal(expected, stopped.Contains(new NodeName("n2")));
+    }
+
     [Fact]
     public void Dead_node_that_still_looks_Ready_causes_no_fallback()
     {
@@ -113,11 +135,13 @@ public sealed class FlowFactsTests
 
     private static bool CausesFallback(FlowParticipants participants, FlowNodes nodes, MemberStatus status, int second)
     {
-        var members = ImmutableSortedDictionary<NodeName, MemberStatus>.Empty.Add(new NodeName("n2"), status);
         var now = Instant.Zero + TimeSpan.FromSeconds(second);
-        participants.Update([OtherNode], nodes, new MembershipState(default, members), now);
+        participants.Update([OtherNode], nodes, CreateMembership(status), now);
         return participants.FindNodesWithoutSpeaker([OtherNode], nodes, now).Count > 0;
     }
+
+    private static MembershipState CreateMembership(MemberStatus status) =>
+        new(default, ImmutableSortedDictionary<NodeName, MemberStatus>.Empty.Add(new NodeName("n2"), status));
 
     private static FlowNodes CreateFlowNodes(NodeFlowReport report)
     {

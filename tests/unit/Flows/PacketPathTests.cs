@@ -161,6 +161,58 @@ public sealed class PacketPathTests
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Stopped_speaker_leaves_the_choice_of_the_pod_to_kube_proxy_and_moves_no_flow(int nodesWithRules)
+    {
+        var plan = FlowPlan.Create(
+            CreateService("-19"), [.. Enumerable.Range(0, nodesWithRules).Select(CreateNode)], CreateNode(2).Name);
+        List<RuleInterpreter> nodes = [.. Enumerable.Range(0, 3).Select(node => new RuleInterpreter(plan, node))];
+        foreach (var slot in GetRepresentativeSlots("-19"))
+        {
+            Assert.Equal(0, Trace(nodes, 0, Syn with { Slot = slot }, null));
+            Assert.Equal(1, Trace(nodes, 0, Datagram with { Slot = slot }, null));
+            for (var carrier = 1; carrier < nodesWithRules; carrier++)
+            {
+                Assert.Equal(carrier, Trace(nodes, 0, Ack with { Slot = slot }, carrier));
+                Assert.Equal(carrier, Trace(nodes, 0, Datagram with { Slot = slot }, carrier));
+            }
+        }
+
+        var network = new NodeNetwork(CreateNode(1).Name, CreateNode(1).Addresses[0], default, [], []);
+        Assert.DoesNotContain(
+            FlowRules.CreateTable(network, [plan], 0).Chains, chain => chain.Name == $"pods-{Address}-Udp-1");
+        Assert.Contains(
+            FlowRules.CreateTable(network, [CreatePlan("-19")], 0).Chains,
+            chain => chain.Name == $"pods-{Address}-Udp-1");
+    }
+
+    [Fact]
+    public void Only_carrier_gets_no_new_flows_but_keeps_its_connections_while_its_speaker_is_stopped()
+    {
+        var plan = FlowPlan.Create(CreateService("-1"), [CreateNode(0), CreateNode(1)], CreateNode(1).Name);
+        List<RuleInterpreter> nodes = [new RuleInterpreter(plan, 0), new RuleInterpreter(CreatePlan("-1"), 1)];
+
+        Assert.Equal(0, Trace(nodes, 0, Syn, null));
+        Assert.Equal(0, Trace(nodes, 0, Datagram, null));
+        Assert.Equal(1, Trace(nodes, 0, Ack, 1));
+    }
+
+    [Fact]
+    public void Stopped_speaker_causes_no_fallback_when_the_policy_is_Local()
+    {
+        var plan = FlowPlan.Create(
+            CreateService("-19") with { HasLocalTrafficPolicy = true },
+            [CreateNode(0), CreateNode(1), CreateNode(2)], CreateNode(2).Name);
+        List<RuleInterpreter> nodes = [.. Enumerable.Range(0, 3).Select(node => new RuleInterpreter(plan, node))];
+        foreach (var slot in GetRepresentativeSlots("-19"))
+        {
+            Assert.Equal(1, Trace(nodes, 0, Syn with { Slot = slot }, null));
+            Assert.Equal(2, Trace(nodes, 0, Ack with { Slot = slot }, 2));
+        }
+    }
+
+    [Theory]
     [InlineData("192.0.2.7")]
     [InlineData("2001:db8::1:7")]
     public void Path_states_are_recovered_from_the_chain_names(string text)

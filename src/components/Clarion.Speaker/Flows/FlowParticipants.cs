@@ -16,7 +16,10 @@ internal sealed class FlowParticipants(NodeName localNode)
     /// </summary>
     private static readonly TimeSpan SpeakerGracePeriod = TimeSpan.FromMinutes(5);
 
-    /// <summary>How long the speaker of a new or rebooted node may take to start without causing a fallback.</summary>
+    /// <summary>
+    /// How long a speaker pod may take to start. Until then, a participating node keeps its slots, and any other node
+    /// causes no fallback that would move UDP sessions.
+    /// </summary>
     private static readonly TimeSpan StartGracePeriod = TimeSpan.FromSeconds(30);
 
     private Dictionary<string, Instant>? lastSeen;
@@ -61,6 +64,29 @@ internal sealed class FlowParticipants(NodeName localNode)
             .. flowNodes.GetNodesWithoutSpeaker(unready).UnionBy(stopped, node => node.Name)
                 .Where(node => lastSeen?.ContainsKey(node.Name.Value) != true)
                 .OrderBy(node => node.Name),
+        ];
+    }
+
+    /// <summary>
+    /// Returns the live nodes that must get no new flows because their speaker is not running. A node without rules
+    /// counts at once. A participating node counts only when the outage has lasted longer than a restart. Call this
+    /// method after each <see cref="FindNodesWithoutSpeaker"/>.
+    /// </summary>
+    public HashSet<NodeName> FindStoppedSpeakers(
+        IEnumerable<Node> nodes, FlowNodes flowNodes, MembershipState membership, Instant now)
+    {
+        bool IsStopped(NodeName node) => membership.Members.GetValueOrDefault(node) switch
+        {
+            MemberStatus.Present or MemberStatus.Gone => false,
+            MemberStatus.SpeakerGone or MemberStatus.Unheard => true,
+            _ => unreadySince.TryGetValue(node.Value, out var since)
+                && (lastSeen?.ContainsKey(node.Value) != true || now - since >= StartGracePeriod),
+        };
+
+        return
+        [
+            .. nodes.Where(flowNodes.IsReady).Select(node => new NodeName(node.Metadata.Name))
+                .Where(node => node != localNode && IsStopped(node)),
         ];
     }
 

@@ -106,13 +106,14 @@ internal sealed class FlowRuleReconciler(
         var knownNodes =
             nodes.UnionBy(flowNodes.GetRunningNodes(informers.Nodes.Store.Objects), node => node.Name.Value).ToList();
         var withoutSpeaker = participants.FindNodesWithoutSpeaker(informers.Nodes.Store.Objects, flowNodes, now);
+        var stopped = participants.FindStoppedSpeakers(informers.Nodes.Store.Objects, flowNodes, membership, now);
         List<FlowNode> liveNodes = [.. nodes, .. withoutSpeaker];
         var plans = services
-            .Select(service => FlowPlan.Create(service, liveNodes))
+            .Select(service => FlowPlan.Create(service, liveNodes, stopped))
             // If no participating node can carry the Service's traffic, also consider the nodes that the API server
             // reports as running. The last such node may return shortly, and without rules its connections would be
             // reset.
-            .Select(plan => plan.Ports.Count > 0 ? plan : FlowPlan.Create(plan.Service, knownNodes)).ToList();
+            .Select(plan => plan.Ports.Count > 0 ? plan : FlowPlan.Create(plan.Service, knownNodes, stopped)).ToList();
         List<NodeNetwork> networks = [];
         if (check.Report.Reason == FlowReason.Stable)
         {
@@ -123,9 +124,9 @@ internal sealed class FlowRuleReconciler(
 
         Publish(check.Report);
         var hasRules = check.Report.Reason == FlowReason.Stable;
+        var unserved = stopped.Union(withoutSpeaker.Select(node => node.Name));
         Volatile.Write(
-            ref section,
-            sectionBuilder.Build(check, hasRules ? networks : [], plans, withoutSpeaker, failingSince is null));
+            ref section, sectionBuilder.Build(check, hasRules ? networks : [], plans, unserved, failingSince is null));
         if (hasRules)
             return new ActiveFlowPlans(plans, [.. nodes.Select(node => node.Name)], check.LocalSubnets[0], networks);
         paths.Clear();

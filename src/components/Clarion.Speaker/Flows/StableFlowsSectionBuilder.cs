@@ -15,13 +15,13 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
     private HashSet<IpAddress> listedAddresses = [];
 
     /// <param name="networks">The networks that the rules were built for. Empty if the node has no rules.</param>
-    /// <param name="withoutSpeaker">The Ready nodes that the plans exclude because they have no speaker.</param>
+    /// <param name="withoutSpeaker">The Ready nodes that get no slots because no speaker runs on them.</param>
     /// <param name="isApplied">Whether the kernel accepted the latest rules.</param>
     public StableFlowsSection Build(
         NodeCheck check,
         IReadOnlyList<NodeNetwork> networks,
         IReadOnlyList<FlowPlan> plans,
-        IReadOnlyList<FlowNode> withoutSpeaker,
+        IEnumerable<NodeName> withoutSpeaker,
         bool isApplied)
     {
         var paths = (
@@ -50,7 +50,7 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
 
         listedAddresses = addresses;
         var nodesWithPods = plans.SelectMany(plan => plan.Service.Ports).SelectMany(port => port.Endpoints)
-            .Select(endpoint => endpoint.Node.Value);
+            .Select(endpoint => endpoint.Node);
         return new StableFlowsSection
         {
             IsEnabled = true,
@@ -60,7 +60,8 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
             Addresses = [.. addresses.Order().Select(address => address.ToString())],
             NodesWithoutSpeaker =
             [
-                .. withoutSpeaker.Select(node => node.Name.Value).Intersect(nodesWithPods).Take(MaxNodesWithoutSpeaker),
+                .. withoutSpeaker.Intersect(nodesWithPods).Order().Take(MaxNodesWithoutSpeaker)
+                    .Select(node => node.Value),
             ],
             Paths = [.. paths.Take(MaxPaths).Select(path => CreatePath(path.Network, path.Address))],
         };

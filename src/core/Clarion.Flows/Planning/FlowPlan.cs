@@ -62,12 +62,18 @@ public sealed record FlowPlan(
 
     /// <summary>Creates the plan for a Service.</summary>
     /// <param name="nodes">The live nodes.</param>
-    public static FlowPlan Create(FlowService service, IReadOnlyList<FlowNode> nodes)
+    /// <param name="stoppedSpeakers">
+    /// The live nodes whose speaker is not running. They get no slots, because their rules may name pods that no longer
+    /// exist. Those that are also in <paramref name="nodes"/> keep their existing flows.
+    /// </param>
+    public static FlowPlan Create(
+        FlowService service, IReadOnlyList<FlowNode> nodes, params IReadOnlyCollection<NodeName> stoppedSpeakers)
     {
         if (service.ValidationError is { } validationError)
             return new FlowPlan(service, [], [new FlowProblem(validationError, Detail: service.ValidationDetail)]);
         var eligibleNodes = nodes.Where(node => FindNodeProblem(node, service) is null).ToList();
-        var ports = service.Ports.Select(port => PlanPort(service, port, eligibleNodes)).OfType<PlannedPort>().ToList();
+        var ports = service.Ports.Select(port => PlanPort(service, port, eligibleNodes, stoppedSpeakers))
+            .OfType<PlannedPort>().ToList();
         if (ports.Exists(port => port.Slots.Carriers.Length > MaxCarriers))
             return new FlowPlan(service, [], [new FlowProblem(FlowReason.TooManyNodes)]);
         // With externalTrafficPolicy: Local, a node's pods get only the traffic that the node itself attracts.
@@ -91,10 +97,13 @@ public sealed record FlowPlan(
     /// <summary>
     /// Selects and weights the carriers of a port. Returns <c>null</c> if none of the nodes has an endpoint.
     /// </summary>
-    private static PlannedPort? PlanPort(FlowService service, FlowPort port, List<FlowNode> nodes)
+    private static PlannedPort? PlanPort(
+        FlowService service, FlowPort port, List<FlowNode> nodes, IReadOnlyCollection<NodeName> stoppedSpeakers)
     {
         var podsByNode = port.Endpoints.ToLookup(endpoint => endpoint.Node.Value);
         var nodesWithPods = nodes.FindAll(node => podsByNode.Contains(node.Name.Value));
+        if (nodesWithPods.Count == 0)
+            return null;
 
         // The first function that gives any node a weight above zero is used.
         Func<FlowNode, int>[] weightFunctions =
@@ -108,13 +117,17 @@ public sealed record FlowPlan(
             // No pod is ready. Existing flows must still reach their node, and kube-proxy handles new flows.
             _ => 1,
         ];
-        var getWeight = Array.Find(weightFunctions, function => nodesWithPods.Sum(function) > 0);
-        if (getWeight is null)
-            return null;
-
+        var runningNodes = nodesWithPods.FindAll(node => !stoppedSpeakers.Contains(node.Name));
+        var getWeight = Array.Find(weightFunctions, function => runningNodes.Sum(function) > 0) ?? (_ => 0);
         var carriers = nodesWithPods.Select(node => new Carrier(
-            node.Name, node.Addresses.First(address => address.Family == port.Address.Family), getWeight(node)));
-        return new PlannedPort(port, new SlotTable(carriers));
+            node.Name,
+            node.Addresses.First(address => address.Family == port.Address.Family),
+            stoppedSpeakers.Contains(node.Name) ? 0 : getWeight(node)));
+        return new PlannedPort(port, new SlotTable(carriers))
+        {
+            HasPodsWithoutSpeaker = !service.HasLocalTrafficPolicy
+                && port.Endpoints.Any(pod => pod.IsReady && stoppedSpeakers.Contains(pod.Node)),
+        };
     }
 
     private static FlowProblem? FindNodeProblem(FlowNode node, FlowService service)
@@ -128,7 +141,14 @@ public sealed record FlowPlan(
 }
 
 /// <summary>A Service port and the slot table that assigns its flows to nodes.</summary>
-public sealed record PlannedPort(FlowPort Port, SlotTable Slots);
+public sealed record PlannedPort(FlowPort Port, SlotTable Slots)
+{
+    /// <summary>
+    /// Whether ready pods can get their share of the new flows only through kube-proxy, because the speaker on their
+    /// node is not running. It is false with <c>externalTrafficPolicy: Local</c>, where such a node has no share.
+    /// </summary>
+    public bool HasPodsWithoutSpeaker { get; init; }
+}
 
 /// <summary>A problem that prevents stable flows for a Service.</summary>
 /// <param name="Node">The affected node, or <c>null</c> if the problem affects the Service on all nodes.</param>

@@ -168,7 +168,7 @@ public static class FlowReasons
             "A node has none of the interfaces in --flow-interfaces, so it cannot reply to clients directly.",
             "Add the node's interface for client traffic to the Helm value speaker.stableFlows.interfaces."),
         FlowReason.PodsWithoutSpeaker => (
-            "A node runs pods of the Service but no speaker, so stable flows cannot deliver traffic to those pods.",
+            "A node runs pods of the Service but no speaker, so kube-proxy selects the pods for new flows.",
             "Run or repair the speaker on the node, or keep the Service's pods on nodes with a speaker."),
         FlowReason.NoNodeAddress => (
             "A node has no InternalIP of the Service's IP family on any of its interfaces.",

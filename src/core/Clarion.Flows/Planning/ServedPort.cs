@@ -10,6 +10,12 @@ namespace Clarion.Flows.Planning;
 public sealed record ServedPort(
     FlowService Service, FlowPort Port, SlotTable Slots, int CarrierCount, bool LeavesNewFlowsToKubeProxy)
 {
+    /// <summary>
+    /// Whether kube-proxy selects the pod for the new flows in this node's slots. Unlike a fallback, this lets pods on
+    /// other nodes receive new flows without moving any existing UDP session.
+    /// </summary>
+    public bool LeavesPodSelectionToKubeProxy { get; init; }
+
     /// <summary>Applies a node's probe results to a planned port.</summary>
     public static ServedPort Create(FlowPlan plan, PlannedPort planned, NodeNetwork node)
     {
@@ -37,8 +43,12 @@ public sealed record ServedPort(
 
         // Giving the slots of a failed path to the other carriers would overload their pods.
         var fallsBack = plan.LeavesNewFlowsToKubeProxy || hasFailedPath
-            || carriers.TrueForAll(carrier => carrier.Weight == 0);
+            || carriers.TrueForAll(carrier => carrier.Weight == 0)
+            || (planned.HasPodsWithoutSpeaker && protocol == IpProtocol.Tcp);
         return new ServedPort(
-            plan.Service, planned.Port, new SlotTable(carriers), planned.Slots.Carriers.Length, fallsBack);
+            plan.Service, planned.Port, new SlotTable(carriers), planned.Slots.Carriers.Length, fallsBack)
+        {
+            LeavesPodSelectionToKubeProxy = planned.HasPodsWithoutSpeaker && !fallsBack,
+        };
     }
 }

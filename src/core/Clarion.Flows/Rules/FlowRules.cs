@@ -284,9 +284,11 @@ public sealed class FlowRules
         var port = served.Port;
         var pods = port.Endpoints.Where(pod => pod.Node == self && pod.IsReady && pod.Address is not null)
             .OrderBy(pod => pod.Address.ToString(), StringComparer.Ordinal).ToList();
+        if (pods.Count == 0 || served.LeavesPodSelectionToKubeProxy)
+            return null;
         // With externalTrafficPolicy: Local, kube-proxy also selects a local pod, and it preserves session affinity
         // better than a hash does.
-        if (pods.Count == 0 || service is { HasLocalTrafficPolicy: true, HasClientIpAffinity: true })
+        if (service is { HasLocalTrafficPolicy: true, HasClientIpAffinity: true })
             return null;
         var name = $"{port.Address}-{port.Protocol}-{port.Port}".Replace(':', '.');
         var hash = CreateHashKey(service, pods.Count, PodSeed);
