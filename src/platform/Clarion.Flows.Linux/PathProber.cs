@@ -24,20 +24,28 @@ public sealed class PathProber : IDisposable
 
     private readonly PacketSocket loopback;
     private readonly DatagramSocket datagrams;
+    private readonly IpFamily family;
     private readonly ushort gossipPort;
     private readonly Outbox<OutgoingProbe> outbox = new();
     private readonly byte[] buffer = new byte[ProbeFrame.MaxLength];
     private Dictionary<IpAddress, ProbedPath> paths = [];
+    private ProbeKeys keys;
     private ProbePlan? plan;
+
+    /// <summary>The socket that sends from <see cref="ProbePlan.ReplySource"/>, or null if there is none.</summary>
+    private DatagramSocket? replies;
+
     private ushort podMtu;
     private Instant? podMtuExpiresAt;
 
     /// <summary>Opens the sockets.</summary>
     /// <param name="gossipPort">The destination port of control probes and acks, which is open between nodes.</param>
     /// <exception cref="IOException">A socket could not be opened.</exception>
-    public PathProber(IpFamily family, ushort gossipPort)
+    public PathProber(IpFamily family, ushort gossipPort, ProbeKeys keys)
     {
-        if (!PacketSocket.TryOpen(ProbeRules.Loopback, CreateFilter(family), out var packetSocket, out var failure))
+        this.family = family;
+        this.keys = keys;
+        if (!PacketSocket.TryOpen(ProbeRules.Loopback, CreateFilter(), out var packetSocket, out var failure))
             throw new IOException(failure.ToString());
         if (!DatagramSocket.TryOpen(family, 0, out var datagramSocket, out failure))
         {
@@ -60,9 +68,26 @@ public sealed class PathProber : IDisposable
     public IEnumerable<KeyValuePair<IpAddress, PathStatus>> Statuses =>
         paths.Select(path => KeyValuePair.Create(path.Key, path.Value.Status));
 
+    /// <summary>Replaces the keys after a rotation. The paths keep their state.</summary>
+    public void SetKeys(ProbeKeys next)
+    {
+        keys = next;
+        loopback.SetFilter(CreateFilter());
+    }
+
     /// <summary>Changes the probed paths. Paths that remain keep their state.</summary>
+    /// <exception cref="IOException">The socket for replies could not be opened.</exception>
     public void SetPlan(ProbePlan next, Instant now)
     {
+        if (next.ReplySource != plan?.ReplySource)
+        {
+            replies?.Dispose();
+            replies = null;
+            if (next.ReplySource is { } source
+                && !DatagramSocket.TryOpenTransparent(source, out replies, out var failure))
+                throw new IOException(failure.ToString());
+        }
+
         plan = next;
         podMtuExpiresAt = null;
         var previous = paths;
@@ -82,7 +107,7 @@ public sealed class PathProber : IDisposable
             return;
         for (var i = 0; i < MaxFramesPerPoll && loopback.TryReceive(buffer, out var length, out _); i++)
         {
-            if (ProbeFrame.TryRead(buffer.AsSpan(0, length), plan.Address.Family, out var message))
+            if (ProbeFrame.TryRead(buffer.AsSpan(0, length), family, keys, out var message))
                 Receive(message, plan, now);
         }
 
@@ -92,9 +117,13 @@ public sealed class PathProber : IDisposable
         foreach (var probe in outbox.Items)
         {
             if (probe.Message.Kind == ProbeKind.Control)
-                SendDatagram(probe.Message);
-            else
-                _ = loopback.TrySend(buffer.AsSpan(0, ProbeFrame.Write(probe, plan.LoadBalancerIp, buffer)), out _);
+            {
+                SendDatagram(datagrams, probe.Message);
+                continue;
+            }
+
+            var frameLength = ProbeFrame.Write(probe, plan.LoadBalancerIp, keys, buffer);
+            _ = loopback.TrySend(buffer.AsSpan(0, frameLength), out _);
         }
 
         outbox.Clear();
@@ -104,16 +133,21 @@ public sealed class PathProber : IDisposable
     {
         loopback.Dispose();
         datagrams.Dispose();
+        replies?.Dispose();
     }
 
-    private static PacketFilter CreateFilter(IpFamily family)
+    /// <summary>Creates a filter that accepts only messages with the token of one of the keys.</summary>
+    private PacketFilter CreateFilter()
     {
         var payloadOffset = (uint)ProbeFrame.GetPayloadOffset(family);
+        var accept = BpfInstruction.Accept(payloadOffset + ProbeMessage.Length);
         return new PacketFilter(ProbeFrame.GetEtherType(family),
         [
             BpfInstruction.LoadWordAt(payloadOffset),
-            BpfInstruction.SkipIfEqual((uint)(ProbeMessage.Magic >> 32), 0, 1),
-            BpfInstruction.Accept(payloadOffset + ProbeMessage.Length),
+            BpfInstruction.SkipIfEqual((uint)(ProbeMessage.Magic >> 32), 1, 0),
+            BpfInstruction.Accept(0),
+            BpfInstruction.LoadWordAt(payloadOffset + ProbeMessage.SignatureOffset),
+            .. keys.Tokens.SelectMany(token => new[] { BpfInstruction.SkipIfEqual(token, 0, 1), accept }),
             BpfInstruction.Accept(0),
         ]);
     }
@@ -128,14 +162,26 @@ public sealed class PathProber : IDisposable
         if (message.IsAck)
             paths.GetValueOrDefault(message.Sender)?.OnAck(message, GetPodMtu(current, now), now);
         else
-            SendDatagram(message.CreateAck(GetPodMtu(current, now)));
+            Acknowledge(message, current, now);
     }
 
-    private void SendDatagram(ProbeMessage message)
+    private void Acknowledge(ProbeMessage probe, ProbePlan current, Instant now)
+    {
+        var ack = probe.CreateAck(GetPodMtu(current, now));
+        if (probe.Kind == ProbeKind.Segment && replies is not null && current.ReplyPeers.Contains(probe.Sender))
+        {
+            SendDatagram(replies, ack with { Kind = ProbeKind.Reply });
+            ack = ack with { HasReply = true };
+        }
+
+        SendDatagram(datagrams, ack);
+    }
+
+    private void SendDatagram(DatagramSocket socket, ProbeMessage message)
     {
         Span<byte> payload = stackalloc byte[ProbeMessage.Length];
-        message.Write(payload);
-        _ = datagrams.TrySend(payload, message.Recipient, gossipPort);
+        message.Write(payload, keys);
+        _ = socket.TrySend(payload, message.Recipient, gossipPort);
     }
 
     private ushort GetPodMtu(ProbePlan current, Instant now)

@@ -84,6 +84,38 @@ public abstract class PathProbeTests(IpFamily family) : FlowTest(family)
     }
 
     [Fact]
+    public async Task Carrier_that_cannot_reply_from_the_load_balancer_IP_gets_no_new_flows()
+    {
+        await EmulateKubeProxyAsync(3);
+        var service = Lab.CreateService("-r-");
+        await AddFilterAsync(2, "postrouting", $"oif eth0 {Protocol} saddr {Lab.Address} drop");
+
+        await Probes.ProbeAsync(service, "1>2 RepliesBlocked 0", "3>2 RepliesBlocked 0");
+        Assert.Equal([3], (await GetRespondersAsync(await OpenFlowsAsync(SocketType.Stream))).Distinct());
+        Assert.Equal([3], (await GetRespondersAsync(await OpenFlowsAsync(SocketType.Dgram))).Distinct());
+
+        await RunNftAsync(2, "delete table inet wall");
+        await Probes.ProbeAsync(service);
+        Assert.Equal([2], (await GetRespondersAsync(await OpenFlowsAsync(SocketType.Stream))).Distinct());
+    }
+
+    [Fact]
+    public async Task Forged_probes_do_not_reach_the_speaker_and_a_key_rotation_keeps_the_probes_working()
+    {
+        var service = Lab.CreateService("-r-");
+        await Probes.ProbeAsync(service);
+
+        // A few probes of the last round may still be on their way.
+        Assert.InRange(await Probes.FloodAsync(2, 1000), 0u, 50u);
+
+        Probes.SetKeys(1, [1], [2]);
+        Probes.SetKeys(2, [2], [1]);
+        await Probes.ProbeAsync(service, "3>2 NoResponse 0");
+        Probes.SetKeys(3, [2]);
+        await Probes.ProbeAsync(service);
+    }
+
+    [Fact]
     public async Task Flows_are_tunneled_over_layer_3_links_with_a_low_MTU()
     {
         Assert.SkipUnless(File.Exists("/dev/net/tun"), "The kernel has no TUN driver.");

@@ -1,8 +1,11 @@
+using System.Net;
+using System.Net.Sockets;
 using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
 using Clarion.Flows.Probing;
 using Clarion.Lab.Networks;
 using Clarion.Linux.Interop;
+using Clarion.Linux.Packets;
 using Clarion.Primitives;
 using Clarion.Speaker.Flows;
 using Clarion.Tests.Network.Topology;
@@ -16,6 +19,8 @@ internal sealed class ProbingNodes(FlowNetwork lab) : IDisposable
 
     private static readonly int[] NodeNumbers = [1, 2, 3];
 
+    private static readonly ProbeKeys Keys = new([[1]]);
+
     private readonly Dictionary<int, PathProber> probers = [];
     private TunLinks? tunLinks;
     private Instant now = Instant.Zero;
@@ -25,7 +30,7 @@ internal sealed class ProbingNodes(FlowNetwork lab) : IDisposable
     public async Task ProbeAsync(FlowService service, params string[] expectedFailures)
     {
         foreach (var number in NodeNumbers.Except(probers.Keys).ToList())
-            probers[number] = await RunAsync(number, () => new PathProber(lab.Address.Family, GossipPort));
+            probers[number] = await RunAsync(number, () => new PathProber(lab.Address.Family, GossipPort, Keys));
         await ApplyAsync(service);
         await Wait.UntilAsync(
             async () =>
@@ -35,6 +40,24 @@ internal sealed class ProbingNodes(FlowNetwork lab) : IDisposable
             },
             () => Task.FromResult(string.Join(", ", GetUnverifiedPaths())));
         await ApplyAsync(service);
+    }
+
+    /// <summary>Replaces the gossip keys of a node.</summary>
+    public void SetKeys(int number, params byte[][] secrets) => probers[number].SetKeys(new ProbeKeys(secrets));
+
+    /// <summary>Sends probes with a wrong key to a node, and returns how many frames reach its socket.</summary>
+    public async Task<uint> FloodAsync(int number, int count)
+    {
+        var destination = new IPEndPoint(GetAddress(number).ToIPAddress(), GossipPort);
+        using var attacker = await lab.Network.RemoteClient.CreateSocketAsync(
+            destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        var payload = new byte[ProbeMessage.Length];
+        new ProbeMessage(ProbeKind.Small, 1, GetAddress(3), GetAddress(number)).Write(payload, new ProbeKeys([[9]]));
+        var socket = (PacketSocket)probers[number].Socket;
+        _ = socket.ReadStatistics();
+        for (var i = 0; i < count; i++)
+            await attacker.SendToAsync(payload, destination);
+        return socket.ReadStatistics().Received;
     }
 
     /// <summary>Moves the nodes' InternalIPs to layer 3 links. Clients still arrive on eth0.</summary>

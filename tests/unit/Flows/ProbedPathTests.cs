@@ -8,6 +8,7 @@ public sealed class ProbedPathTests
 {
     private static readonly IpAddress Local = IpAddress.ParseOrThrow("192.0.2.1");
     private static readonly IpAddress Carrier = IpAddress.ParseOrThrow("198.51.100.1");
+    private static readonly ProbeKeys Keys = new([[1]]);
 
     private ProbePlan plan = new(Local, Local, new HashSet<IpAddress> { Local, Carrier }, [], []);
     private ProbedPath path = CreatePath(PathState.Pending);
@@ -153,14 +154,39 @@ public sealed class ProbedPathTests
         var message = new ProbeMessage(ProbeKind.Segment, -5, address, address with { Value = address.Value + 1 });
         var frame = new byte[ProbeFrame.MaxLength];
 
-        Assert.Equal(14 + 1411, ProbeFrame.Write(new OutgoingProbe(message, 1411), address, frame));
+        Assert.Equal(14 + 1411, ProbeFrame.Write(new OutgoingProbe(message, 1411), address, Keys, frame));
 
         var minLength = ProbeFrame.GetPayloadOffset(address.Family) + ProbeMessage.Length;
-        Assert.True(ProbeFrame.TryRead(frame.AsSpan(0, minLength), address.Family, out var read));
+        Assert.True(ProbeFrame.TryRead(frame.AsSpan(0, minLength), address.Family, Keys, out var read));
         Assert.Equal(message, read);
         Assert.DoesNotContain(
             Enumerable.Range(0, minLength),
-            length => ProbeFrame.TryRead(frame.AsSpan(0, length), address.Family, out _));
+            length => ProbeFrame.TryRead(frame.AsSpan(0, length), address.Family, Keys, out _));
+    }
+
+    [Fact]
+    public void Message_is_rejected_if_any_byte_was_changed()
+    {
+        var payload = new byte[ProbeMessage.Length];
+        new ProbeMessage(ProbeKind.Segment, 7, Local, Carrier).CreateAck(podMtu).Write(payload, Keys);
+
+        Assert.All(Enumerable.Range(0, payload.Length), index =>
+        {
+            byte[] forged = [.. payload];
+            forged[index] ^= 1;
+            Assert.False(ProbeMessage.TryRead(forged, IpFamily.IPv4, Keys, out _));
+        });
+    }
+
+    [Fact]
+    public void Message_is_accepted_with_any_current_key_and_with_no_other()
+    {
+        var payload = new byte[ProbeMessage.Length];
+        new ProbeMessage(ProbeKind.Segment, 7, Local, Carrier).Write(payload, Keys);
+
+        Assert.True(ProbeMessage.TryRead(payload, IpFamily.IPv4, new ProbeKeys([[2], [1]]), out _));
+        Assert.False(ProbeMessage.TryRead(payload, IpFamily.IPv4, new ProbeKeys([[2]]), out _));
+        Assert.False(ProbeMessage.TryRead(payload, IpFamily.IPv4, new ProbeKeys([]), out _));
     }
 
     private static ProbedPath CreatePath(PathState state) =>

@@ -2,6 +2,7 @@ using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
 using Clarion.Flows.Probing;
 using Clarion.Linux.Interop;
+using Clarion.Speaker.Gossip;
 
 namespace Clarion.Speaker.Flows;
 
@@ -9,8 +10,9 @@ namespace Clarion.Speaker.Flows;
 /// Runs the path probes on a dedicated thread, so that a long rule update does not delay the acks. The sockets of an IP
 /// family are open only while the node has flow rules in that family.
 /// </summary>
+/// <param name="gossipKeys">The source of the keys that authenticate the probes. Only this loop may use it.</param>
 /// <param name="onChanged">Called on the loop's thread after <see cref="Paths"/> has changed.</param>
-internal sealed class ProbeLoop(ushort gossipPort, Action onChanged, TimeProvider time)
+internal sealed class ProbeLoop(ushort gossipPort, GossipKeys gossipKeys, Action onChanged, TimeProvider time)
 {
     /// <summary>The longest wait. It keeps the liveness check satisfied while no probe is due.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
@@ -18,6 +20,8 @@ internal sealed class ProbeLoop(ushort gossipPort, Action onChanged, TimeProvide
     private readonly SocketLoop loop = new("path probes", time);
     private IReadOnlyList<ProbePlan> plans = [];
     private Dictionary<IpAddress, PathStatus> paths = [];
+    private ImmutableArray<byte[]> secrets = [];
+    private ProbeKeys keys = new([]);
     private volatile bool isRunning;
 
     /// <summary>The status of each probed path. Every change creates a new instance. Any thread may read it.</summary>
@@ -45,6 +49,7 @@ internal sealed class ProbeLoop(ushort gossipPort, Action onChanged, TimeProvide
             {
                 var now = loop.BeginIteration();
                 isRunning = true;
+                UpdateKeys(probers.Values);
                 var currentPlans = Volatile.Read(ref plans);
                 if (!ReferenceEquals(currentPlans, appliedPlans))
                 {
@@ -68,6 +73,17 @@ internal sealed class ProbeLoop(ushort gossipPort, Action onChanged, TimeProvide
         }
     }
 
+    private void UpdateKeys(IEnumerable<PathProber> probers)
+    {
+        var currentSecrets = gossipKeys.Read();
+        if (currentSecrets == secrets)
+            return;
+        secrets = currentSecrets;
+        keys = new ProbeKeys(secrets);
+        foreach (var prober in probers)
+            prober.SetKeys(keys);
+    }
+
     private void ApplyPlans(IReadOnlyList<ProbePlan> next, Dictionary<IpFamily, PathProber> probers, Instant now)
     {
         foreach (var family in probers.Keys.Except(next.Select(plan => plan.Address.Family)).ToList())
@@ -81,7 +97,7 @@ internal sealed class ProbeLoop(ushort gossipPort, Action onChanged, TimeProvide
             var family = plan.Address.Family;
             if (!probers.TryGetValue(family, out var prober))
             {
-                prober = new PathProber(family, gossipPort);
+                prober = new PathProber(family, gossipPort, keys);
                 probers[family] = prober;
             }
 

@@ -62,7 +62,8 @@ internal sealed class StableFlows : IPlanConsumer
         this.options = options;
         this.time = time;
         signal = new LoopSignal(time);
-        probes = new ProbeLoop(options.GossipPort, OnPathsChanged, time);
+        var gossipKeys = new GossipKeys(informers.UserGossipSecret, informers.ManagedGossipSecret);
+        probes = new ProbeLoop(options.GossipPort, gossipKeys, OnPathsChanged, time);
         ruleReconciler = new FlowRuleReconciler(informers, probes, options, time, logger);
     }
 

@@ -35,7 +35,8 @@ public sealed record StableFlowsPath
     public string Address { get; init => field = value ?? ""; } = "";
 
     /// <summary>
-    /// Assumed (not probed), NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked or DontFragmentSet.
+    /// Assumed (not probed), NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked, DontFragmentSet or
+    /// RepliesBlocked.
     /// </summary>
     public string State { get; init => field = value ?? ""; } = "";
 

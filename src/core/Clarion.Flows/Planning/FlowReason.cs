@@ -33,6 +33,7 @@ public enum FlowReason
     PathDropsFragments,
     PathSetsDontFragment,
     NoProbeResponse,
+    ReturnPathBlocked,
 }
 
 /// <summary>Provides the messages for <see cref="FlowReason"/>.</summary>
@@ -122,9 +123,13 @@ public static class FlowReasons
             "A node's kernel cannot clear the Don't Fragment flag of forwarded IPv4 packets, and a lower MTU follows, "
             + "so kube-proxy handles UDP flows.",
             "Use the same MTU for the pods, the node network and the interfaces on which clients arrive."),
+        FlowReason.ReturnPathBlocked => (
+            "The network drops packets that a node sends from a load balancer IP, so kube-proxy handles new flows.",
+            "Allow the load balancer IPs as source addresses on every node that runs pods of the Service."),
         FlowReason.NoProbeResponse => (
             "A speaker does not acknowledge path probes, so kube-proxy handles the new flows of the probing node.",
-            "Allow the gossip port (UDP 7946 by default) between the nodes, and all loopback traffic."),
+            "Allow the gossip port (UDP 7946 by default) between the nodes and all loopback traffic, and check that "
+            + "the speakers have the same gossip key."),
         _ => GetNodeProblemText(reason),
     };
 

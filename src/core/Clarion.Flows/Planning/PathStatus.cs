@@ -10,7 +10,7 @@ public readonly record struct PathStatus(PathState State, int Bytes = 0)
     /// <summary>Returns whether the path is known to lose packets of a protocol.</summary>
     public bool HasFailed(IpProtocol protocol) => State switch
     {
-        PathState.NoResponse or PathState.Blocked or PathState.LargePacketsBlocked => true,
+        PathState.NoResponse or PathState.Blocked or PathState.LargePacketsBlocked or PathState.RepliesBlocked => true,
         PathState.FragmentsBlocked or PathState.DontFragmentSet => protocol == IpProtocol.Udp,
         _ => false,
     };
@@ -44,4 +44,7 @@ public enum PathState
     /// Forwarded IPv4 packets keep the Don't Fragment flag that <c>dup</c> sets, and a lower MTU follows.
     /// </summary>
     DontFragmentSet,
+
+    /// <summary>Forwarded packets arrive, but the carrier cannot send packets from a load balancer IP.</summary>
+    RepliesBlocked,
 }

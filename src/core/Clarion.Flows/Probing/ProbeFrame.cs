@@ -41,7 +41,7 @@ public static class ProbeFrame
         EthernetHeaderLength + (family == IpFamily.IPv4 ? IPv4HeaderLength : IPv6HeaderLength) + UdpHeaderLength;
 
     /// <summary>Writes a frame into a buffer of <see cref="MaxLength"/> bytes, and returns its length.</summary>
-    public static int Write(OutgoingProbe probe, IpAddress loadBalancerIp, Span<byte> buffer)
+    public static int Write(OutgoingProbe probe, IpAddress loadBalancerIp, ProbeKeys keys, Span<byte> buffer)
     {
         var family = loadBalancerIp.Family;
         var payloadOffset = GetPayloadOffset(family);
@@ -49,7 +49,7 @@ public static class ProbeFrame
         var frame = buffer[..length];
         frame.Clear();
         BinaryPrimitives.WriteUInt16BigEndian(frame[12..], GetEtherType(family));
-        probe.Message.Write(frame[payloadOffset..]);
+        probe.Message.Write(frame[payloadOffset..], keys);
 
         var packet = frame[EthernetHeaderLength..];
         var addresses = family == IpFamily.IPv4
@@ -66,8 +66,8 @@ public static class ProbeFrame
     }
 
     /// <summary>Parses an untrusted frame, which may be truncated after the message.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> frame, IpFamily family, out ProbeMessage message) =>
-        ProbeMessage.TryRead(frame[Math.Min(frame.Length, GetPayloadOffset(family))..], family, out message);
+    public static bool TryRead(ReadOnlySpan<byte> frame, IpFamily family, ProbeKeys keys, out ProbeMessage message) =>
+        ProbeMessage.TryRead(frame[Math.Min(frame.Length, GetPayloadOffset(family))..], family, keys, out message);
 
     /// <returns>The source and destination address fields.</returns>
     private static Span<byte> WriteIPv4Header(Span<byte> packet, IpAddress destination, ProbeMessage message)

@@ -4,16 +4,16 @@ namespace Clarion.Flows.Probing;
 
 /// <summary>A path probe or its ack. It is the start of a UDP payload.</summary>
 /// <remarks>
-/// The layout is: magic (8 bytes), kind (1), ack flag (1), pod MTU (2), nonce (8), recipient (16) and sender (16). An
-/// IPv4 address uses the first four bytes of its field.
+/// The layout is: magic (8 bytes), kind (1), flags (1), pod MTU (2), nonce (8), recipient (16), sender (16) and
+/// signature (20, see <see cref="ProbeKeys"/>). An IPv4 address uses the first four bytes of its field.
 /// </remarks>
-/// <param name="Nonce">A random number for each probe round. Only a host that saw a probe can forge its ack.</param>
+/// <param name="Nonce">A random number for each probe round, so that an earlier ack cannot be replayed.</param>
 /// <param name="Sender">The InternalIP of the sending node.</param>
 /// <param name="Recipient">The InternalIP of the receiving node.</param>
 public readonly record struct ProbeMessage(ProbeKind Kind, long Nonce, IpAddress Sender, IpAddress Recipient)
 {
     /// <summary>The length of a message in bytes.</summary>
-    public const int Length = 52;
+    public const int Length = SignatureOffset + ProbeKeys.SignatureLength;
 
     /// <summary>The first eight bytes of a message: "ClrnFlw1" in ASCII.</summary>
     public const ulong Magic = 0x436c_726e_466c_7731;
@@ -24,12 +24,20 @@ public readonly record struct ProbeMessage(ProbeKind Kind, long Nonce, IpAddress
     /// <summary>The offset of <see cref="Recipient"/> in bytes.</summary>
     public const int RecipientOffset = 20;
 
-    private const int AckOffset = 9;
+    /// <summary>The offset of the signature in bytes. The signature covers everything before it.</summary>
+    public const int SignatureOffset = 52;
+
+    private const byte AckFlag = 1;
+    private const byte ReplyFlag = 2;
+    private const int FlagsOffset = 9;
     private const int PodMtuOffset = 10;
     private const int NonceOffset = 12;
     private const int SenderOffset = 36;
 
     public bool IsAck { get; init; }
+
+    /// <summary>In an ack, whether the sending node has also sent a <see cref="ProbeKind.Reply"/>.</summary>
+    public bool HasReply { get; init; }
 
     /// <summary>In an ack, the lowest MTU in bytes between the sending node and its pods.</summary>
     public ushort PodMtu { get; init; }
@@ -38,11 +46,13 @@ public readonly record struct ProbeMessage(ProbeKind Kind, long Nonce, IpAddress
     public static bool HasMagic(ReadOnlySpan<byte> payload) =>
         BinaryPrimitives.TryReadUInt64BigEndian(payload, out var magic) && magic == Magic;
 
-    /// <summary>Parses an untrusted UDP payload. Bytes after the message are padding.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> payload, IpFamily family, out ProbeMessage message)
+    /// <summary>Authenticates and parses an untrusted UDP payload. Bytes after the message are padding.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> payload, IpFamily family, ProbeKeys keys, out ProbeMessage message)
     {
         message = default;
-        if (payload.Length < Length || !HasMagic(payload) || payload[KindOffset] > (byte)ProbeKind.Control)
+        if (payload.Length < Length || !HasMagic(payload) || payload[KindOffset] > (byte)ProbeKind.Reply)
+            return false;
+        if (!keys.Verify(payload[..SignatureOffset], payload[SignatureOffset..Length]))
             return false;
 
         var addressLength = new IpAddress(family, 0).ByteCount;
@@ -52,7 +62,8 @@ public readonly record struct ProbeMessage(ProbeKind Kind, long Nonce, IpAddress
             IpAddress.FromBytes(payload.Slice(SenderOffset, addressLength)),
             IpAddress.FromBytes(payload.Slice(RecipientOffset, addressLength)))
         {
-            IsAck = payload[AckOffset] != 0,
+            IsAck = (payload[FlagsOffset] & AckFlag) != 0,
+            HasReply = (payload[FlagsOffset] & ReplyFlag) != 0,
             PodMtu = BinaryPrimitives.ReadUInt16BigEndian(payload[PodMtuOffset..]),
         };
         return true;
@@ -62,17 +73,18 @@ public readonly record struct ProbeMessage(ProbeKind Kind, long Nonce, IpAddress
     public ProbeMessage CreateAck(ushort podMtu) =>
         new ProbeMessage(Kind, Nonce, Recipient, Sender) { IsAck = true, PodMtu = podMtu };
 
-    /// <summary>Writes the message to the first <see cref="Length"/> bytes of a buffer.</summary>
-    public void Write(Span<byte> payload)
+    /// <summary>Writes the signed message to the first <see cref="Length"/> bytes of a buffer.</summary>
+    public void Write(Span<byte> payload, ProbeKeys keys)
     {
         payload[..Length].Clear();
         BinaryPrimitives.WriteUInt64BigEndian(payload, Magic);
         payload[KindOffset] = (byte)Kind;
-        payload[AckOffset] = IsAck ? (byte)1 : (byte)0;
+        payload[FlagsOffset] = (byte)((IsAck ? AckFlag : 0) | (HasReply ? ReplyFlag : 0));
         BinaryPrimitives.WriteUInt16BigEndian(payload[PodMtuOffset..], PodMtu);
         BinaryPrimitives.WriteInt64BigEndian(payload[NonceOffset..], Nonce);
         Recipient.WriteBytes(payload[RecipientOffset..]);
         Sender.WriteBytes(payload[SenderOffset..]);
+        keys.Sign(payload[..SignatureOffset], payload[SignatureOffset..Length]);
     }
 }
 
@@ -96,6 +108,12 @@ public enum ProbeKind
     /// loss of another probe is a fault of the forwarding path.
     /// </summary>
     Control,
+
+    /// <summary>
+    /// A second ack for the <see cref="Segment"/> probe. Like a reply to a client, it has a load balancer IP as its
+    /// source. No probe has this kind.
+    /// </summary>
+    Reply,
 }
 
 /// <summary>A probe to send.</summary>

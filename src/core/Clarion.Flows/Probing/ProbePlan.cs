@@ -16,6 +16,18 @@ public sealed record ProbePlan(
     /// <summary>The maximum number of <see cref="DatagramPods"/>. A node's pods nearly always share one MTU.</summary>
     private const int MaxDatagramPods = 8;
 
+    /// <summary>
+    /// The source address of each <see cref="ProbeKind.Reply"/>: the IP of a Service with pods on this node. It is
+    /// <c>null</c> if there is none, or if replies to clients may leave through another interface than acks do.
+    /// </summary>
+    public IpAddress? ReplySource { get; init; }
+
+    /// <summary>
+    /// The peers that get a <see cref="ProbeKind.Reply"/>, which are those on the same link. A firewall between subnets
+    /// may allow only node addresses to reach a node, although it allows replies to clients.
+    /// </summary>
+    public IReadOnlySet<IpAddress> ReplyPeers { get; init; } = new HashSet<IpAddress>();
+
     /// <summary>Creates the plan, or returns <c>null</c> if the node has no flow rules in the IP family.</summary>
     public static ProbePlan? Create(NodeNetwork node, IEnumerable<FlowPlan> plans, IReadOnlyList<ProbeTarget> targets)
     {
@@ -27,7 +39,12 @@ public sealed record ProbePlan(
             .SelectMany(port => port.Endpoints)
             .Where(endpoint => endpoint.Node == node.Name && endpoint.IsReady)
             .Select(endpoint => endpoint.Address).OfType<IpAddress>().Distinct().Take(MaxDatagramPods);
-        return new ProbePlan(node.Address, ports[0].Address, node.Peers.ToHashSet(), targets, [.. pods]);
+        var localPort = ports.Find(port => port.Endpoints.Any(endpoint => endpoint.Node == node.Name));
+        return new ProbePlan(node.Address, ports[0].Address, node.Peers.ToHashSet(), targets, [.. pods])
+        {
+            ReplySource = node.Uplinks.Count == 1 ? localPort?.Address : null,
+            ReplyPeers = node.Peers.Where(peer => !node.NeedsTunnel(peer)).ToHashSet(),
+        };
     }
 }
 

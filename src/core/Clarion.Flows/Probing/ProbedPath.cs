@@ -4,7 +4,7 @@ namespace Clarion.Flows.Probing;
 
 /// <summary>The state machine that probes the forwarding path to one carrier.</summary>
 /// <remarks>
-/// A round consists of one probe of each <see cref="ProbeKind"/>. It ends when the acks have arrived or the next round
+/// A round consists of the probes in <see cref="ProbeKind"/>. It ends when the acks have arrived or the next round
 /// begins. A round without an ack for the control probe gives no result, because the carrier's rules keep working
 /// while its speaker restarts.
 /// </remarks>
@@ -96,6 +96,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
         if (round is not { } current || ack.Nonce != current.Nonce)
             return;
         current.Acked.Add(ack.Kind);
+        current.ExpectsReply |= ack.HasReply;
         current.PodMtu = Math.Min(ack.PodMtu, localPodMtu);
         if (!current.Acked.Contains(ProbeKind.Control))
             return;
@@ -116,13 +117,16 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
                 : new PathStatus(PathState.Blocked);
         }
 
+        if (completed.ExpectsReply && !completed.Acked.Contains(ProbeKind.Reply))
+            return new PathStatus(PathState.RepliesBlocked);
+
         return completed.Acked.Contains(ProbeKind.Datagram)
             ? null
             : new PathStatus(PathState.FragmentsBlocked, completed.Target.DatagramBytes);
     }
 
-    private static bool IsLoss(PathState state) =>
-        state is PathState.Blocked or PathState.LargePacketsBlocked or PathState.FragmentsBlocked;
+    private static bool IsLoss(PathState state) => state
+        is PathState.Blocked or PathState.LargePacketsBlocked or PathState.FragmentsBlocked or PathState.RepliesBlocked;
 
     private void EndRound(Instant now)
     {
@@ -184,5 +188,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
         public HashSet<ProbeKind> Acked { get; } = [];
 
         public int PodMtu { get; set; }
+
+        public bool ExpectsReply { get; set; }
     }
 }

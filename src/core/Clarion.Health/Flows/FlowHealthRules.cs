@@ -130,6 +130,9 @@ internal sealed class FlowHealthRules : HealthRules
             PathState.DontFragmentSet => Create(FlowReason.PathSetsDontFragment, Impact.Degraded,
                 $"Datagrams forwarded {pair} would be lost above the MTU of {path.Bytes} bytes, because the kernel "
                 + "sets their Don't Fragment flag"),
+            PathState.RepliesBlocked => Create(FlowReason.ReturnPathBlocked, Impact.Degraded,
+                $"Packets that node {failure.To} sends from a load balancer IP do not reach node {failure.From}, so "
+                + "its replies to clients would be lost"),
             _ => Create(FlowReason.NoProbeResponse, Impact.Degraded,
                 $"Path probes {pair} on UDP port {path.Port} are not acknowledged"),
         };

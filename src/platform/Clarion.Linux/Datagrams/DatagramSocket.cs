@@ -61,6 +61,33 @@ public sealed unsafe class DatagramSocket : KernelSocket
         return socket is not null;
     }
 
+    /// <summary>
+    /// Opens a socket that sends from an address that this host does not have (IP_TRANSPARENT). Requires CAP_NET_RAW or
+    /// CAP_NET_ADMIN.
+    /// </summary>
+    public static bool TryOpenTransparent(IpAddress source, out DatagramSocket? socket, out LinuxFailure failure)
+    {
+        var handle = Open(source.Family, LibC.SOCK_DGRAM, 0);
+        socket = null;
+        failure = new LinuxFailure(LinuxOperation.OpenDatagramSocket, handle.IsInvalid ? LibC.LastErrno : Errno.None);
+        if (!handle.IsInvalid)
+        {
+            if (source.Family == IpFamily.IPv4)
+                SetOption(handle, LibC.IPPROTO_IP, LibC.IP_TRANSPARENT, 1);
+            else
+                SetOption(handle, LibC.IPPROTO_IPV6, LibC.IPV6_TRANSPARENT, 1);
+            var localAddress = SocketAddress.Create(source, 0);
+            if (LibC.Bind(handle, &localAddress, SocketAddress.MaxLength) == 0)
+                socket = new DatagramSocket(handle);
+            else
+                failure = new LinuxFailure(LinuxOperation.BindToPort, LibC.LastErrno);
+        }
+
+        if (socket is null)
+            handle.Dispose();
+        return socket is not null;
+    }
+
     /// <summary>Changes the maximum number of routers that a received datagram may have passed.</summary>
     public void SetTtlSecurity(IpFamily family, byte maxHops) => SetTtlSecurity(Handle, family, maxHops);
 

@@ -26,6 +26,7 @@ internal static unsafe partial class LibC
     public const int IPPROTO_IP = 0;
     public const int IP_TOS = 1;
     public const int IP_TTL = 2;
+    public const int IP_TRANSPARENT = 19;
     public const int IPPROTO_ICMP = 1;
     public const int IPPROTO_IPV6 = 41;
     public const int IPPROTO_ICMPV6 = 58;
@@ -37,6 +38,7 @@ internal static unsafe partial class LibC
     public const int IPV6_MULTICAST_LOOP = 19;
     public const int IPV6_V6ONLY = 26;
     public const int IPV6_TCLASS = 67;
+    public const int IPV6_TRANSPARENT = 75;
     public const int IPV6_ADD_MEMBERSHIP = 20;
     public const int IPV6_DROP_MEMBERSHIP = 21;
     public const int SOL_PACKET = 263;
