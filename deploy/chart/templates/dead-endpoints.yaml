@@ -13,7 +13,7 @@ rules:
     verbs: [get, patch]
   # Find the backends of Gateways.
   - apiGroups: [gateway.networking.k8s.io]
-    resources: [grpcroutes, httproutes, tcproutes, tlsroutes, udproutes]
+    resources: [gatewayclasses, gateways, listenersets, grpcroutes, httproutes, tcproutes, tlsroutes, udproutes]
     verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

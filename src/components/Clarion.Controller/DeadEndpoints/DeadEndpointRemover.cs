@@ -66,7 +66,7 @@ internal sealed class DeadEndpointRemover
         {
             LastIteration = () => gateways.Proxies.LastIteration,
         },
-        new HostedLoop("routes", gateways.WatchRoutesAsync),
+        new HostedLoop("routes", gateways.WatchBackendsAsync),
         new HostedLoop("dead endpoints", RunAsync)
         {
             LastIteration = () => Volatile.Read(ref activeSignal)?.LastIteration,

@@ -10,28 +10,34 @@ using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller.DeadEndpoints;
 
-/// <summary>Watches the Gateway proxies, and the routes that name the backends of Clarion's Gateways.</summary>
+/// <summary>Watches the Gateway proxies, and the objects that name the backends of Clarion's Gateways.</summary>
 internal sealed class GatewayInformers
 {
     private readonly TimeProvider time;
+    private readonly Informer<GatewayClass> classes;
+    private readonly Informer<Gateway> gateways;
+    private readonly Informer<ListenerSet> listenerSets;
     private readonly Informer<HttpRoute> httpRoutes;
     private readonly Informer<GrpcRoute> grpcRoutes;
     private readonly Informer<StreamRoute>[] streamRoutes;
 
     public GatewayInformers(KubernetesClient client, string ownNamespace, TimeProvider time, ILogger logger)
     {
-        Informer<T> CreateRouteInformer<T>(ObjectKind<T> kind)
+        Informer<T> CreateOptionalInformer<T>(ObjectKind<T> kind)
             where T : class, IObject => new(client, kind, InformerScope.All, time, logger) { IsOptional = true };
 
         this.time = time;
         Proxies = new Informer<Pod>(
             client, Kinds.Pod, new InformerScope(ownNamespace, Labels.GatewayProxyPodSelector), time, logger);
-        httpRoutes = CreateRouteInformer(Kinds.HttpRoute);
-        grpcRoutes = CreateRouteInformer(Kinds.GrpcRoute);
+        classes = CreateOptionalInformer(Kinds.GatewayClass);
+        gateways = CreateOptionalInformer(Kinds.Gateway);
+        listenerSets = CreateOptionalInformer(Kinds.ListenerSet);
+        httpRoutes = CreateOptionalInformer(Kinds.HttpRoute);
+        grpcRoutes = CreateOptionalInformer(Kinds.GrpcRoute);
         streamRoutes =
         [
-            CreateRouteInformer(Kinds.TlsRoute), CreateRouteInformer(Kinds.TcpRoute),
-            CreateRouteInformer(Kinds.UdpRoute),
+            CreateOptionalInformer(Kinds.TlsRoute), CreateOptionalInformer(Kinds.TcpRoute),
+            CreateOptionalInformer(Kinds.UdpRoute),
         ];
     }
 
@@ -39,10 +45,10 @@ internal sealed class GatewayInformers
     public Informer<Pod> Proxies { get; }
 
     /// <summary>
-    /// Watches the routes until canceled. The watches start when the first proxy pod exists, so that a cluster without
-    /// Clarion's Gateway components does not poll for CRDs or cache the routes of another implementation.
+    /// Watches the Gateways and routes until canceled. The watches start when the first proxy pod exists, so that a
+    /// cluster without Clarion's Gateway components does not poll for CRDs or cache another implementation's objects.
     /// </summary>
-    public async Task WatchRoutesAsync(CancellationToken cancellationToken)
+    public async Task WatchBackendsAsync(CancellationToken cancellationToken)
     {
         using (var signal = new LoopSignal(time))
         using (Proxies.Subscribe(signal.Set))
@@ -51,15 +57,18 @@ internal sealed class GatewayInformers
                 await signal.WaitAsync(null, cancellationToken);
         }
 
-        await Supervisor.RunTogetherAsync(
-            cancellationToken,
-            [httpRoutes.RunAsync, grpcRoutes.RunAsync, .. streamRoutes.Select(GetRunMethod)]);
+        IInformer[] informers = [classes, gateways, listenerSets, httpRoutes, grpcRoutes, .. streamRoutes];
+        await Supervisor.RunTogetherAsync(cancellationToken, [.. informers.Select(GetRunMethod)]);
 
         static Func<CancellationToken, Task> GetRunMethod(IInformer informer) => informer.RunAsync;
     }
 
-    /// <summary>Returns the Services to which the routes of Clarion's Gateways send traffic.</summary>
-    public HashSet<ObjectKey> GetBackendServices() => GatewayBackends.Find(
-        httpRoutes.Store.Objects, grpcRoutes.Store.Objects,
-        streamRoutes.SelectMany(informer => informer.Store.Objects));
+    /// <summary>Returns the Services to which the routes and listeners of Clarion's Gateways send traffic.</summary>
+    public HashSet<ObjectKey> GetBackendServices() =>
+    [
+        .. GatewayBackends.Find(
+            httpRoutes.Store.Objects, grpcRoutes.Store.Objects,
+            streamRoutes.SelectMany(informer => informer.Store.Objects)),
+        .. ListenerBackends.Find(classes.Store.Objects, gateways.Store.Objects, listenerSets.Store.Objects),
+    ];
 }

@@ -11,7 +11,7 @@ namespace Clarion.Routing.Rules;
 /// <c>grpc://SERVICE[.NAMESPACE]:PORT</c>. Unlike the filter, the annotation always calls exactly the given path. See
 /// <see cref="Snapshots.AuthServer.HasFixedPath"/>.
 /// </summary>
-internal static class ExternalAuthAnnotation
+public static class ExternalAuthAnnotation
 {
     /// <summary>
     /// The request headers that are forwarded to an HTTP authorization server. Login proxies depend on them, and need
@@ -20,12 +20,19 @@ internal static class ExternalAuthAnnotation
     private static readonly string[] ForwardedHeaders =
         ["Accept", "Cookie", "Origin", "User-Agent", "X-Requested-With"];
 
+    /// <summary>Returns the Service in the annotation, or null if the annotation is absent or invalid.</summary>
+    public static BackendReference? FindBackend(ObjectMeta owner)
+    {
+        ArgumentNullException.ThrowIfNull(owner);
+        return Read(owner).Filter?.ExternalAuth?.BackendRef;
+    }
+
     /// <summary>Converts the annotation of a Gateway or route to a filter.</summary>
     /// <returns>
     /// Two nulls if there is no annotation. An invalid value results in an error and a filter without settings, so that
     /// callers fail closed.
     /// </returns>
-    public static (HttpRouteFilter? Filter, RoutingError? Error) Read(ObjectMeta owner)
+    internal static (HttpRouteFilter? Filter, RoutingError? Error) Read(ObjectMeta owner)
     {
         if (owner.Annotations?.GetValueOrDefault(Annotations.ExternalAuth) is not { } text)
             return (null, null);

@@ -54,6 +54,58 @@ public sealed class GatewayBackendsTests
             string.Join(' ', GatewayBackends.Find([http], [grpc], []).Order()));
     }
 
+    [Fact]
+    public void Backend_in_the_external_auth_annotation_of_a_route_counts()
+    {
+        var route = new HttpRoute
+        {
+            Metadata = Annotate("http://login/check"),
+            Spec = new HttpRouteSpec { Rules = [new HttpRouteRule()] },
+            Status = CreateStatus(ControllerNames.Gateway, "True", "True", 2),
+        };
+        Assert.Equal("web/login", string.Join(' ', GatewayBackends.Find([route], [], [])));
+    }
+
+    [Theory]
+    [InlineData(ControllerNames.Gateway, "True", "True", "sso/login team/auth web/auth")]
+    [InlineData(ControllerNames.Gateway, "True", "False", "team/auth web/auth")]
+    [InlineData(ControllerNames.Gateway, "False", "True", "")]
+    [InlineData("example.com/other", "True", "True", "")]
+    public void Authorization_servers_of_listeners_count_if_Clarion_accepted_and_resolved_them(
+        string controller, string accepted, string resolved, string expected)
+    {
+        var auth = new HttpRouteFilter(
+            "ExternalAuth", ExternalAuth: new HttpExternalAuth("HTTP", new BackendReference("auth")));
+        Listener[] listeners = [new Listener { Name = "http", Protocol = "HTTP", Filters = new([auth]) }];
+        var conditions = CreateStatus(controller, accepted, resolved, 2).Parents![0].Conditions;
+        ListenerStatus[] statuses = [new ListenerStatus("http", [], 0, conditions)];
+        var gatewayClass = new GatewayClass
+        {
+            Metadata = new ObjectMeta { Name = "edge" },
+            Spec = new GatewayClassSpec(controller),
+        };
+        var gateway = new Api.Gateways.Gateway
+        {
+            Metadata = Annotate("http://login.sso/check"),
+            Spec = new GatewaySpec { GatewayClassName = "edge", Listeners = listeners },
+            Status = new GatewayStatus(Listeners: statuses),
+        };
+        var parent = new ParentReference("site") { Namespace = "web" };
+        var set = new ListenerSet
+        {
+            Metadata = Metadata with { Namespace = "team" },
+            Spec = new ListenerSetSpec { ParentRef = parent, Listeners = listeners },
+            Status = new ListenerSetStatus(conditions, statuses),
+        };
+
+        var services = ListenerBackends.Find([gatewayClass], [gateway], [set]);
+
+        Assert.Equal(expected, string.Join(' ', services.Distinct().Order()));
+    }
+
+    private static ObjectMeta Annotate(string authUrl) =>
+        Metadata with { Annotations = new Dictionary<string, string> { [Annotations.ExternalAuth] = authUrl } };
+
     private static RouteStatus CreateStatus(string controller, string accepted, string resolved, long generation) =>
         new([
             new RouteParentStatus(new ParentReference("front"), controller,
