@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Membership.Wire;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Tests.Simulation;
@@ -75,11 +76,16 @@ public sealed class SeedTests
         });
     }
 
-    /// <summary>Describes a run with failovers, a split brain and transfers whose claims need many datagrams.</summary>
-    private static string RecordLossyRun(string servicePrefix)
+    /// <summary>Returns every claim that is sent in a run with failovers, a split brain and transfers.</summary>
+    private static List<string> RecordLossyRun(string servicePrefix)
     {
-        var cluster = new VirtualCluster(seed: 1, nodeCount: 5, addressCount: 400, servicePrefix) { LossRate = 0.05 };
-        var startTime = cluster.Now;
+        var cluster = new VirtualCluster(seed: 1, nodeCount: 5, addressCount: 60, servicePrefix) { LossRate = 0.05 };
+        var sent = new List<string>();
+        cluster.OnMessageSent = (from, to, message) =>
+        {
+            if (message is GossipMessage.ClaimUpdate update)
+                sent.AddRange(update.Claims.Select(claim => $"{from.Name} to {to.Name}: {claim}"));
+        };
         cluster.Start();
         cluster.Partition(cluster.Nodes.Take(2));
         cluster.Run(2);
@@ -88,6 +94,6 @@ public sealed class SeedTests
         cluster.Nodes[0].PowerOff();
         cluster.Nodes[2].Handle(new PlacementInput.HealthUpdated([], IsKubeProxyUnhealthy: true));
         cluster.Run(2);
-        return $"{cluster.SentCount} packets\n{cluster.History.Describe(startTime)}";
+        return sent;
     }
 }
