@@ -39,6 +39,9 @@ internal static partial class Log
     [LoggerMessage(1329, LogLevel.Warning, "Cannot write SpeakerReport {Name}, retrying: {Error}")]
     public static partial void ReportWriteFailed(ILogger logger, string name, string error);
 
+    [LoggerMessage(1348, LogLevel.Debug, "The kernel may reset the connections of a path check: {Failure}")]
+    public static partial void ResetsNotSuppressed(ILogger logger, string failure);
+
     [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy reports that it is unhealthy; check its log")]
     public static partial void KubeProxyUnhealthy(ILogger logger);
 }

@@ -68,7 +68,8 @@ public sealed class Speaker : IDisposable
             () => CheckInputReader.ReadPeerAddresses(Configuration?.Peers ?? [], informers.Nodes.Store.Objects),
             () => informers.Nodes.Store.Objects.SelectMany(node => CheckInputReader.ReadNodeAddresses(node)),
             () => Links?.Current,
-            time);
+            time,
+            logger);
         configurations = new ConfigurationView(
             informers.Configuration, () => Volatile.Read(ref planningLoop)?.Signal());
         foreach (var informer in informers.All)

@@ -72,15 +72,19 @@ public sealed partial class UnservedPortTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Speaker_detects_looping_packets_and_suggests_drop_unserved()
+    public async Task Speaker_suggests_drop_unserved_only_if_packets_keep_looping()
     {
         await using var speaker = Node.StartHost("bgp");
-        await speaker.WriteLineAsync("looping");
-        await speaker.WaitForLineAsync("looping");
-        await remoteClient.RunShellAsync("for i in {1..60}; do echo > /dev/udp/203.0.113.1/81; done");
-        await speaker.WriteLineAsync("looping");
-        Assert.Contains("start the speakers with --drop-unserved", await speaker.WaitForLineAsync("looping"),
-            StringComparison.Ordinal);
+        var hasWarnings = new List<bool>();
+        for (var interval = 0; interval < 4; interval++)
+        {
+            await remoteClient.RunShellAsync("for i in {1..60}; do echo > /dev/udp/203.0.113.1/81; done");
+            await speaker.WriteLineAsync("looping");
+            var line = await speaker.WaitForLineAsync("looping");
+            hasWarnings.Add(line.Contains("start the speakers with --drop-unserved", StringComparison.Ordinal));
+        }
+
+        Assert.Equal([false, false, false, true], hasWarnings);
     }
 
     [Fact]

@@ -92,6 +92,22 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     }
 
     [Fact]
+    public async Task Check_of_a_working_BGP_Service_makes_no_packet_loop()
+    {
+        await lab.StartAsync();
+        // The hash includes the ports, so that packets from one node reach both advertising nodes.
+        await lab.CreateCommand("router", "bash", "-c", "echo 1 > /proc/sys/net/ipv4/fib_multipath_hash_policy")
+            .RunOrThrowAsync(Cancellation);
+        await WaitForExitCodeAsync(0, "client", "admin", "192.168.10.1", "--no-connect");
+        var expiredBefore = await CountExpiredPacketsAsync();
+
+        await WaitForExitCodeAsync(0, "client", "admin", "192.168.10.1", "--no-connect");
+
+        // Retransmissions of the other tests' connections can also loop, but a check sends more than 32 SYNs.
+        Assert.InRange(await CountExpiredPacketsAsync() - expiredBefore, 0, 4);
+    }
+
+    [Fact]
     public async Task Check_on_a_node_does_not_let_its_intercepted_connection_override_the_silence()
     {
         await lab.StartAsync();
@@ -174,6 +190,15 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
             _ => lab.CheckAsync(machine, user, arguments),
             result => result.ExitCode == code && result.Output.Contains("Healthy", StringComparison.Ordinal),
             Cancellation);
+
+    /// <summary>Returns the sum of the counter InHdrErrors on the nodes that advertise over BGP.</summary>
+    private async Task<int> CountExpiredPacketsAsync()
+    {
+        var counts = await Task.WhenAll(((string[])["n1", "n2"]).Select(node =>
+            lab.CreateCommand(node, "awk", "/^Ip: [0-9]/ { print $5 }", "/proc/net/snmp")
+                .RunOrThrowAsync(Cancellation)));
+        return counts.Sum(count => int.Parse(count, null));
+    }
 
     private async Task<string> RequestTokenAsync()
     {

@@ -13,14 +13,21 @@ internal sealed class RoutingLoopDetector
     /// </summary>
     private const int ExpiredPacketThreshold = 20;
 
+    /// <summary>
+    /// The number of consecutive intervals that must reach the threshold. A burst is normal: when the router's ECMP
+    /// paths change, the packets of existing connections reach nodes that have no conntrack entry for them.
+    /// </summary>
+    private const int RequiredIntervals = 3;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(1);
 
     private long previousCount;
+    private int intervalsWithLoops;
 
     /// <summary>The time when <see cref="Poll"/> is next due.</summary>
     public Instant NextPoll { get; private set; } = Instant.Zero;
 
-    /// <summary>A warning with a suggested fix, or null if no loop was detected in the last interval.</summary>
+    /// <summary>A warning with a suggested fix, or null if packets do not keep looping.</summary>
     public string? Warning { get; private set; }
 
     public void Poll(Instant now)
@@ -30,8 +37,10 @@ internal sealed class RoutingLoopDetector
         var totalCount = ExpiredPackets.Count();
         var expiredSinceLastPoll = totalCount - previousCount;
         var isFirstPoll = NextPoll == Instant.Zero;
+        var hasLoops = !isFirstPoll && expiredSinceLastPoll >= ExpiredPacketThreshold;
+        intervalsWithLoops = hasLoops ? intervalsWithLoops + 1 : 0;
         Warning = null;
-        if (!isFirstPoll && expiredSinceLastPoll >= ExpiredPacketThreshold)
+        if (intervalsWithLoops >= RequiredIntervals)
         {
             Warning = "packets looped between this node and a router until their TTL expired, probably because they "
                 + "are addressed to ports that no Service uses; start the speakers with --drop-unserved";

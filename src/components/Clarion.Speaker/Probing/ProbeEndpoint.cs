@@ -5,6 +5,7 @@ using Clarion.Checks.Probes;
 using Clarion.Hosting.Http;
 using Clarion.Linux.Links;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Probing;
 
@@ -21,7 +22,8 @@ internal sealed class ProbeEndpoint(
     Func<IEnumerable<IpAddress>> getPeerAddresses,
     Func<IEnumerable<IpAddress>> getNodeAddresses,
     Func<LinkSnapshot?> getLinks,
-    TimeProvider time) : IDisposable
+    TimeProvider time,
+    ILogger logger) : IDisposable
 {
     /// <summary>The sustained number of SYNs per second, not counting retransmissions.</summary>
     public const int MaxSynsPerSecond = 512;
@@ -35,7 +37,7 @@ internal sealed class ProbeEndpoint(
     /// </summary>
     private const int MaxConcurrentProbes = 8;
 
-    private readonly ProbeSender sender = new(time);
+    private readonly ProbeSender sender = new(time, logger);
     private readonly ConcurrencyLimiter concurrency =
         new(new ConcurrencyLimiterOptions { PermitLimit = MaxConcurrentProbes });
 

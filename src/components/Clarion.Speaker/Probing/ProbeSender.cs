@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Clarion.Checks.Probes;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Packets;
+using Clarion.Linux.Streams;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Probing;
 
@@ -9,7 +11,7 @@ namespace Clarion.Speaker.Probing;
 /// Runs the probes of <c>clarion check</c> on packet sockets. Each probe has dedicated sockets, which exist only while
 /// the probe runs. This class is thread-safe.
 /// </summary>
-internal sealed class ProbeSender(TimeProvider time)
+internal sealed class ProbeSender(TimeProvider time, ILogger logger)
 {
     /// <summary>The first source port. Linux assigns ephemeral ports up to 60999 by default.</summary>
     private const int FirstSourcePort = 61_184;
@@ -94,6 +96,12 @@ internal sealed class ProbeSender(TimeProvider time)
         if (!PacketSocket.TryOpen(link.Index, ProbeFilters.CreateSendOnly(family), out var openedSender, out failure))
             return ProbeResponse.FromError(failure.ToString());
         using var sender = openedSender!;
+
+        // The kernel would send its RST through the router. With ECMP, the RST usually reaches a node that has no
+        // conntrack entry for it, and then loops between that node and the router until its TTL expires.
+        using var suppressor = new ResetSuppressor(request.Source, firstPort, request.SynCount);
+        if (suppressor.Failure is { } suppressorFailure)
+            Log.ResetsNotSuppressed(logger, suppressorFailure);
 
         var sequence = (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
         var probe = new SynProbe(request, link.Mac, nextHopMac, firstPort, sequence, Instant.Now(time));

@@ -87,8 +87,8 @@ public sealed class SynProbe : IProbe
             return attempt.Syn.WriteFrame(localMac, nextHopMac, frame);
         }
 
-        // The RST frees the endpoint's half-open connection and the conntrack entries on the path. The local kernel
-        // also resets an unexpected SYN-ACK, but its RST can take another path or be dropped as invalid.
+        // The RST frees the endpoint's half-open connection and the conntrack entries on the path. A RST from the
+        // local kernel could take another path or be dropped as invalid.
         attempt.IsClosed = true;
         var reset = attempt.Syn with { Sequence = attempt.NextSequence, Flags = TcpControlBits.Rst, PaddingBytes = 0 };
         return reset.WriteFrame(localMac, nextHopMac, frame);
