@@ -1901,6 +1901,11 @@ spec:
                       type: string
                       description: "The reason code that explains why the speaker does not announce on the interface. It is absent if the interface is usable."
                 description: "The interfaces, sorted by name. The loopback interface and the interfaces of pods are left out."
+              lostSubnets:
+                type: array
+                items:
+                  type: string
+                description: "The subnets that contain an announced IP and that have disappeared from the node since the speaker started, for example because a DHCP lease has expired."
               omittedInterfaces:
                 type: integer
                 format: int32

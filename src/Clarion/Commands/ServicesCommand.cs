@@ -73,7 +73,7 @@ internal static class ServicesCommand
                 ExitCode.ProblemFound);
         }
         var problems = services.ConvertAll(service =>
-            ServiceFindings.Find(dryRun, service).FirstOrDefault(finding => finding.Level == FindingLevel.Problem));
+            ServiceFindings.Find(service).FirstOrDefault(finding => finding.Level == FindingLevel.Problem));
         var rows = services.Zip(problems, (service, problem) => CreateRow(dryRun, service, problem));
         return CommandOutcome.FromDocument(
             new Document(

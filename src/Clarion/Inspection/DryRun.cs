@@ -7,6 +7,7 @@ using Clarion.Health.Layer2;
 using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
+using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Hosts;
 using Clarion.Model.Services;
@@ -45,10 +46,10 @@ internal sealed class DryRun
         Nodes =
             [.. snapshot.Nodes.Items.Select(node => FactsReader.Read(node, eligibility)).OrderBy(facts => facts.Name)];
         Configuration = ReadConfiguration();
-        Health = EvaluateHealth();
         var requests = snapshot.Services.Items
             .Select(service => (Object: service, Request: ServiceParser.Parse(service))).ToList();
         var outcomes = snapshot.CanComputeAllocation ? Allocate(requests) : [];
+        Health = EvaluateHealth(outcomes.Values.OfType<AllocationOutcome>());
         if (snapshot.CanComputePlacement)
             ComputePlacement(new PlacementInputs(LoadBalancerClass, eligibility), requests);
         var slices = snapshot.EndpointSlices.Items.ToLookup(slice => FactsReader.GetServiceName(slice));
@@ -159,7 +160,7 @@ internal sealed class DryRun
     public IEnumerable<NodeName> GetFailedNodes() =>
         from node in Health.Nodes.Values
         where node.State is ReportState.NodeDead or ReportState.SpeakerStopped
-            || node.Report?.Speaker.IsKubeProxyUnhealthy == true
+            || node.IsCutOff || node.Report?.Speaker.IsKubeProxyUnhealthy == true
         orderby node.Name
         select node.Name;
 
@@ -218,13 +219,19 @@ internal sealed class DryRun
         ];
     }
 
-    private ClusterHealth EvaluateHealth()
+    private ClusterHealth EvaluateHealth(IEnumerable<AllocationOutcome> outcomes)
     {
+        var failures = outcomes.Where(outcome => outcome.Reason != AllocationReason.Allocated).ToDictionary(
+            outcome => outcome.Service,
+            outcome => new AllocationFailure(
+                AllocationReasons.Catalog[outcome.Reason], outcome.Detail, outcome.HasSpecificFix));
         var input = HealthInputReader.Read(
             Configuration, LoadBalancerClass, Snapshot.Services.Items, Snapshot.EndpointSlices.Items,
             Snapshot.Nodes.Items, [.. Speakers.Select(pod => pod.Object)], Snapshot.Reports.Items);
         return HealthEvaluator.Evaluate(input with
         {
+            AllocationFailures = failures,
+            DeadEndpointRemovers = HealthInputReader.SelectDeadEndpointRemovers(Snapshot.ClarionPods.Items),
             FrrConfigurations = Snapshot.FrrConfigurations.Items,
             FrrConfigurationsError = Snapshot.FrrConfigurations.Error?.Message,
             ReportsError = Snapshot.Reports.Error?.Message,

@@ -171,7 +171,8 @@ public sealed class ControllerComponent : IDisposable
         if (!options.ShouldRemoveDeadEndpoints)
             return [];
         informers.EndpointSlices.SetTransform(Inputs.HostInformers.KeepOnlyPodReferences);
-        return new DeadEndpointRemover(informers, client, reporter, options, time, logger).Loops;
+        return new DeadEndpointRemover(informers, client, reporter, options, time, logger).Loops
+            .Append(CreateInformerLoop(informers.ControllerPods));
     }
 
     private async Task RunAsLeaderAsync(CancellationToken cancellationToken)

@@ -23,6 +23,8 @@ internal sealed class ControllerInformers
         var ownScope = new InformerScope(ownNamespace);
         SpeakerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.SpeakerPodSelector }, time, logger);
+        ControllerPods = new Informer<Pod>(
+            client, Kinds.Pod, ownScope with { LabelSelector = Labels.ControllerPodSelector }, time, logger);
         SpeakerReports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, ownScope, time, logger);
         GossipSecret = new Informer<Secret>(
             client, Kinds.Secret, ownScope with { FieldSelector = $"metadata.name={GossipSecrets.ControllerManaged}" },
@@ -49,6 +51,9 @@ internal sealed class ControllerInformers
     public Informer<EndpointSlice> EndpointSlices { get; }
 
     public Informer<Pod> SpeakerPods { get; }
+
+    /// <summary>Gets the informer for the controller pods. It runs only with dead endpoint removal.</summary>
+    public Informer<Pod> ControllerPods { get; }
 
     /// <summary>
     /// Gets the informer for the speakers' reports. It never syncs if the CRD or the permission is missing, so nothing

@@ -54,4 +54,8 @@ public static class HealthInputReader
             FlowNodes = flowServices.Count > 0 ? new FlowNodes(speakerPods, []).GetReadyNodes(nodes) : [],
         };
     }
+
+    /// <summary>Returns the value of <see cref="HealthInput.DeadEndpointRemovers"/> for Clarion's pods.</summary>
+    public static IReadOnlyList<Pod> SelectDeadEndpointRemovers(IEnumerable<Pod> pods) =>
+        [.. pods.Where(pod => ComponentContainer.HasFlag(pod, "--remove-dead-endpoints"))];
 }

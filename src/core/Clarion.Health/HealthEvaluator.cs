@@ -33,6 +33,7 @@ public sealed class HealthEvaluator
         new NetworkRules(),
         new AnnouncementRules(),
         new EndpointRules(),
+        new DeadEndpointRules(),
         new SpeakerRules(),
         new ServiceRules(),
         new AddressRules(),
@@ -84,33 +85,52 @@ public sealed class HealthEvaluator
     private AddressHealth EvaluateAddress(AddressFacts address)
     {
         ImmutableArray<ServiceName> services = [.. address.Services.Select(service => service.Name)];
+        var findings = FindAddressFindings(address, services);
+        var state = findings.IsEmpty
+            ? HealthState.Healthy
+            : Combine([.. services.Select(service => GetState(SelectForService(findings, service)))]);
+        return new AddressHealth(
+            address.Address, state, findings, services, address.Layer2Nodes, address.BgpNodes);
+    }
+
+    private ImmutableArray<HealthFinding> FindAddressFindings(
+        AddressFacts address, ImmutableArray<ServiceName> services)
+    {
+        var findings = new List<HealthFinding>();
+        foreach (var service in services)
+            findings.AddRange(serviceFindings[service]);
+
         var ownFindings = cluster.Input.ObjectsError is null
             ? RunRules(rules => rules.CheckAddress(address, cluster))
             : [SpeakerRules.CreateObjectsUnreadable(address)];
-        var findings = Sort(
-        [
-            .. services.SelectMany(service => serviceFindings[service]),
-            .. ownFindings.Select(
-                finding => SetSubject(finding with { Address = address.Address }, finding.Service ?? services[0])),
-            .. clusterFindings.Where(finding => finding.Affects?.Invoke(address) == true)
-                .Take(MaxClusterFindingsPerAddress),
-        ]);
-        var state = Combine([.. services.Select(service => GetState(SelectForService(findings, service)))]);
-        return new AddressHealth(
-            address.Address, state, findings, services, address.Layer2Nodes, address.BgpNodes);
+        foreach (var finding in ownFindings)
+            findings.Add(SetSubject(finding with { Address = address.Address }, finding.Service ?? services[0]));
+
+        findings.AddRange(clusterFindings.Where(finding => finding.Affects?.Invoke(address) == true)
+            .Take(MaxClusterFindingsPerAddress));
+        return findings.Count == 0 ? [] : Sort(findings);
     }
 
     private ServiceHealth EvaluateService(ObservedService service)
     {
         ImmutableArray<AddressHealth> verdicts =
             [.. service.Request.AssignedAddresses.Select(address => addresses[address])];
+        var plan = cluster.Flows.Plans.GetValueOrDefault(service.Name);
+        if (!verdicts.IsEmpty && verdicts.All(verdict => verdict.Findings.IsEmpty))
+        {
+            return new ServiceHealth(service.Name, HealthState.Healthy, [], verdicts)
+            {
+                Flows = FlowHealth.Create(plan, []),
+            };
+        }
+
         var ownFindings = serviceFindings[service.Name];
         var findings = verdicts.Select(verdict => SelectForService(verdict.Findings, service.Name).ToList()).ToList();
         var state = verdicts.IsEmpty ? HealthState.Down : Combine([.. findings.Select(GetState)]);
         var allFindings = Sort(ownFindings.Union(findings.SelectMany(list => list)));
         return new ServiceHealth(service.Name, state, allFindings, verdicts)
         {
-            Flows = FlowHealth.Create(cluster.Flows.Plans.GetValueOrDefault(service.Name), allFindings),
+            Flows = FlowHealth.Create(plan, allFindings),
         };
     }
 

@@ -1,4 +1,5 @@
 using Clarion.Api.Reports;
+using Clarion.Primitives;
 using Clarion.Speaker.Layer2.Reporting;
 
 namespace Clarion.Tests.Integration.Speaker;
@@ -25,9 +26,27 @@ public sealed class SubnetHistoryTests
         Assert.Equal(["203.0.113.0/24"], Report(hasCarrier: false));
     }
 
+    [Fact]
+    public void Subnet_is_lost_only_while_the_node_announces_an_IP_in_it()
+    {
+        Assert.Empty(FindLost("192.0.2.100", "192.0.2.11/24", "2001:db8::1/64"));
+        Assert.Equal(["192.0.2.0/24"], FindLost("192.0.2.100"));
+        Assert.Equal(["192.0.2.0/24"], FindLost("192.0.2.100", "203.0.113.11/24"));
+        Assert.Empty(FindLost("192.0.2.100", "192.0.2.11/23"));
+        Assert.Empty(FindLost("203.0.113.100"));
+        Assert.Empty(FindLost("192.0.2.100"));
+    }
+
+    private IReadOnlyList<string> FindLost(string announced, params string[] addresses)
+    {
+        var item = new HostInterface { Name = "eth1", HasCarrier = true, Addresses = addresses };
+        var section = new HostSection { Interfaces = [item] };
+        return history.AddLostSubnets(section, [IpAddress.ParseOrThrow(announced)]).LostSubnets;
+    }
+
     private IReadOnlyList<string> Report(bool hasCarrier, params string[] addresses)
     {
         var item = new HostInterface { Name = "eth1", HasCarrier = hasCarrier, Addresses = addresses };
-        return history.AddLostSubnets(new HostSection { Interfaces = [item] }).Interfaces[0].OnLinkPrefixes;
+        return history.AddLostSubnets(new HostSection { Interfaces = [item] }, []).Interfaces[0].OnLinkPrefixes;
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Health;
@@ -58,6 +59,25 @@ public sealed class AddressRuleTests
     {
         cluster.AddService("web", ip, "n1");
         Assert.Equal(expected, Find("AddressIsGateway")?.Impact);
+    }
+
+    [Theory]
+    [InlineData(null, 81, Impact.Degraded)]
+    [InlineData("key", 80, Impact.Degraded)]
+    [InlineData("key", 81, null)]
+    public void Newer_Service_is_reported_if_it_may_not_share_its_IP(string? key, int port, Impact? expected)
+    {
+        cluster.AddService("web", "192.0.2.100", "n1").AddService("www", "192.0.2.100", "n1")
+            .Annotate("www", "metallb.io/allow-shared-ip", "key")
+            .ChangeService("www", www => www with
+            {
+                Metadata = www.Metadata with { CreationTimestamp = DateTimeOffset.UnixEpoch },
+                Spec = www.Spec with { Ports = [new ServicePort(Port: port)] },
+            });
+        if (key is not null)
+            cluster.Annotate("web", "metallb.io/allow-shared-ip", key);
+
+        Assert.Equal(expected, Find("AddressHeldTwice")?.Impact);
     }
 
     [Fact]

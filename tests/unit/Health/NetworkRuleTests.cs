@@ -109,7 +109,7 @@ public sealed class NetworkRuleTests
     [InlineData(DmzIp, false, HostProblem.ReversePathWithoutAddress,
         "Degraded ReversePathWithoutAddress NoNodeOnSubnet")]
     [InlineData(LanIp, false, HostProblem.ReversePathWithoutAddress, "Healthy")]
-    [InlineData(DmzIp, true, HostProblem.ReversePathStrict, "Healthy ReversePathStrict")]
+    [InlineData(DmzIp, true, HostProblem.ReversePathStrict, "Degraded ReversePathStrict")]
     [InlineData(DmzIp, true, HostProblem.Ipv4ForwardingOff, "Degraded Ipv4ForwardingOff")]
     [InlineData(DmzIp, true, HostProblem.Ipv6ForwardingOff, "Healthy")]
     [InlineData("2001:db8::1", true, HostProblem.Ipv6Disabled, "Degraded Ipv6Disabled NoNodeOnSubnet")]
@@ -120,6 +120,40 @@ public sealed class NetworkRuleTests
         AddProblem(cluster, "n1", problem, "eth1");
 
         Assert.Equal(expected, ReplyOnBoth(cluster, "n1", ip).Summarize(ip));
+    }
+
+    [Theory]
+    [InlineData("10.5.0", null, null, HealthState.Healthy)]
+    [InlineData("10.5.0", "10.5.0.1", null, HealthState.Degraded)]
+    [InlineData("10.5.0", "10.5.0.12", null, HealthState.Healthy)]
+    [InlineData("10.5.0", null, "10.0.0.0/8", HealthState.Degraded)]
+    [InlineData("203.0.113", null, null, HealthState.Degraded)]
+    [InlineData("203.0.113", "203.0.113.1", "203.0.113.0/25", HealthState.Healthy)]
+    public void Strict_reverse_path_filter_degrades_an_IP_only_if_remote_clients_are_expected(
+        string network, string? gateway, string? sourceRange, HealthState expected)
+    {
+        var ip = $"{network}.100";
+        var cluster = AddInterface(Create(ip), "n1", Addressless with { Addresses = [$"{network}.11/24"] });
+        AddInterface(cluster, "n2", Addressless with { Addresses = [$"{network}.12/24"] });
+        AddProblem(cluster, "n1", HostProblem.ReversePathStrict, "eth1");
+        if (gateway is not null)
+            cluster.ChangeReport("n1", report => report with { Host = report.Host with { Gateways = [gateway] } });
+        if (sourceRange is not null)
+        {
+            cluster.ChangeService(
+                "web", web => web with { Spec = web.Spec with { LoadBalancerSourceRanges = [sourceRange] } });
+        }
+
+        Assert.Equal($"{expected} ReversePathStrict", ReplyOnBoth(cluster, "n1", ip).Summarize(ip));
+    }
+
+    [Fact]
+    public void IP_is_degraded_when_the_only_node_in_its_subnet_has_lost_its_address()
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", Addressless).ChangeReport(
+            "n1", report => report with { Host = report.Host with { LostSubnets = ["203.0.113.0/24"] } });
+
+        Assert.Equal("Degraded SubnetAddressLost", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
     }
 
     [Theory]

@@ -70,6 +70,45 @@ public sealed class StaleReportTests
         Assert.Equal("b", cluster.Evaluate(Ip).Layer2Nodes.Join());
     }
 
+    [Theory]
+    [InlineData("Present")]
+    [InlineData(null)]
+    public void IP_is_unknown_while_an_eligible_node_has_not_reported_the_failure_of_the_owner(string? oldStatus)
+    {
+        var large = new TestCluster("a", "b", "c", "d").AddL2Advertisement().AddService("web", Ip, "c").Reply("a", Ip);
+        foreach (var voter in new[] { "c", "d" })
+            large.ReportPeer(voter, new MembershipPeer { Node = "a", Status = "Gone", IsKernelDead = true });
+        if (oldStatus is not null)
+            large.ReportPeer("b", new MembershipPeer { Node = "a", Status = oldStatus });
+
+        var cause = HasCause(large.Evaluate(Ip), HealthState.Unknown, "FactsMissing");
+        Assert.Contains("of node b ", cause.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void IP_is_unknown_while_the_successor_has_not_reported_that_the_owner_has_left()
+    {
+        cluster.Pods.Remove("a");
+        cluster.Reports.Remove("a");
+        Vote("b", "a", "Present");
+
+        HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "FactsMissing");
+    }
+
+    [Fact]
+    public void Endpoints_on_a_running_node_without_peers_or_a_gateway_are_degraded_but_not_down()
+    {
+        Vote("a", "c", "Gone");
+        Vote("b", "c", "Gone");
+        cluster.ChangeReport("c", report => report with { Membership = new() { Phase = "Isolated" } });
+
+        Assert.Equal([ReportState.Current], GetStates("c"));
+        HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "EndpointsOnDeadNode");
+
+        ChangeSpeaker("c", speaker => speaker with { NotReadyReason = "no usable interface" });
+        HasCause(cluster.Evaluate(Ip), HealthState.Down, "EndpointsOnDeadNode");
+    }
+
     [Fact]
     public void Nodes_that_die_together_do_not_refute_the_survivor()
     {

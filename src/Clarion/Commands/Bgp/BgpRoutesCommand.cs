@@ -73,7 +73,8 @@ internal static class BgpRoutesCommand
                 BgpSections.CreateAdvertisementsTable(dryRun, unadvertisedService)];
         return CommandOutcome.FromDocument(
             new Document([table, .. explanation.Select(section => section with { IsHumanReadableOnly = true }),
-                dryRun.CreateNotCheckedSection(dryRun.Health.Unchecked)]),
+                dryRun.CreateNotCheckedSection(
+                    [.. dryRun.Health.Unchecked, .. SentRoute.DescribeOmissions(dryRun.Health.Nodes.Values)])]),
             hasProblem: false);
     }
 

@@ -22,6 +22,24 @@ internal sealed record SentRoute(NodeName Node, string Peer, Prefix Prefix, stri
         from prefix in routes.Prefixes.SelectMany(entry => Expand(entry).Take(MaxRangeSize))
         select new SentRoute(node.Name, session.Peer, prefix, routes.NextHop, attributes);
 
+    /// <summary>Returns one sentence for each session with entries that <see cref="ReadAll"/> omits.</summary>
+    public static IEnumerable<string> DescribeOmissions(IEnumerable<ObservedNode> nodes) =>
+        from node in nodes
+        from session in node.Report?.Bgp.Sessions ?? []
+        where session.State == BgpSessionReport.Established
+        from problem in session.Routes.SelectMany(routes => routes.Prefixes).Select(FindProblem).OfType<string>()
+            .Take(1)
+        select $"Some routes from node {node.Name} to BGPPeer {session.Peer} are not listed: {problem}.";
+
+    private static string? FindProblem(string entry)
+    {
+        if (!PrefixList.TryParseEntry(entry, out var first, out var last))
+            return $"the SpeakerReport has the invalid entry \"{entry}\"";
+        return last.Network.Value - first.Network.Value >= MaxRangeSize
+            ? $"the range {entry} has more than {MaxRangeSize} routes"
+            : null;
+    }
+
     private static IEnumerable<Prefix> Expand(string entry)
     {
         if (!PrefixList.TryParseEntry(entry, out var prefix, out var last))

@@ -12,7 +12,7 @@ internal static class AddressReport
     public static CommandOutcome Create(DryRun dryRun, IpAddress address)
     {
         var holders = dryRun.Services.Where(service => service.Request.AssignedAddresses.Contains(address)).ToList();
-        var findings = holders.SelectMany(service => ServiceFindings.Find(dryRun, service)).Distinct()
+        var findings = holders.SelectMany(ServiceFindings.Find).Distinct()
             .Select(finding => finding.WithNamespace(dryRun.Snapshot)).ToList();
         var requesters = dryRun.Services
             .Where(service => !holders.Contains(service) && service.Request.RequestedAddresses.Contains(address))

@@ -1,5 +1,6 @@
 using Clarion.Api.Views;
 using Clarion.Commands.Bgp;
+using Clarion.Model.Advertisements;
 using Clarion.Placement.Reasons;
 
 namespace Clarion.Commands.Explain;
@@ -14,10 +15,7 @@ internal static class BgpSections
     public static IReadOnlyList<BgpView> FilterSessions(
         DryRun dryRun, ServiceView service, IReadOnlyList<BgpView> speakers)
     {
-        var applicableAdvertisements = (dryRun.ExplainRoutes(service.Name)?.Advertisements ?? [])
-            .Where(verdict => verdict.Reason == AdvertisementReason.Applies)
-            .Select(verdict => verdict.Advertisement).ToHashSet();
-        var rules = dryRun.Configuration.BgpRules.Where(rule => applicableAdvertisements.Contains(rule.Name)).ToList();
+        var rules = GetApplicableRules(dryRun, service);
         return
         [
             .. speakers.Select(view => view with
@@ -35,16 +33,18 @@ internal static class BgpSections
             new Column("NODE", "node"), new Column("REASON", "reason"), new Column("SESSIONS", "sessions"),
             new Column("EXPLANATION", "explanation"),
         ];
+        var rules = GetApplicableRules(dryRun, service);
+        var peers = dryRun.Configuration.Peers.Select(peer => peer.Name)
+            .Where(name => rules.Exists(rule => rule.SelectsPeer(name))).ToList();
         var rows =
             from verdict in dryRun.ExplainRoutes(service.Name)?.Nodes ?? []
-            let text = dryRun.Snapshot.WithNamespace(NodeReasons.Catalog[verdict.Reason])
-            let isAdvertising = verdict.Reason == NodeReason.Owner
+            let role = NodeRole.ForBgp(service, dryRun.Health.Nodes[verdict.Node], verdict.Reason, peers)
             select new Cell[]
             {
-                verdict.Node.Value, ((Cell)text.Code).WithTone(isAdvertising ? Tone.Good : Tone.Plain),
+                verdict.Node.Value, role.CreateCodeCell(),
                 Cell.FromList((speakers.FirstOrDefault(view => view.Node == verdict.Node.Value)?.Sessions ?? [])
                     .Select(session => $"{session.Peer} {session.State}")),
-                DecisionSections.CreateExplanationCell(text, null, isAdvertising),
+                role.CreateExplanationCell(dryRun.Snapshot),
             };
         return new TableSection("bgpNodes", columns, [.. rows]) { Title = "BGP" };
     }
@@ -76,4 +76,12 @@ internal static class BgpSections
     public static TableSection CreateAdvertisementsTable(DryRun dryRun, ServiceView service) =>
         DecisionSections.CreateAdvertisementsTable(
             "bgpAdvertisements", "BGPAdvertisement", dryRun.ExplainRoutes(service.Name)?.Advertisements ?? []);
+
+    private static List<BgpRule> GetApplicableRules(DryRun dryRun, ServiceView service)
+    {
+        var names = (dryRun.ExplainRoutes(service.Name)?.Advertisements ?? [])
+            .Where(verdict => verdict.Reason == AdvertisementReason.Applies)
+            .Select(verdict => verdict.Advertisement).ToHashSet();
+        return [.. dryRun.Configuration.BgpRules.Where(rule => names.Contains(rule.Name))];
+    }
 }

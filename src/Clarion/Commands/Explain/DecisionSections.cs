@@ -71,13 +71,11 @@ internal static class DecisionSections
         ],
         [
             .. from verdict in dryRun.ExplainPlacement(service.Name)?.Nodes ?? []
-               let text = dryRun.Snapshot.WithNamespace(NodeReasons.Catalog[verdict.Reason])
-               let tone = verdict.Reason == NodeReason.Owner ? Tone.Good : Tone.Plain
+               let role = NodeRole.ForLayer2(service, dryRun.Health.Nodes[verdict.Node], verdict.Reason)
                select new Cell[]
                {
-                   verdict.Node.Value, ((Cell)text.Code).WithTone(tone), verdict.Weight,
-                   dryRun.Planner.GetLoad(verdict.Node),
-                   CreateExplanationCell(text, null, verdict.Reason is NodeReason.Owner or NodeReason.Successor),
+                   verdict.Node.Value, role.CreateCodeCell(), verdict.Weight, dryRun.Planner.GetLoad(verdict.Node),
+                   role.CreateExplanationCell(dryRun.Snapshot),
                },
         ])
     {

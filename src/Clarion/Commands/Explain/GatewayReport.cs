@@ -21,7 +21,7 @@ internal static class GatewayReport
         var service = dryRun.Services.FirstOrDefault(entry =>
             entry.Object.Metadata.Key == GatewayService.GetKey(gateway)
             && GatewayService.IsOwnedBy(gateway, entry.Object.Metadata));
-        Finding[] serviceFindings = service is null ? [] : [.. ServiceFindings.Find(dryRun, service)];
+        Finding[] serviceFindings = service is null ? [] : [.. ServiceFindings.Find(service)];
         Finding[] findings =
         [
             .. GatewayFindings.CheckPods(view),

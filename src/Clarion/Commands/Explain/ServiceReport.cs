@@ -19,10 +19,11 @@ internal static class ServiceReport
         Finding[] findings =
         [
             .. InstallationFindings.Find(dryRun).Where(finding => IsRelevant(service, finding)),
-            .. ServiceFindings.Find(dryRun, service),
+            .. ServiceFindings.Find(service),
             .. GetConfigurationFindings(dryRun, service),
             .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
+        var omittedRoutes = SentRoute.DescribeOmissions(dryRun.Health.Nodes.Values);
         var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
         return CommandOutcome.FromDocument(
             new Document([
@@ -43,7 +44,7 @@ internal static class ServiceReport
                 .. FlowSections.Create(dryRun, service),
                 TrafficSections.CreateEventsTable(dryRun, context),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, findings)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. context.ReadErrors]),
+                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. omittedRoutes, .. context.ReadErrors]),
                 DryRun.CreateUntestedPathSection(hasProblem)]),
             hasProblem);
     }

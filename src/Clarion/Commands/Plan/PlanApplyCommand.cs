@@ -112,7 +112,7 @@ internal static class PlanApplyCommand
 
     /// <summary>
     /// Predicts the findings of a state. The speakers' reports describe the current announcements, so only the
-    /// verdict's notices about the configuration apply to a planned state.
+    /// verdict's missing IPs and its notices about the configuration apply to a planned state.
     /// </summary>
     private static IEnumerable<Finding> GetFindings(DryRun dryRun)
     {
@@ -121,10 +121,12 @@ internal static class PlanApplyCommand
             where service.Placement is { IsAnnounced: false }
             select Finding.Create(FindingLevel.Problem, $"Service/{service.Name}",
                 PlacementReasons.Catalog[service.Placement!.Reason], null);
+        var pending = dryRun.Services.Where(service => service is { IsPending: true, HasAddress: false })
+            .Select(service => Finding.FromHealth(service.Health.Findings[0]));
         var notices = dryRun.Health.GetAllFindings()
             .Where(finding => finding is { Impact: Impact.Notice, Rank: <= CauseRank.Configuration })
             .Select(Finding.FromHealth);
-        return Finding.FindInObjects(dryRun).Concat(unannounced).Concat(notices)
+        return Finding.FindInObjects(dryRun).Concat(pending).Concat(unannounced).Concat(notices)
             .Select(finding => finding.WithNamespace(dryRun.Snapshot))
             .OrderBy(finding => finding.Level);
     }

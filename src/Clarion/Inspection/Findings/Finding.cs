@@ -1,5 +1,4 @@
 using Clarion.Health;
-using Clarion.Model.Services;
 
 namespace Clarion.Inspection.Findings;
 
@@ -41,16 +40,13 @@ internal sealed record Finding(FindingLevel Level, string Subject, ReasonText Re
     /// </summary>
     public static IEnumerable<Finding> FindInObjects(DryRun dryRun) => InstallationFindings.Find(dryRun)
         .Concat(ConfigurationFindings.Find(dryRun))
-        .Concat(dryRun.Services.Select(service => ServiceFindings.CheckAllocation(dryRun, service)).OfType<Finding>());
+        .Concat(dryRun.Services.Select(ServiceFindings.CheckAssignedAddresses).OfType<Finding>());
 
     /// <summary>Returns all findings, problems first.</summary>
     public static List<Finding> FindAll(DryRun dryRun, Layer2QueryResult speakers, GatewayView gateways)
     {
-        var explained = dryRun.Services.Where(ServiceFindings.ExplainsMissingAddress)
-            .Select(service => (ServiceName?)service.Name).ToHashSet();
         // An Unknown verdict is listed among the checks that could not be made.
-        var health = dryRun.Health.GetAllFindings().Where(finding => finding.Impact != Impact.Unknown
-            && !(ServiceFindings.IsMissingAddress(finding) && explained.Contains(finding.Service)));
+        var health = dryRun.Health.GetAllFindings().Where(finding => finding.Impact != Impact.Unknown);
         return
         [
             .. FindInObjects(dryRun).Concat(health.Select(FromHealth))

@@ -11,7 +11,6 @@ internal enum FindingReason
     SpeakerDown,
     VersionsDiffer,
     StatusOutdated,
-    AddressHeldTwice,
     PoolUsedUp,
     AdvertisementWithoutNode,
     QuestionsDropped,
@@ -54,9 +53,6 @@ internal static class FindingReasons
         FindingReason.StatusOutdated => (
             "The Service's status is out of date.",
             "Wait a few seconds. If this persists, check the controller log."),
-        FindingReason.AddressHeldTwice => (
-            "Two Services have the same address but are not allowed to share it.",
-            "Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation."),
         FindingReason.PoolUsedUp => (
             "All addresses in the pool are in use, so the next Service that needs one will stay pending.",
             "Add addresses to the pool."),

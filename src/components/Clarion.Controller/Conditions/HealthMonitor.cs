@@ -54,6 +54,7 @@ internal sealed class HealthMonitor(
         changes.Watch(informers.EndpointSlices, change => IsRelevant(change.Before) || IsRelevant(change.After));
         changes.Watch(informers.Nodes, IsRelevant);
         changes.Watch(informers.SpeakerPods);
+        changes.Watch(informers.ControllerPods);
         changes.Watch(informers.SpeakerReports);
         await informers.EndpointSlices.WaitForSyncAsync(cancellationToken);
         await informers.SpeakerPods.WaitForSyncAsync(cancellationToken);
@@ -93,7 +94,11 @@ internal sealed class HealthMonitor(
             [.. informers.Nodes.Store.Objects],
             [.. informers.SpeakerPods.Store.Objects],
             reportsError is null ? [.. informers.SpeakerReports.Store.Objects] : []);
-        return HealthEvaluator.Evaluate(input with { ReportsError = reportsError });
+        return HealthEvaluator.Evaluate(input with
+        {
+            ReportsError = reportsError,
+            DeadEndpointRemovers = HealthInputReader.SelectDeadEndpointRemovers(informers.ControllerPods.Store.Objects),
+        });
     }
 
     /// <summary>

@@ -14,6 +14,12 @@ public sealed record HostSection
     /// <summary>The gateway addresses of the node's routes, sorted.</summary>
     public IReadOnlyList<string> Gateways { get; init => field = value ?? []; } = [];
 
+    /// <summary>
+    /// The subnets that contain an announced IP and that have disappeared from the node since the speaker started, for
+    /// example because a DHCP lease has expired.
+    /// </summary>
+    public IReadOnlyList<string> LostSubnets { get; init => field = value ?? []; } = [];
+
     /// <summary>The node settings that interfere with layer 2 announcements.</summary>
     public IReadOnlyList<HostSettingProblem> Problems { get; init => field = value ?? []; } = [];
 }

@@ -7,6 +7,7 @@ public enum AddressHealthReason
     OtherStatusWriter,
     AddressReservedInSubnet,
     AddressIsGateway,
+    AddressHeldTwice,
 }
 
 /// <summary>The messages for <see cref="AddressHealthReason"/>.</summary>
@@ -38,6 +39,9 @@ public static class AddressHealthReasons
             "A node has a route whose gateway is the Service's IP.",
             "If a router has this IP, request another IP with the metallb.io/loadBalancerIPs annotation. Otherwise, "
             + "remove the route, because the Service cannot regain the IP while the route exists."),
+        AddressHealthReason.AddressHeldTwice => (
+            "Two Services have the same address but are not allowed to share it.",
+            "Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

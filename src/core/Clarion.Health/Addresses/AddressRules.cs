@@ -1,6 +1,7 @@
 using Clarion.Api.Vocabulary;
 using Clarion.Health.Facts;
 using Clarion.Model.Hosts;
+using Clarion.Model.Services;
 
 namespace Clarion.Health.Addresses;
 
@@ -20,6 +21,34 @@ internal sealed class AddressRules : HealthRules
             yield return finding;
         if (CheckOtherWriter(service) is { } writerFinding)
             yield return writerFinding;
+    }
+
+    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster) =>
+        address.Services.Count == 1 ? [] : CheckSharing(address);
+
+    /// <summary>Reports each Service that may not share the IP with an older Service.</summary>
+    private static IEnumerable<HealthFinding> CheckSharing(AddressFacts address)
+    {
+        var requests = address.Services.Select(service => service.Request)
+            .OrderBy(request => request.CreationTimestamp).ToList();
+        var oldest = requests[0];
+        var holdersByPort = new Dictionary<PortKey, ServiceRequest>();
+        foreach (var request in requests)
+        {
+            var holder = ReferenceEquals(request, oldest) || SharingRules.CanShare(oldest, request)
+                ? request.Ports.Select(holdersByPort.GetValueOrDefault).FirstOrDefault(other => other is not null)
+                : oldest;
+            if (holder is null)
+            {
+                foreach (var port in request.Ports)
+                    holdersByPort[port] = request;
+                continue;
+            }
+
+            var finding = AddressHealthReason.AddressHeldTwice.ToFinding(Impact.Degraded, CauseRank.Allocation,
+                $"{address.Address} is already allocated to the older Service {holder.Name}");
+            yield return finding with { Service = request.Name };
+        }
     }
 
     private static IEnumerable<HealthFinding> CheckSubnets(ObservedCluster cluster)

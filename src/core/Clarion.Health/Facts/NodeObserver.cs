@@ -80,6 +80,10 @@ public static class NodeObserver
         if (failures.Count <= refutations)
             return node;
 
+        // An isolated node reports no peer as failed, but it also wrote its report after it lost contact.
+        if (node.Report is { Membership.Phase: nameof(MembershipPhase.Isolated), Speaker.NotReadyReason: null })
+            return node with { IsCutOff = true };
+
         // A node that blocks ICMP is Gone as soon as its speaker stops. If its kubelet has reported that, it is alive.
         var isKernelDead = failures.Exists(vote => vote.Peer.IsKernelDead);
         var hasOnlySpeakerFailed = !isKernelDead
@@ -88,6 +92,10 @@ public static class NodeObserver
             return node with { State = ReportState.NodeDead, IsKernelDead = isKernelDead };
         return node.Pod is null ? node : node with { State = ReportState.SpeakerStopped };
     }
+
+    /// <summary>Returns whether a membership status means that other nodes take over the peer's IPs.</summary>
+    internal static bool IsFailure(string status) =>
+        status is nameof(MemberStatus.Gone) or nameof(MemberStatus.SpeakerGone) or nameof(MemberStatus.Leaving);
 
     internal static bool IsReady(IReadOnlyList<Condition>? conditions) =>
         conditions?.Any(condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True }) == true;
@@ -102,7 +110,6 @@ public static class NodeObserver
 
         public bool HasNoContact => IsFailure || Status == nameof(MemberStatus.Unheard);
 
-        public bool IsFailure =>
-            Status is nameof(MemberStatus.Gone) or nameof(MemberStatus.SpeakerGone) or nameof(MemberStatus.Leaving);
+        public bool IsFailure => NodeObserver.IsFailure(Status);
     }
 }

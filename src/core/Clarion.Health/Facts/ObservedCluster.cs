@@ -61,6 +61,18 @@ internal sealed class ObservedCluster
         from subnet in item.Subnets
         select (Subnet: subnet, Node: node.Name)).ToLookup(entry => entry.Subnet, entry => entry.Node);
 
+    /// <summary>The gateways of the nodes' routes, except for nodes, which are the gateways of pod networks.</summary>
+    public IReadOnlyList<IpAddress> Routers => field ??= FindRouters();
+
+    /// <summary>The reports that may not show a recent takeover yet.</summary>
+    public ReportLag Lag => field ??= new ReportLag(Nodes);
+
+    /// <summary>The Services that use each assigned IP, sorted by name.</summary>
+    public ILookup<IpAddress, ObservedService> ServicesByAddress => field ??= (
+        from service in Services
+        from address in service.Request.AssignedAddresses
+        select (Address: address, Service: service)).ToLookup(entry => entry.Address, entry => entry.Service);
+
     /// <summary>The plans of the Services that request stable flows.</summary>
     public ObservedFlows Flows => field ??= new ObservedFlows(Input, NodesByName);
 
@@ -70,11 +82,7 @@ internal sealed class ObservedCluster
         var owners = GetOwners().ToLookup(entry => entry.Address, entry => entry.Owner);
         var sessions = Sessions.Where(entry => entry.Session.State == BgpSessionReport.Established)
             .Select(entry => new SessionRoutes(entry.Node, entry.Session)).ToList();
-        var servicesByAddress =
-            from service in Services
-            from address in service.Request.AssignedAddresses
-            group service by address;
-        foreach (var services in servicesByAddress)
+        foreach (var services in ServicesByAddress)
         {
             var routes = new List<SentRoute>(sessions.Count);
             foreach (var session in sessions)
@@ -85,6 +93,15 @@ internal sealed class ObservedCluster
 
             yield return new AddressFacts(services.Key, [.. services], [.. owners[services.Key]], routes);
         }
+    }
+
+    private List<IpAddress> FindRouters()
+    {
+        var hosts = Input.Reports.Select(report => report.Host).ToList();
+        var nodeAddresses = hosts.SelectMany(host => host.Interfaces).SelectMany(item => item.Addresses)
+            .Select(cidr => cidr.Split('/')[0])
+            .Concat(Input.Nodes.SelectMany(node => node.Status.Addresses ?? []).Select(entry => entry.Address));
+        return [.. IpAddress.ParseDistinct(hosts.SelectMany(host => host.Gateways).Except(nodeAddresses))];
     }
 
     private IEnumerable<(IpAddress Address, Layer2Owner Owner)> GetOwners()

@@ -26,6 +26,12 @@ public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastRe
     /// speaker may have failed.
     /// </summary>
     public bool IsKernelDead { get; init; }
+
+    /// <summary>
+    /// Whether the other speakers report that the node has failed, although it is running and reports that it reaches
+    /// neither a peer nor a gateway. A firewall may block only the speakers' traffic.
+    /// </summary>
+    public bool IsCutOff { get; init; }
 }
 
 /// <summary>Whether the report of a node describes the present.</summary>

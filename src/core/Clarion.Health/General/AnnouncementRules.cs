@@ -89,6 +89,10 @@ internal sealed class AnnouncementRules : HealthRules
             return SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
         if (eligible.Count == 0)
             return null;
+        var lagging = eligible.Select(name => cluster.NodesByName[name])
+            .FirstOrDefault(node => cluster.Lag.MayHideTakeover(node, address.Address));
+        if (lagging is not null)
+            return SpeakerRules.CreateTakeoverUnreported(address, lagging);
         return HealthReason.AnnouncementMissing.ToFinding(Impact.Down, CauseRank.Announcement,
             $"No node replies to {(address.Address.Family == IpFamily.IPv4 ? "ARP" : "NDP")} requests for "
             + address.Address);

@@ -53,12 +53,13 @@ internal sealed class EndpointRules : HealthRules
         };
     }
 
-    /// <summary>Reports the endpoints that kube-proxy still selects although their node is dead.</summary>
+    /// <summary>Reports the endpoints that kube-proxy still selects although their node is dead or cut off.</summary>
     private static HealthFinding? CheckDeadNodes(
         ObservedService service, List<Endpoint> endpoints, ObservedCluster cluster)
     {
         var dead = endpoints.FindAll(endpoint => endpoint.NodeName is { } name
-            && cluster.NodesByName.GetValueOrDefault(new NodeName(name))?.State == ReportState.NodeDead);
+            && cluster.NodesByName.GetValueOrDefault(new NodeName(name))
+                is { State: ReportState.NodeDead } or { IsCutOff: true });
         if (dead.Count == 0)
             return null;
 
@@ -68,10 +69,11 @@ internal sealed class EndpointRules : HealthRules
             return null;
         List<NodeName> nodes = [.. dead.Select(endpoint => new NodeName(endpoint.NodeName!)).Distinct().Order()];
         var isCertain = nodes.TrueForAll(node => cluster.NodesByName[node].IsKernelDead);
+        var state = nodes.Exists(node => cluster.NodesByName[node].IsCutOff) ? "unreachable" : "dead";
         var finding = HealthReason.EndpointsOnDeadNode.ToFinding(
             areAllDead && isCertain ? Impact.Down : Impact.Degraded,
             CauseRank.Endpoints,
-            $"Service {service.Name} has {dead.Count} of its {endpoints.Count} ready endpoints on dead "
+            $"Service {service.Name} has {dead.Count} of its {endpoints.Count} ready endpoints on {state} "
             + NameList.FormatNodes(nodes));
         return finding with { Node = nodes[0], IsTransient = true };
     }

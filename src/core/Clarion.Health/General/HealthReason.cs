@@ -15,6 +15,7 @@ public enum HealthReason
     RouteNotSent,
     EndpointsTerminating,
     EndpointsOnDeadNode,
+    DeadEndpointRemovalNotRedundant,
     AnnouncedWithoutLocalEndpoint,
     ForeignAnnotation,
 }
@@ -70,6 +71,9 @@ public static class HealthReasons
         HealthReason.EndpointsOnDeadNode => (
             "Endpoints on a dead node are still marked as ready, so connections to them fail.",
             "Restore the node, or wait until Kubernetes marks its pods as not ready."),
+        HealthReason.DeadEndpointRemovalNotRedundant => (
+            "Dead endpoint removal is enabled, but all controllers run on one node.",
+            "Run at least two controller replicas on different nodes."),
         HealthReason.AnnouncedWithoutLocalEndpoint => (
             "externalTrafficPolicy is Local, and a node that receives traffic for the IP has no ready endpoint.",
             "Run one of the Service's pods on that node, or set externalTrafficPolicy to Cluster."),

@@ -11,7 +11,7 @@ internal sealed class ServiceRules : HealthRules
     public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
     {
         if (service.Request.AssignedAddresses.IsEmpty)
-            yield return DescribeMissingAddress(service);
+            yield return DescribeMissingAddress(service, cluster);
 
         if (service.Request.Warning is { } warning)
         {
@@ -35,15 +35,21 @@ internal sealed class ServiceRules : HealthRules
         }
     }
 
-    /// <summary>Repeats the controller's explanation of a failed allocation, if the Service has one.</summary>
-    private static HealthFinding DescribeMissingAddress(ObservedService service)
+    /// <summary>Repeats the allocator's or the controller's explanation of a missing IP, if there is one.</summary>
+    private static HealthFinding DescribeMissingAddress(ObservedService service, ObservedCluster cluster)
     {
+        if (cluster.Input.AllocationFailures.TryGetValue(service.Name, out var cause))
+        {
+            var explained = HealthFinding.Create(Impact.Down, CauseRank.Allocation, cause.Reason, cause.Detail);
+            return cause.HasSpecificFix ? explained with { Fix = "" } : explained;
+        }
+
         var failure = service.Resource.Status.Conditions?.FirstOrDefault(
             condition => condition is { Type: ConditionTypes.AddressAllocated, Status: "False" })?.Message;
         var finding = HealthFinding.Create(Impact.Down, CauseRank.Allocation,
             PlacementReasons.Catalog[PlacementReason.NoAddress],
             failure ?? $"Service {service.Name} has no load balancer IP");
-        return failure is null ? finding : finding with { Fix = "" };
+        return finding with { Fix = failure is null ? "Wait a few seconds, and then check the controller log." : "" };
     }
 
     private static HealthFinding DescribeForeignAnnotation(string name, string product)

@@ -19,6 +19,15 @@ internal sealed class SpeakerRules : HealthRules
             Impact.Unknown, CauseRank.Node, $"The announcement of {address.Address} is unknown, because {cause}");
     }
 
+    /// <summary>Creates the finding for an IP that a node may have taken over since its last report.</summary>
+    public static HealthFinding CreateTakeoverUnreported(AddressFacts address, ObservedNode node)
+    {
+        var finding = HealthReason.FactsMissing.ToFinding(Impact.Unknown, CauseRank.Node,
+            $"The announcement of {address.Address} is unknown, because a speaker has failed or stopped and the "
+            + $"SpeakerReport of node {node.Name} does not show that yet");
+        return finding with { Fix = $"If this persists, check the connection from {node.Name} to the API server." };
+    }
+
     /// <summary>Creates the finding for an IP when <see cref="HealthInput.ObjectsError"/> is set.</summary>
     public static HealthFinding CreateObjectsUnreadable(AddressFacts address)
     {

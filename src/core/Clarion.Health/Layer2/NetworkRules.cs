@@ -83,7 +83,7 @@ internal sealed class NetworkRules : HealthRules
         var replying = owner.Node.Network.Interfaces.Where(item => owner.Entry.Interfaces.Contains(item.Name)).ToList();
         var onLink = replying.FindAll(item => item.IsOnLink(address.Address));
         if (onLink.Count > 0)
-            return CheckSettings(address.Address, owner.Node, onLink);
+            return CheckSettings(address, owner.Node, onLink, cluster);
 
         // No interface is in the subnet, so the traffic arrives on one without an address or comes from a router.
         var listed = GetListedInterfaces(address, owner.Node.Name, cluster);
@@ -92,7 +92,7 @@ internal sealed class NetworkRules : HealthRules
         return
         [
             DescribeMissingSubnet(address, owner.Node, listed, addressless.Count > 0, cluster),
-            .. CheckSettings(address.Address, owner.Node, addressless.Count > 0 ? addressless : uplinks),
+            .. CheckSettings(address, owner.Node, addressless.Count > 0 ? addressless : uplinks, cluster),
         ];
     }
 
@@ -113,6 +113,12 @@ internal sealed class NetworkRules : HealthRules
 
         if (cluster.NodesBySubnet.FirstOrDefault(nodes => nodes.Key.Contains(ip)) is not { } subnet)
         {
+            if (owner.Network.LostSubnets.Where(item => item.Contains(ip)).ToList() is [var lost, ..])
+            {
+                return Layer2HealthReason.SubnetAddressLost.ToFinding(Impact.Degraded, CauseRank.Node,
+                    $"Node {owner.Name} announces {ip}, but has lost its address in subnet {lost}");
+            }
+
             return Layer2HealthReason.NoNodeOnSubnet.ToFinding(Impact.Notice, CauseRank.Configuration,
                 $"No node has an interface in a subnet that contains {ip}");
         }
@@ -130,7 +136,7 @@ internal sealed class NetworkRules : HealthRules
     /// because eBPF data planes and pods in the host network bypass some of the settings.
     /// </summary>
     private static IEnumerable<HealthFinding> CheckSettings(
-        IpAddress address, ObservedNode owner, List<ReportedInterface> interfaces)
+        AddressFacts address, ObservedNode owner, List<ReportedInterface> interfaces, ObservedCluster cluster)
     {
         foreach (var setting in owner.Report!.Host.Problems)
         {
@@ -138,16 +144,21 @@ internal sealed class NetworkRules : HealthRules
                 || ParseProblem(setting.Reason) is not { } problem)
                 continue;
             var isIpv6Problem = problem is HostProblem.Ipv6Disabled or HostProblem.Ipv6ForwardingOff;
-            if (isIpv6Problem != (address.Family == IpFamily.IPv6))
+            if (isIpv6Problem != (address.Address.Family == IpFamily.IPv6))
                 continue;
 
-            // Clients in the interface's own subnet pass the reverse path check, and there may be no others.
-            var servesLocalClients = problem is HostProblem.ReversePathStrict or HostProblem.ReversePathWithoutAddress
-                && affected.IsOnLink(address);
-            // For a routed IP, strict filtering on a secondary interface matters only if the route leads there.
-            var mayBeUnused = problem == HostProblem.ReversePathStrict && interfaces.Count > 1;
-            var impact = servesLocalClients || mayBeUnused ? Impact.Notice : Impact.Degraded;
+            // Clients in the interface's own subnet pass the reverse path check.
+            var hasOnlyLocalClients = problem is HostProblem.ReversePathStrict or HostProblem.ReversePathWithoutAddress
+                && affected.IsOnLink(address.Address)
+                && !RemoteClients.AreExpected(address, affected, cluster);
+            // Strict filtering on a secondary interface matters only if the router sends the traffic there.
+            var mayBeUnused = problem == HostProblem.ReversePathStrict
+                && !interfaces.TrueForAll(item => HasStrictFilter(owner, item));
+            var impact = hasOnlyLocalClients || mayBeUnused ? Impact.Notice : Impact.Degraded;
             yield return DescribeSetting(impact, owner.Name, problem, setting.Detail);
         }
     }
+
+    private static bool HasStrictFilter(ObservedNode node, ReportedInterface item) => node.Report!.Host.Problems.Any(
+        setting => setting.Interface == item.Name && setting.Reason == nameof(HostProblem.ReversePathStrict));
 }

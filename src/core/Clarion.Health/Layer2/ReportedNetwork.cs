@@ -18,6 +18,7 @@ public sealed class ReportedNetwork
         ArgumentNullException.ThrowIfNull(host);
         var parents = host.Interfaces.Select(item => item.Parent).ToHashSet();
         Interfaces = [.. host.Interfaces.Select(item => Parse(item, parents.Contains(item.Name)))];
+        LostSubnets = [.. ParsePrefixes(host.LostSubnets)];
         isComplete = host.OmittedInterfaces == 0;
     }
 
@@ -25,6 +26,9 @@ public sealed class ReportedNetwork
     internal bool IsKnown => isComplete && Interfaces.Any(item => item.IsUsable);
 
     internal ImmutableArray<ReportedInterface> Interfaces { get; }
+
+    /// <inheritdoc cref="HostSection.LostSubnets"/>
+    internal ImmutableArray<Prefix> LostSubnets { get; }
 
     /// <summary>Returns the placement input that the speakers derive from gossip for the same nodes.</summary>
     public static PlacementInput.InterfacesUpdated ToPlacementInput(IEnumerable<SpeakerReport> reports)

@@ -19,14 +19,15 @@ internal sealed class BlockedTrafficRules : HealthRules
             where reason is not null
             group new FailedPath(entry.Node.Name, peer.Node, entry.Report.Membership.GossipPort) by reason.Value;
 
-        // Without layer 2, no IP depends on the speakers' failure detection.
-        var impact = cluster.Configuration.L2Rules.IsEmpty ? Impact.Notice : Impact.Degraded;
+        // Only layer 2 failover and dead endpoint removal depend on the speakers' failure detection.
+        var removesDeadEndpoints = cluster.Input.DeadEndpointRemovers.Count > 0;
+        var impact = cluster.Configuration.L2Rules.IsEmpty && !removesDeadEndpoints ? Impact.Notice : Impact.Degraded;
         return paths.OrderBy(group => group.Key).Select(group =>
             CreateFinding(group.Key, impact, [.. group], cluster) with
             {
                 Node = FindNode(group.Key, group),
                 Subject = $"Node/{GetNode(group.Key, group.First())}",
-                Affects = address => address.UsesLayer2,
+                Affects = address => removesDeadEndpoints || address.UsesLayer2,
             });
     }
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Clarion.Ipam.Pools;
 using Clarion.Ipam.Services;
+using Clarion.Model.Services;
 
 namespace Clarion.Ipam.Addresses;
 

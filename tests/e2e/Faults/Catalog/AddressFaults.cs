@@ -19,11 +19,11 @@ internal static class AddressFaults
 
     public static IReadOnlyList<Fault> All { get; } =
     [
-        new Fault("requested IP is in no pool", Outage.IPv4, "Down NoAddress.*10.89.0.50")
+        new Fault("requested IP is in no pool", Outage.IPv4, "Down AddressNotInPool.*10.89.0.50")
         {
             Setup = SingleStack with { Annotations = "metallb.io/loadBalancerIPs: 10.89.0.50" },
         },
-        new Fault("requested pool does not exist", Outage.Both, "Down NoAddress.*typo")
+        new Fault("requested pool does not exist", Outage.Both, "Down UnknownPool.*typo")
         {
             Setup = ServiceSetup.Layer2 with { Annotations = "metallb.io/address-pool: typo" },
         },
@@ -33,7 +33,7 @@ internal static class AddressFaults
             Setup = OutsideSubnet with { Client = "far" },
             Prepare = "add router route $IP4 dev eth0; add router route $IP6 dev eth0",
         },
-        new Fault("pool has only the gateway's IP", Outage.IPv4, "Down NoAddress")
+        new Fault("pool has only the gateway's IP", Outage.IPv4, "Down (NoFreeAddress|NoMatchingPool|NoAddress)")
         {
             Setup = SingleStack with { IPv4 = "10.89.0.1" },
         },

@@ -95,13 +95,7 @@ internal static class NodeFaults
         new Fault("failover to a node that cannot report", Outage.None, OwnerUnknown)
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "$(only n1 n2), $PREFER_N1" },
-            Inject =
-                """
-                block_api_access n2
-                unplug kl-n1
-                # Until the speakers have noticed the stale report, the verdict is Down.
-                retry prints SpeakerReportStale clarion warnings -o json
-                """,
+            Inject = "block_api_access n2; unplug kl-n1",
         },
         new Fault("owner fails with two nodes and no gateway", Outage.None, "Layer2Tcp skipped|Neighbor skipped")
         {

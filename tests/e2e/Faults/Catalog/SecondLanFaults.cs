@@ -54,6 +54,16 @@ internal static class SecondLanFaults
             Prepare = "join_dmz n1",
             Inject = "unplug dmz-n1",
         },
+        new Fault("only node on the subnet loses its address", Outage.Both, "Degraded SubnetAddressLost")
+        {
+            Setup = OnEth1,
+            Prepare = "join_dmz n1",
+            Inject =
+                """
+                on n1 ip address flush dev eth1 scope global
+                retry prints SubnetAddressLost clarion warnings -o json
+                """,
+        },
         new Fault("wrong VLAN with three nodes on the subnet", Outage.None, "Neighbor passed : Only the owner n[23] ")
         {
             Setup = OnEth1,
@@ -72,12 +82,12 @@ internal static class SecondLanFaults
             Setup = OnEth1 with { IPv6 = null },
             Prepare =
                 """
-                join_dmz n1 n2
                 connect dmz eth1 br0 dmz-lan 10.89.0.96 fd89::96
                 undo on lan ip link delete dmz-lan
                 for key in all eth1; do set_sysctl dmz net.ipv4.conf.$key.rp_filter 0; done
                 for node in n1 n2; do
-                    on $node ip address flush dev eth1 scope global
+                    connect $node eth1 br1 dmz-$node
+                    undo on lan ip link delete dmz-$node
                     on $node sysctl -qw net.ipv4.conf.eth1.rp_filter=0
                     add $node route 192.0.2.100 via 10.89.0.96
                 done

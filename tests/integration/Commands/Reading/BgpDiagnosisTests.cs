@@ -85,6 +85,33 @@ public sealed class BgpDiagnosisTests
         Assert.Contains(expected, run.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("192.0.2.300/32", "the SpeakerReport has the invalid entry \"192.0.2.300/32\".")]
+    [InlineData("10.0.0.0-10.1.0.0", "the range 10.0.0.0-10.1.0.0 has more than 65536 routes.")]
+    public async Task Bgp_routes_command_names_the_entries_that_it_omits(string entry, string expected)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Add(Peer).SetReport(
+            "n1", "bgp", $"{{sessions: [{{peer: tor, state: Established, routes: [{{prefixes: ['{entry}']}}]}}]}}");
+        var run = await RecordedCli.RunAsync(api, "bgp routes 192.0.2.1");
+        Assert.Contains($"to BGPPeer tor are not listed: {expected}", run.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("state: Down, error: the peer is in AS 64999", "SessionDown")]
+    [InlineData("state: Established", "RouteNotSent")]
+    [InlineData("state: Established, routes: [{prefixes: [192.0.2.1/32]}]", "Owner")]
+    public async Task Explain_command_takes_the_reason_of_a_node_from_its_report(string session, string expected)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Add(Peer).Add("{kind: BGPAdvertisement, metadata: {name: fabric, namespace: metallb-system}, spec: {}}")
+            .SetReport("n1", "layer2", "{}")
+            .SetReport("n1", "bgp", $"{{sessions: [{{peer: tor, {session}}}]}}");
+        var result = JsonNode.Parse((await RecordedCli.RunAsync(api, "explain shop/web -o json")).Output)!;
+        Assert.Equal(expected, (string?)result["bgpNodes"]![0]!["reason"]);
+        Assert.Equal("AnnouncementMissing", (string?)result["nodes"]![0]!["reason"]);
+    }
+
     [Fact]
     public async Task Bgp_routes_command_reports_a_usage_error_for_an_invalid_prefix()
     {

@@ -3,16 +3,36 @@ using Clarion.Api.Reports;
 namespace Clarion.Speaker.Layer2.Reporting;
 
 /// <summary>
-/// Keeps the subnets of an interface in the report while the interface has no carrier. NetworkManager and
-/// systemd-networkd remove the addresses of such an interface, and its pools would then look like routed pools.
+/// Keeps the subnets that a node has lost in its report, because their pools would otherwise look like routed pools.
+/// NetworkManager and systemd-networkd remove the addresses of an interface without a carrier. An address also
+/// disappears when its DHCP lease expires or its interface is deleted.
 /// </summary>
 internal sealed class SubnetHistory
 {
+    private const int MaxLostSubnets = 32;
+
     /// <summary>The last known subnets of each IP family, for the interfaces of the previous section.</summary>
     private Dictionary<string, List<Prefix>> subnetsByInterface = [];
 
+    /// <summary>The subnets of the previous section, including its lost subnets.</summary>
+    private List<Prefix> knownSubnets = [];
+
+    /// <summary>Returns the section with the subnets that the node or one of its interfaces has lost.</summary>
+    /// <param name="announced">The load balancer IPs that this node announces.</param>
+    public HostSection AddLostSubnets(HostSection section, IReadOnlyCollection<IpAddress> announced)
+    {
+        var interfaces = KeepSubnetsWithoutCarrier(section);
+        var current = interfaces.SelectMany(ParseSubnets).Where(subnet => subnet.Length < subnet.Network.BitCount)
+            .ToList();
+        var lost = knownSubnets.Except(current)
+            .Where(subnet => announced.Any(ip => subnet.Contains(ip) && !current.Exists(other => other.Contains(ip))))
+            .Take(MaxLostSubnets).ToList();
+        knownSubnets = [.. lost, .. current];
+        return section with { Interfaces = interfaces, LostSubnets = [.. lost.Select(subnet => subnet.ToString())] };
+    }
+
     /// <summary>Adds the lost subnets of each interface without a carrier to its on-link prefixes.</summary>
-    public HostSection AddLostSubnets(HostSection section)
+    private List<HostInterface> KeepSubnetsWithoutCarrier(HostSection section)
     {
         var previous = subnetsByInterface;
         subnetsByInterface = [];
@@ -27,7 +47,7 @@ internal sealed class SubnetHistory
             interfaces.Add(item.HasCarrier ? item : item with { OnLinkPrefixes = [.. prefixes] });
         }
 
-        return section with { Interfaces = interfaces };
+        return interfaces;
     }
 
     private static IEnumerable<Prefix> ParseSubnets(HostInterface item)

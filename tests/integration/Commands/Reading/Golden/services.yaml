@@ -36,7 +36,7 @@ services:
     total: 0
   since: null
   health: Down
-  state: AddressHeldTwice
+  state: NoEndpoints
 - namespace: shop
   name: waiting
   addresses: []

@@ -119,13 +119,6 @@ warnings:
     remedy: Swap the two addresses.
     docs: reference/reasons.md#reversedrange
 - level: problem
-  about: Service/shop/twin
-  finding:
-    code: AddressHeldTwice
-    message: "192.0.2.10 is already allocated to the older Service shop/web."
-    remedy: Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation.
-    docs: reference/reasons.md#addressheldtwice
-- level: problem
   about: Service/shop/waiting
   finding:
     code: NoFreeAddress
@@ -153,6 +146,13 @@ warnings:
     message: Service shop/twin has no ready IPv4 endpoints.
     remedy: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=twin.
     docs: reference/reasons.md#noendpoints
+- level: problem
+  about: Service/shop/twin
+  finding:
+    code: AddressHeldTwice
+    message: "192.0.2.10 is already allocated to the older Service shop/web."
+    remedy: Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation.
+    docs: reference/reasons.md#addressheldtwice
 - level: problem
   about: BGPPeer/spare
   finding:

@@ -1,9 +1,7 @@
-using Clarion.Model.Services;
-
-namespace Clarion.Ipam.Addresses;
+namespace Clarion.Model.Services;
 
 /// <summary>Implements the rules for IP sharing (the <c>metallb.io/allow-shared-ip</c> annotation).</summary>
-internal static class SharingRules
+public static class SharingRules
 {
     /// <summary>
     /// Returns whether two Services can share an address: they need the same sharing key, the same backend key and no

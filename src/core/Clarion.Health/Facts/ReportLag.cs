@@ -1,0 +1,50 @@
+using Clarion.Api.Reports;
+using Clarion.Membership;
+
+namespace Clarion.Health.Facts;
+
+/// <summary>
+/// Finds the reports that predate the failure of another node, and therefore cannot show a takeover of its IPs. A
+/// speaker that has lost its API access takes over at once, but its report counts as stale only after 10 s.
+/// </summary>
+internal sealed class ReportLag
+{
+    private readonly HashSet<NodeName> nodesListingFailedPeer;
+    private readonly ILookup<string, ObservedNode> failedOwnersByAddress;
+
+    public ReportLag(ImmutableArray<ObservedNode> nodes)
+    {
+        var reportedAsFailed = nodes.SelectMany(GetPeers).Where(peer => NodeObserver.IsFailure(peer.Status))
+            .Select(peer => peer.Node).ToHashSet();
+        var failed = nodes.Where(node => HasStopped(node) || reportedAsFailed.Contains(node.Name.Value))
+            .ToDictionary(node => node.Name.Value);
+        nodesListingFailedPeer =
+        [
+            .. from node in nodes
+               from peer in GetPeers(node)
+               where peer.Status == nameof(MemberStatus.Present) && failed.ContainsKey(peer.Node)
+               select node.Name,
+        ];
+        failedOwnersByAddress = failed.Values
+            .SelectMany(node => node.LastReport?.Layer2.Addresses ?? [], (node, entry) => (entry.Address, Node: node))
+            .ToLookup(owner => owner.Address, owner => owner.Node);
+    }
+
+    /// <summary>Returns whether a node may have taken over an IP after it wrote its current report.</summary>
+    public bool MayHideTakeover(ObservedNode node, IpAddress address)
+    {
+        if (node.Report is null)
+            return false;
+        if (nodesListingFailedPeer.Contains(node.Name))
+            return true;
+
+        // In a large cluster, a report lists only the peers that the node monitors.
+        return failedOwnersByAddress[address.ToString()]
+            .Any(owner => !GetPeers(node).Any(peer => peer.Node == owner.Name.Value));
+    }
+
+    private static bool HasStopped(ObservedNode node) => node.Report?.Speaker.NotReadyReason is not null
+        || node.State is ReportState.NodeDead or ReportState.SpeakerStopped or ReportState.NoSpeaker;
+
+    private static IReadOnlyList<MembershipPeer> GetPeers(ObservedNode node) => node.Report?.Membership.Peers ?? [];
+}
