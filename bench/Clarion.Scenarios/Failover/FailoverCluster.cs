@@ -34,19 +34,7 @@ internal sealed class FailoverCluster(BenchmarkCluster cluster, FrrRouter router
         metadata: {name: lan, namespace: metallb-system}
         spec: {ipAddressPools: [lan]}
         ---
-        apiVersion: metallb.io/v1beta1
-        kind: IPAddressPool
-        metadata: {name: routed, namespace: metallb-system}
-        spec: {addresses: [192.168.10.0/24], autoAssign: false}
-        ---
-        apiVersion: metallb.io/v1beta1
-        kind: BGPAdvertisement
-        metadata: {name: routed, namespace: metallb-system}
-        spec: {ipAddressPools: [routed]}
-        ---
-        apiVersion: metallb.io/v1beta1
-        kind: BFDProfile
-        metadata: {name: standard, namespace: metallb-system}
+        {{BenchmarkCluster.BgpManifests}}
         ---
         apiVersion: metallb.io/v1beta2
         kind: BGPPeer
@@ -79,11 +67,10 @@ internal sealed class FailoverCluster(BenchmarkCluster cluster, FrrRouter router
     {
         await using var cluster = await BenchmarkCluster.StartAsync(["--default-node-timeouts"], cancellation);
         await using var router = new FrrRouter($"{LabFolder.Prefix}router");
-        await router.StartAsync(
-            Router.ReadExample("frr", "bfd").Replace("10.0.0.", "10.89.0.", StringComparison.Ordinal), cancellation);
+        await router.StartAsync(Router.ReadFrrExampleForCluster(), cancellation);
         var failoverCluster = new FailoverCluster(cluster, router, cancellation);
         await failoverCluster.InstallAsync(removesDeadEndpoints);
-        await cluster.Lab.RunShellAsync($"kubectl apply -f - <<'EOF'\n{Manifests}\nEOF", cancellation);
+        await cluster.Lab.ApplyAsync(Manifests, cancellation);
         await cluster.Api.CreateServiceAsync(Layer2Service, Layer2Address, allocateNodePorts: true, cancellation);
         await cluster.Api.CreateServiceAsync(BgpService, BgpAddress, allocateNodePorts: true, cancellation);
         return await scenario(failoverCluster);

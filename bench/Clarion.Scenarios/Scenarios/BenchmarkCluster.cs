@@ -14,6 +14,24 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     /// </summary>
     public const string AddressPrefix = "10.89.0.";
 
+    /// <summary>A pool that is advertised over BGP, and a BFDProfile with the default timers.</summary>
+    public const string BgpManifests =
+        """
+        apiVersion: metallb.io/v1beta1
+        kind: IPAddressPool
+        metadata: {name: routed, namespace: metallb-system}
+        spec: {addresses: [192.168.10.0/24]}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: BGPAdvertisement
+        metadata: {name: routed, namespace: metallb-system}
+        spec: {ipAddressPools: [routed]}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: BFDProfile
+        metadata: {name: standard, namespace: metallb-system}
+        """;
+
     private const string Manifests =
         """
         apiVersion: metallb.io/v1beta1
@@ -65,7 +83,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     /// <summary>Creates the pool and the web server Deployment, and waits for the rollout.</summary>
     public async Task AddPoolAndWebServerAsync(CancellationToken cancellation)
     {
-        await Lab.RunShellAsync($"kubectl apply -f - <<'EOF'\n{Manifests}\nEOF", cancellation);
+        await Lab.ApplyAsync(Manifests, cancellation);
         await Lab.RunShellAsync("kubectl rollout status -n bench deploy/page --timeout=60s", cancellation);
     }
 

@@ -23,23 +23,6 @@ internal sealed class BgpScenario(BenchmarkCluster cluster, FrrRouter router, Ca
     private const int ServiceCount = 50;
     private const string Address = "192.168.10.250";
 
-    private const string Manifests =
-        """
-        apiVersion: metallb.io/v1beta1
-        kind: IPAddressPool
-        metadata: {name: routed, namespace: metallb-system}
-        spec: {addresses: [192.168.10.0/24]}
-        ---
-        apiVersion: metallb.io/v1beta1
-        kind: BGPAdvertisement
-        metadata: {name: routed, namespace: metallb-system}
-        spec: {ipAddressPools: [routed]}
-        ---
-        apiVersion: metallb.io/v1beta1
-        kind: BFDProfile
-        metadata: {name: standard, namespace: metallb-system}
-        """;
-
     /// <summary>How long to observe after a failure: ten times the target failover time.</summary>
     private static readonly TimeSpan ObservationTime = TimeSpan.FromSeconds(10);
 
@@ -55,10 +38,9 @@ internal sealed class BgpScenario(BenchmarkCluster cluster, FrrRouter router, Ca
         await using var cluster = await BenchmarkCluster.StartAsync([], cancellation);
         await cluster.Clarion.InstallAsync(cancellation);
         await cluster.AddPoolAndWebServerAsync(cancellation);
-        await cluster.Lab.RunShellAsync($"kubectl apply -f - <<'EOF'\n{Manifests}\nEOF", cancellation);
+        await cluster.Lab.ApplyAsync(BenchmarkCluster.BgpManifests, cancellation);
         await using var router = new FrrRouter($"{LabFolder.Prefix}router");
-        await router.StartAsync(
-            Router.ReadExample("frr", "bfd").Replace("10.0.0.", "10.89.0.", StringComparison.Ordinal), cancellation);
+        await router.StartAsync(Router.ReadFrrExampleForCluster(), cancellation);
         return await new BgpScenario(cluster, router, cancellation).RunAsync();
     }
 

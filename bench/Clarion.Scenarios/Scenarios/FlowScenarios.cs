@@ -29,8 +29,7 @@ internal static class FlowScenarios
     {
         await using var cluster = await BenchmarkCluster.StartAsync(["--proxy", proxyMode], cancellation);
         await using var router = new FrrRouter($"{LabFolder.Prefix}router");
-        await router.StartAsync(
-            Router.ReadExample("frr", "bfd").Replace("10.0.0.", "10.89.0.", StringComparison.Ordinal), cancellation);
+        await router.StartAsync(Router.ReadFrrExampleForCluster(), cancellation);
         var setup = new StableFlowsSetup(cluster.Lab, router, cancellation);
         await setup.SetUpAsync();
         var runs = new List<((int Stable, int Plain) Broken, string CarrierFailure)>();

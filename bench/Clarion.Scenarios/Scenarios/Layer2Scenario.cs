@@ -42,6 +42,10 @@ internal sealed class Layer2Scenario(BenchmarkCluster cluster, ArpProber arp, Ca
         await cluster.Lab.RunShellAsync("kubectl rollout status -n bench deploy/page --timeout=60s", cancellation);
         await cluster.Api.CreateServiceAsync("layer2", Address, allocateNodePorts: true, cancellation);
         await new HttpProber(cluster.Lab.Client).WaitForFirstResponseAsync(IPAddress.Parse(Address), cancellation);
+        // Requests that arrived before kube-proxy's rules left conntrack entries without NAT. A later connection from
+        // the same port would match such an entry and fail.
+        foreach (var node in cluster.Lab.Nodes)
+            await node.CreateCommand("conntrack", "-D", "-d", Address).RunAsync(cancellation);
         var scenario = new Layer2Scenario(
             cluster, await ArpProber.CreateAsync(cluster.Lab.Client, cancellation), cancellation);
         return await scenario.RunAsync();

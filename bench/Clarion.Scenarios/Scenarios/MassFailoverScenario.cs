@@ -33,7 +33,7 @@ internal static class MassFailoverScenario
         await cluster.Clarion.InstallAsync(cancellation);
         await cluster.AddPoolAndWebServerAsync(cancellation);
         await cluster.Lab.RunShellAsync("kubectl delete -n metallb-system ipaddresspool lan", cancellation);
-        await cluster.Lab.RunShellAsync($"kubectl apply -f - <<'EOF'\n{Pool}\nEOF", cancellation);
+        await cluster.Lab.ApplyAsync(Pool, cancellation);
         var owner = cluster.Lab.Nodes[0];
         var successor = cluster.Lab.Nodes[1];
         var excludedNode = cluster.Lab.Nodes[2];

@@ -59,8 +59,7 @@ public abstract class RoutedTest(ClusterFixture fixture) : ClusterTest(fixture)
     protected override async Task PrepareAsync()
     {
         await Clarion.InstallAsync(Cancellation);
-        await Frr.StartAsync(
-            Router.ReadExample("frr", "bfd").Replace("10.0.0.", "10.89.0.", StringComparison.Ordinal), Cancellation);
+        await Frr.StartAsync(Router.ReadFrrExampleForCluster(), Cancellation);
     }
 
     protected override async Task CleanUpAsync()

@@ -113,6 +113,11 @@ public sealed class LabCluster : IAsyncDisposable
     public Task<string> RunShellAsync(string line, CancellationToken cancellation) =>
         CreateShellCommand(line).RunOrThrowAsync(cancellation);
 
+    /// <summary>Applies YAML manifests with <c>kubectl apply</c>.</summary>
+    /// <exception cref="CommandFailedException">The API server rejected an object.</exception>
+    public Task ApplyAsync(string manifests, CancellationToken cancellation) =>
+        RunShellAsync($"kubectl apply -f - <<'EOF'\n{manifests}\nEOF", cancellation);
+
     /// <summary>Powers a node off without a graceful shutdown.</summary>
     public static Task PowerOffAsync(LabHost node, CancellationToken cancellation) =>
         RunClusterToolAsync(["power-off", node.Name], cancellation);

@@ -32,7 +32,7 @@ public sealed class StableFlowsSetup(LabCluster cluster, FrrRouter router, Cance
     {
         await ScriptImage.PushAsync("crowd", "Clusters/connections.pl", cancellation);
         await RollOutAsync("kubectl apply -k deploy/stable-flows");
-        await ApplyAsync();
+        await cluster.ApplyAsync(Manifests, cancellation);
         await WaitUntilHealthyAsync();
     }
 
@@ -101,13 +101,10 @@ public sealed class StableFlowsSetup(LabCluster cluster, FrrRouter router, Cance
             await RollOutAsync($"kubectl delete pod -n metallb-system {speaker.Name}");
             await cluster.RunShellAsync($"kubectl delete --ignore-not-found -n default pod/flows-{node.Name}",
                 cancellation);
-            await ApplyAsync();
+            await cluster.ApplyAsync(Manifests, cancellation);
             await WaitUntilHealthyAsync();
         }
     }
-
-    private Task<string> ApplyAsync() =>
-        cluster.RunShellAsync($"kubectl apply -f - <<'EOF'\n{Manifests}\nEOF", cancellation);
 
     private async Task WaitUntilHealthyAsync()
     {

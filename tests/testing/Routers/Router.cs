@@ -44,6 +44,10 @@ public abstract class Router(string networkNamespace) : IAsyncDisposable
             .Select(line => options.Any(line.Contains) ? line.TrimStart('#', '!') : line)) + "\n";
     }
 
+    /// <summary>Reads the example configuration for FRR with BFD, and adapts it to the test cluster's LAN.</summary>
+    public static string ReadFrrExampleForCluster() =>
+        ReadExample("frr", "bfd").Replace("10.0.0.", "10.89.0.", StringComparison.Ordinal);
+
     /// <summary>Creates a command that runs in the router's network namespace.</summary>
     protected Command CreateCommand(string program, params IEnumerable<string> arguments) =>
         new Command("ip", ["netns", "exec", networkNamespace, program, .. arguments]);
