@@ -118,6 +118,29 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         Assert.Matches("5 Client +skipped +The CLI runs on node n3", result.Output);
     }
 
+    [Theory]
+    [InlineData("far", "10.0.9.1", "ip daddr 10.0.9.1 tcp dport 80")]
+    [InlineData("far", "fd00:10::8:101", "ip6 daddr fd00:10::8:101 tcp dport 80")]
+    [InlineData("client", "10.0.9.1", "ip daddr 10.0.9.1 meta l4proto tcp")]
+    public async Task Check_behind_a_transparent_proxy_does_not_let_its_connection_override_the_silence(
+        string machine, string address, string match)
+    {
+        var table = "table inet proxy { chain out { type nat hook output priority -100; "
+            + $"{match} redirect to {FaultyLab.HungPort}; }}; }}";
+        await lab.StartAsync();
+        await lab.CreateCommand(machine, "nft", table).RunOrThrowAsync(Cancellation);
+        try
+        {
+            var result = await WaitForExitCodeAsync(4, machine, "admin", address);
+
+            Assert.Matches("5 Client +skipped +A transparent proxy accepted", result.Output);
+        }
+        finally
+        {
+            await lab.CreateCommand(machine, "nft", "delete table inet proxy").RunOrThrowAsync(Cancellation);
+        }
+    }
+
     [Fact]
     public async Task Check_without_permission_to_probe_names_the_permission_and_does_not_succeed()
     {

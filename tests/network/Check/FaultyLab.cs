@@ -22,8 +22,8 @@ namespace Clarion.Tests.Network.Check;
 /// </summary>
 public sealed class FaultyLab : IAsyncDisposable
 {
-    /// <summary>The port on which each node accepts connections that it never reads.</summary>
-    private const int HungPort = 8099;
+    /// <summary>The port on which the nodes and the clients accept connections that they never read.</summary>
+    public const int HungPort = 8099;
 
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
@@ -171,15 +171,17 @@ public sealed class FaultyLab : IAsyncDisposable
             await StartHungListenerAsync(node);
         }
 
+        await StartHungListenerAsync("client");
+        await StartHungListenerAsync("far");
         await AddFilterAsync("n2", "ct original ip daddr 192.168.10.2 drop");
         await RunIpAsync("control", "address add 10.0.9.3/32 dev eth0");
         await RunIpAsync("control", "address add fd00:10::8:103/128 dev eth0 nodad preferred_lft 0");
         await RunIpAsync("router", "rule add to 192.168.10.3 blackhole");
     }
 
-    private async Task StartHungListenerAsync(string node)
+    private async Task StartHungListenerAsync(string machineName)
     {
-        using var machine = new Machine(LabNetwork.GetNamespacePrefix(name) + node);
+        using var machine = new Machine(LabNetwork.GetNamespacePrefix(name) + machineName);
         var listener = await machine.CreateSocketAsync(
             AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
         hungListeners.Add(listener);

@@ -155,6 +155,9 @@ public sealed class CheckEvaluationTests
         Assert.Equal(CheckOutcome.Passed, Conclude(StepPreconditions.EvaluateService(tcpOnly), SynPassed, Connected));
         Assert.Equal(
             CheckOutcome.Inconclusive, Conclude(StepPreconditions.EvaluateService(mixed), SynPassed, Connected));
+        Assert.EndsWith(
+            "because only TCP ports are probed.", StepPreconditions.FindCoverageGaps(mixed).First(),
+            StringComparison.Ordinal);
     }
 
     [Fact]

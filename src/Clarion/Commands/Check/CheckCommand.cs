@@ -78,9 +78,7 @@ internal static class CheckCommand
             select reader.ReadTarget(service.Object, service.Request, address, GetEndpoints(service, address.Family)))
             .ToList();
         var connector = options.Connects
-            ? new ClientConnector(
-                await ClientConnector.FindClusterLocationAsync(session, dryRun.Snapshot.Nodes.Items, cancellationToken),
-                session.Time)
+            ? await ClientConnector.CreateAsync(session, dryRun.Snapshot.Nodes.Items, cancellationToken)
             : null;
         var speakers = health.Nodes.Values.Where(node => node.Pod is not null)
             .ToDictionary(node => node.Name.Value, node => new ComponentPod(node.Pod!));

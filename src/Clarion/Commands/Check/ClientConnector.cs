@@ -13,7 +13,7 @@ namespace Clarion.Commands.Check;
 
 /// <summary>Runs step 5, which opens ordinary TCP connections from the machine that runs the CLI.</summary>
 /// <param name="clusterLocation">Where the CLI runs if that is inside the cluster, or null.</param>
-internal sealed class ClientConnector(string? clusterLocation, TimeProvider time)
+internal sealed class ClientConnector(string? clusterLocation, ProxyDetector proxyDetector, TimeProvider time)
 {
     /// <summary>
     /// The size in bytes of the ICMP messages that full-size pings are compared with. It fits the minimum MTU of IPv6,
@@ -26,15 +26,14 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
 
     private static readonly TimeSpan StatePollInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Returns where the CLI runs, such as <c>on node n1</c>, or null if it is outside the cluster.</summary>
-    public static async Task<string?> FindClusterLocationAsync(
+    /// <summary>Creates a connector for the machine that runs the CLI.</summary>
+    public static async Task<ClientConnector> CreateAsync(
         ClusterSession session, IEnumerable<Node> nodes, CancellationToken cancellationToken)
     {
-        var localAddresses = AddressTable.Read().Select(entry => entry.Address).ToHashSet();
-        if (nodes.FirstOrDefault(node => CheckInputReader.ReadNodeAddresses(node).Any(localAddresses.Contains))
-            is { } localNode)
-            return $"on node {localNode.Metadata.Name}";
-        return await IsInPodAsync(session, cancellationToken) ? "in a pod" : null;
+        var nodeList = nodes.ToList();
+        var location = await FindClusterLocationAsync(session, nodeList, cancellationToken);
+        var nodeAddresses = nodeList.SelectMany(node => CheckInputReader.ReadNodeAddresses(node)).ToList();
+        return new ClientConnector(location, new ProxyDetector(nodeAddresses, session.Time), session.Time);
     }
 
     /// <summary>Connects to all TCP ports concurrently, and stops for each port at its first failure.</summary>
@@ -44,6 +43,9 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
     {
         if (FindLocalAddress(target.Address, out var error) is not { } source)
             return ClientEvaluator.DescribeMissingRoute(target, clusterLocation, error);
+        if (clusterLocation is null
+            && await proxyDetector.FindInterceptedPortAsync(target, cancellationToken) is { } interceptedPort)
+            return ClientEvaluator.DescribeProxy(target, interceptedPort);
 
         var results = await Task.WhenAll(
             target.TcpPorts.Select(port => ConnectRepeatedlyAsync(target, port, cancellationToken)));
@@ -68,6 +70,17 @@ internal sealed class ClientConnector(string? clusterLocation, TimeProvider time
         var packetBytes = results.Min(result => result.PacketBytes);
         var echo = await new EchoSender(SmallPingBytes, time).SendAsync(announcer, packetBytes, cancellationToken);
         return ClientEvaluator.EvaluateEcho(target, step, echo);
+    }
+
+    /// <summary>Returns where the CLI runs, such as <c>on node n1</c>, or null if it is outside the cluster.</summary>
+    private static async Task<string?> FindClusterLocationAsync(
+        ClusterSession session, IEnumerable<Node> nodes, CancellationToken cancellationToken)
+    {
+        var localAddresses = AddressTable.Read().Select(entry => entry.Address).ToHashSet();
+        if (nodes.FirstOrDefault(node => CheckInputReader.ReadNodeAddresses(node).Any(localAddresses.Contains))
+            is { } localNode)
+            return $"on node {localNode.Metadata.Name}";
+        return await IsInPodAsync(session, cancellationToken) ? "in a pod" : null;
     }
 
     /// <summary>

@@ -24,6 +24,7 @@ public enum CheckReason
     ClientHandshakeIncomplete,
     ClientHasNoRoute,
     ClientInsideCluster,
+    ClientBehindProxy,
     ClientNotInSourceRanges,
 }
 
@@ -128,6 +129,10 @@ public static class CheckReasons
         CheckReason.ClientInsideCluster => (
             "The CLI runs on a node or in a pod, where kube-proxy intercepts connections to load balancer IPs.",
             RunOnClient),
+        CheckReason.ClientBehindProxy => (
+            "A transparent proxy, such as a VPN client or a sandbox, accepts the connections of the machine that runs "
+            + "the CLI.",
+            "Run the command on a client that connects to the IP directly."),
         CheckReason.ClientNotInSourceRanges => (
             "The address of the machine that runs the CLI is not in the Service's loadBalancerSourceRanges.",
             "Run the command on a client in one of these ranges."),

@@ -24,6 +24,18 @@ public static class ClientEvaluator
             Gaps = [new CoverageGap(ResponseAspect, target.Address.ToString(), "--no-connect is set")],
         };
 
+    /// <summary>Returns the result for a machine whose connections end at a transparent proxy.</summary>
+    /// <param name="port">The port on which the proxy accepted a connection that cannot have reached a pod.</param>
+    public static StepResult DescribeProxy(CheckTarget target, int port) =>
+        new StepResult(
+            CheckStep.Client, StepStatus.Skipped,
+            $"A transparent proxy accepted a test connection to port {port} that cannot have reached the Service, so "
+            + "connections from this machine prove nothing.",
+            CheckReason.ClientBehindProxy)
+        {
+            Gaps = [new CoverageGap(ResponseAspect, target.Address.ToString(), "a proxy intercepts the connections")],
+        };
+
     /// <summary>Evaluates the connections and the requests.</summary>
     /// <param name="source">The machine's source address for the IP.</param>
     /// <param name="clusterLocation">

@@ -25,7 +25,7 @@ public static class StepPreconditions
         _ when !target.TcpPorts.IsEmpty && target.UnprobedPorts is [_, ..] unprobed => new StepResult(
             CheckStep.Service, StepStatus.Inconclusive,
             $"Service {target.Service} has ready endpoints, but no step tests {CheckText.FormatPorts(unprobed)}, "
-            + $"because only the first {TcpProbeRequest.MaxPorts} TCP ports are probed."),
+            + $"because {DescribeUnprobedPorts(target)}."),
         var endpoints => new StepResult(
             CheckStep.Service, StepStatus.Passed,
             $"Service {target.Service} has the IP {target.Address} and "
@@ -79,8 +79,8 @@ public static class StepPreconditions
     {
         if (target.UnprobedPorts is [_, ..] unprobed)
         {
-            yield return $"No probe was sent to {CheckText.FormatPorts(unprobed)} of {target.Address}, because only "
-                + $"the first {TcpProbeRequest.MaxPorts} TCP ports are probed.";
+            yield return $"No probe was sent to {CheckText.FormatPorts(unprobed)} of {target.Address}, because "
+                + $"{DescribeUnprobedPorts(target)}.";
         }
 
         if (target.TcpPorts.IsEmpty || target.EndpointNodes is not { Count: > 1 } endpoints)
@@ -90,4 +90,10 @@ public static class StepPreconditions
         else if (endpoints.Count * CheckTarget.AttemptsPerPath > target.SynsPerPort)
             yield return $"The probes for {target.Address} may have missed some of the {endpoints.Count} endpoints.";
     }
+
+    /// <summary>Returns why some ports are not probed, as a lowercase clause.</summary>
+    private static string DescribeUnprobedPorts(CheckTarget target) =>
+        target.UnprobedPorts.Any(port => port.Protocol == TransportProtocol.Tcp)
+            ? $"only the first {TcpProbeRequest.MaxPorts} TCP ports are probed"
+            : "only TCP ports are probed";
 }
