@@ -15,6 +15,8 @@ public sealed class AddressRuleTests
     [Theory]
     [InlineData("k3s", "192.0.2.11", "Start K3s with --disable=servicelb.")]
     [InlineData("other-lb", "192.0.2.11", "Another controller (field manager \"other-lb\")")]
+    [InlineData("other-lb", "192.0.2.1", "Another controller (field manager \"other-lb\")")]
+    [InlineData("other-lb", "198.51.100.11", "Another controller (field manager \"other-lb\")")]
     [InlineData("velero", "192.0.2.100", null)]
     [InlineData("clarion-controller", "192.0.2.101", null)]
     public void Other_controller_is_named_if_it_replaced_the_recorded_IP(string manager, string ip, string? expected)
@@ -28,7 +30,7 @@ public sealed class AddressRuleTests
         if (expected is null)
             Assert.Null(Find("OtherStatusWriter"));
         else
-            Assert.Contains(expected, GetFindings()[0].Text, StringComparison.Ordinal);
+            Assert.Contains(expected, Assert.Single(GetFindings()).Text, StringComparison.Ordinal);
     }
 
     [Fact]

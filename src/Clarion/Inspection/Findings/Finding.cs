@@ -49,7 +49,7 @@ internal sealed record Finding(FindingLevel Level, string Subject, ReasonText Re
         var health = dryRun.Health.GetAllFindings().Where(finding => finding.Impact != Impact.Unknown);
         return
         [
-            .. FindInObjects(dryRun).Concat(health.Select(FromHealth))
+            .. FindInObjects(dryRun).Concat(health.Select(FromHealth).Distinct())
                 .Concat(FindDroppedRequests(speakers))
                 .Concat(GatewayFindings.Find(gateways))
                 .Select(finding => finding.WithNamespace(dryRun.Snapshot))

@@ -9,7 +9,8 @@ internal static class ServiceFindings
     /// <summary>Returns the findings about a Service, root cause first.</summary>
     public static IEnumerable<Finding> Find(ServiceView service)
     {
-        var findings = service.Health.Findings.Select(Finding.FromHealth);
+        // The IPs of a dual-stack Service often have the same finding.
+        var findings = service.Health.Findings.Select(Finding.FromHealth).Distinct();
         return CheckAssignedAddresses(service) is { } finding ? findings.Prepend(finding) : findings;
     }
 

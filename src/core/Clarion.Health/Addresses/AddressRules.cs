@@ -26,6 +26,17 @@ internal sealed class AddressRules : HealthRules
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster) =>
         address.Services.Count == 1 ? [] : CheckSharing(address);
 
+    /// <summary>
+    /// Returns whether another controller has replaced the IPs that Clarion assigned. Findings about its IPs would
+    /// suggest the wrong fix.
+    /// </summary>
+    internal static bool IsOverwrittenByOtherController(ObservedService service) =>
+        HasLostRecordedAddresses(service.Request)
+        && StatusWriters.IsOtherController(service.Resource.Metadata.IngressManager);
+
+    private static bool HasLostRecordedAddresses(ServiceRequest request) =>
+        request.Record.HasAddresses && !request.AssignedAddresses.Any(request.Record.Contains);
+
     /// <summary>Reports each Service that may not share the IP with an older Service.</summary>
     private static IEnumerable<HealthFinding> CheckSharing(AddressFacts address)
     {
@@ -80,6 +91,7 @@ internal sealed class AddressRules : HealthRules
             from service in cluster.Services
             from address in service.Request.AssignedAddresses
             from node in nodesByGateway[address].Take(1)
+            where !IsOverwrittenByOtherController(service)
             select AddressHealthReason.AddressIsGateway.ToFinding(Impact.Notice, CauseRank.Allocation,
                 $"Load balancer IP {address} is the gateway of a route on node \"{node}\"") with
             {
@@ -102,18 +114,15 @@ internal sealed class AddressRules : HealthRules
     /// </summary>
     private static HealthFinding? CheckOtherWriter(ObservedService service)
     {
-        var request = service.Request;
-        var isOverwritten = request.Record.HasAddresses && !request.AssignedAddresses.Any(request.Record.Contains);
-        var manager = service.Resource.Metadata.IngressManager;
         var condition = service.Resource.Status.Conditions?.FirstOrDefault(
             item => item is { Type: ConditionTypes.StatusConflict, Status: ConditionTypes.True });
-        var message = isOverwritten && StatusWriters.IsOtherController(manager)
-            ? StatusWriters.Describe(manager)
+        var message = IsOverwrittenByOtherController(service)
+            ? StatusWriters.Describe(service.Resource.Metadata.IngressManager)
             : condition?.Message;
         if (message is null)
             return null;
         var reason = AddressHealthReasons.Catalog[AddressHealthReason.OtherStatusWriter];
-        var impact = isOverwritten ? Impact.Down : Impact.Degraded;
+        var impact = HasLostRecordedAddresses(service.Request) ? Impact.Down : Impact.Degraded;
         return new HealthFinding(impact, CauseRank.Allocation, reason, message) { Fix = "" };
     }
 

@@ -1,4 +1,5 @@
 using Clarion.Api.Reports;
+using Clarion.Health.Addresses;
 using Clarion.Health.Facts;
 using Clarion.Health.Layer2;
 using Clarion.Placement.Reasons;
@@ -62,7 +63,7 @@ internal sealed class AnnouncementRules : HealthRules
     private static IEnumerable<HealthFinding> DescribeObstacles(AddressFacts address) =>
         from service in address.Services
         let reason = service.Eligibility.FindObstacle()!.Value
-        where reason != PlacementReason.NoEndpoints
+        where reason != PlacementReason.NoEndpoints && !AddressRules.IsOverwrittenByOtherController(service)
         let rank = reason == PlacementReason.NoSpeaker ? CauseRank.Node : CauseRank.Configuration
         select HealthFinding.Create(Impact.Down, rank, PlacementReasons.Catalog[reason], null) with
         {
