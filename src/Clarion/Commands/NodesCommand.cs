@@ -56,7 +56,9 @@ internal static class NodesCommand
         var hasProblem = dryRun.Nodes.Any(node => !node.IsReady)
             || dryRun.Pods.Any(pod => pod is { IsSpeaker: true, Node: { } node }
                 && dryRun.FindSpeaker(node) is not { IsReady: true });
-        var findings = dryRun.Health.ClusterFindings.Where(finding => finding.Node is not null)
+        // A finding about several nodes has no single node, but its subject is one of them.
+        var findings = dryRun.Health.ClusterFindings
+            .Where(finding => finding.Node is not null || finding.Subject.StartsWith("Node/", StringComparison.Ordinal))
             .Select(finding => Finding.FromHealth(finding).WithNamespace(dryRun.Snapshot)).ToList();
         return CommandOutcome.FromDocument(
             new Document(

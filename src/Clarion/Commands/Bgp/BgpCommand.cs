@@ -1,4 +1,5 @@
 using Clarion.Api.Views;
+using Clarion.Health;
 
 namespace Clarion.Commands.Bgp;
 
@@ -45,7 +46,10 @@ internal static class BgpCommand
             dryRun.Snapshot.BgpPeers.IsLoaded && dryRun.Configuration.Peers.IsEmpty ? [] : dryRun.Speakers,
             cancellationToken);
 
-    /// <summary>Builds the output of <c>clarion bgp sessions</c>. A session that is down counts as a problem.</summary>
+    /// <summary>
+    /// Builds the output of <c>clarion bgp sessions</c>. A session counts as a problem if it is down, or if the health
+    /// verdict has a problem with it, such as BFD that never came up.
+    /// </summary>
     /// <param name="queryErrors">One message for each speaker that could not be queried.</param>
     public static CommandOutcome ReportSessions(
         DryRun dryRun, IReadOnlyList<BgpView> speakers, IReadOnlyList<string> queryErrors)
@@ -69,10 +73,12 @@ internal static class BgpCommand
             IdentityColumnCount = 2,
             EmptyText = queryErrors.Count > 0 ? null : ExplainNoSessions(dryRun),
         };
+        var isImpaired = dryRun.Health.ClusterFindings.Any(
+            finding => finding is { Rank: CauseRank.Session, Impact: >= Impact.Degraded });
         return CommandOutcome.FromDocument(
             new Document(table, CreateGracefulRestartHint(dryRun, sessions.Select(entry => entry.Session)),
                 dryRun.CreateNotCheckedSection(queryErrors)),
-            sessions.Exists(entry => !entry.Session.IsUp));
+            isImpaired || sessions.Exists(entry => !entry.Session.IsUp));
     }
 
     /// <summary>

@@ -46,7 +46,7 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
             return "The IP is reachable from another node. No connection from a client was tested.";
         return unverified.Count == 0
             ? "The IP is reachable from this machine."
-            : $"The IP is reachable from this machine, but {FormatSteps(unverified)} could not be completed.";
+            : $"The IP is reachable from this machine. Not every probe of {FormatSteps(unverified)} could be sent.";
     }
 
     private static StepResult Override(StepResult step)

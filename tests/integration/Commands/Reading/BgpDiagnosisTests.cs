@@ -73,6 +73,19 @@ public sealed class BgpDiagnosisTests
     }
 
     [Theory]
+    [InlineData("BfdNotUp", true)]
+    [InlineData("SettingWithoutEffect", false)]
+    public async Task Bgp_sessions_command_fails_if_an_established_session_is_degraded(string kind, bool isProblem)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        var report = $"{{sessions: [{{peer: tor, state: Established, problems: [{{kind: {kind}, detail: text}}]}}]}}";
+        api.Add(Peer).Add("{kind: BgpView, node: n1, sessions: [{peer: tor, state: Established}]}")
+            .SetReport("n1", "bgp", report);
+        var run = await RecordedCli.RunAsync(api, "bgp sessions");
+        Assert.Equal(isProblem, run.ExitCode == ExitCode.ProblemFound);
+    }
+
+    [Theory]
     [InlineData("192.0.2.10", "192.0.2.10/32   shop/twin, shop/web")]
     [InlineData("192.0.2.0/24", "192.0.2.10/32   shop/twin, shop/web")]
     [InlineData("192.0.2.11", "Service shop/local is not advertised over BGP.")]

@@ -373,6 +373,18 @@ public sealed class DiagnosisTests
         Assert.DoesNotContain("Healthy", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Nodes_command_shows_gossip_that_is_blocked_on_several_nodes()
+    {
+        static string Report(string peer) =>
+            $"{{gossipPort: 7946, peers: [{{node: {peer}, status: Alive, icmp: Reachable, gossip: Blocked}}]}}";
+
+        await using var api = await RecordedApiServer.StartAsync("unhealthy");
+        api.SetReport("n1", "membership", Report("n2")).SetReport("n2", "membership", Report("n1"));
+        var run = await RecordedCli.RunAsync(api, "nodes");
+        Assert.Contains("Gossip on UDP port 7946 does not arrive from n2 to n1", run.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("nodes")]
     [InlineData("nodes pods")]
