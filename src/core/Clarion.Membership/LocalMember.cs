@@ -9,15 +9,7 @@ namespace Clarion.Membership;
 /// other speakers. It publishes the result as a <see cref="MembershipState"/>.
 /// </summary>
 internal sealed class LocalMember(
-    NodeName self,
-    Peers peers,
-    MembershipTiming timing,
-    NonceSource nonces,
-    FailureDetector detector,
-    ClaimExchange claims,
-    InterfaceExchange interfaces,
-    Heartbeats heartbeats,
-    PathMonitor paths)
+    NodeName self, Peers peers, MembershipTiming timing, NonceSource nonces, Subprotocols subprotocols)
 {
     /// <summary>Shorter carrier losses are ignored, because no peer declares a node dead that quickly.</summary>
     private static readonly TimeSpan CarrierLossDelay = TimeSpan.FromMilliseconds(200);
@@ -29,6 +21,11 @@ internal sealed class LocalMember(
     /// </summary>
     private static readonly TimeSpan DiscoveryWindow = TimeSpan.FromSeconds(10);
 
+    private readonly FailureDetector detector = subprotocols.Detector;
+    private readonly ClaimExchange claims = subprotocols.Claims;
+    private readonly InterfaceExchange interfaces = subprotocols.Interfaces;
+    private readonly Heartbeats heartbeats = subprotocols.Heartbeats;
+    private readonly PathMonitor paths = subprotocols.Paths;
     private readonly MemberStatusTracker statuses = new(self, peers);
 
     /// <summary>The end of the first initial sync, or null if it has not ended.</summary>

@@ -38,8 +38,9 @@ public sealed class MembershipProtocol
         interfaces = new InterfaceExchange(self, peers, timing, nonces);
         heartbeats = new Heartbeats(self, peers, claims, interfaces, challenger);
         paths = new PathMonitor(self, peers, timing);
-        local = new LocalMember(self, peers, timing, nonces, detector, claims, interfaces, heartbeats, paths);
-        messages = new MessageHandler(self, peers, timing, local, detector, challenger, claims, interfaces, heartbeats);
+        var subprotocols = new Subprotocols(challenger, detector, claims, interfaces, heartbeats, paths);
+        local = new LocalMember(self, peers, timing, nonces, subprotocols);
+        messages = new MessageHandler(self, peers, timing, local, subprotocols);
     }
 
     /// <summary>The current membership. Every change produces a new instance.</summary>

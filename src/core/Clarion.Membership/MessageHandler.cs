@@ -9,16 +9,14 @@ namespace Clarion.Membership;
 /// host on the link can replay an earlier message.
 /// </summary>
 internal sealed class MessageHandler(
-    NodeName self,
-    Peers peers,
-    MembershipTiming timing,
-    LocalMember local,
-    FailureDetector detector,
-    Challenger challenger,
-    ClaimExchange claims,
-    InterfaceExchange interfaces,
-    Heartbeats heartbeats)
+    NodeName self, Peers peers, MembershipTiming timing, LocalMember local, Subprotocols subprotocols)
 {
+    private readonly Challenger challenger = subprotocols.Challenger;
+    private readonly FailureDetector detector = subprotocols.Detector;
+    private readonly ClaimExchange claims = subprotocols.Claims;
+    private readonly InterfaceExchange interfaces = subprotocols.Interfaces;
+    private readonly Heartbeats heartbeats = subprotocols.Heartbeats;
+
     /// <summary>
     /// Revives a dead peer and fetches its claims. The peer may not know that it was declared dead, or both sides of a
     /// network partition may have taken over each other's addresses (split brain).

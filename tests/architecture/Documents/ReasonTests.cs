@@ -30,6 +30,7 @@ public sealed partial class ReasonTests
         ["NotificationCode"] = "It is a protocol field that is shown with the names from RFC 4271 and related RFCs.",
         ["SessionCloseCause"] = "Only the code uses it. Users see a detail text that quotes the peer or the kernel.",
         ["StopReason"] = "It is not a problem, so it has no fix.",
+        ["TransferCause"] = "It only selects a log message, which explains the cause.",
     };
 
     [Fact]

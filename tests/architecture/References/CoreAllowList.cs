@@ -11,6 +11,7 @@ internal static class CoreAllowList
     [
         "System.Collections", "System.Collections.Generic", "System.Collections.Immutable", "System.Collections.Frozen",
         "System.Collections.ObjectModel", "System.Numerics", "System.Buffers", "System.Buffers.Binary",
+        "System.Buffers.Text",
         "System.Linq", "System.Globalization", "System.Text", "System.Text.Json", "System.Text.Json.Nodes",
         "System.Text.Json.Schema", "System.Text.Json.Serialization", "System.Text.Json.Serialization.Metadata",
         "System.Text.RegularExpressions", "System.ComponentModel", "System.Runtime.CompilerServices",
