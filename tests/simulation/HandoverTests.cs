@@ -26,6 +26,19 @@ public sealed class HandoverTests
     }
 
     [Fact]
+    public void Excluded_owner_tries_another_peer_when_the_first_one_returns_the_addresses()
+    {
+        var (cluster, owner) = StartWithApiAccessOnlyOnOwner(nodeCount: 3);
+        var peers = cluster.Nodes.Except([owner]).ToList();
+        Exclude(owner, observer: owner);
+        Exclude(peers[0], observer: peers[0]);
+        Exclude(peers[1], observer: peers[0]);
+        cluster.Run(120);
+
+        Assert.All(cluster.Addresses, address => Assert.Equal([peers[1]], cluster.GetOwners(address)));
+    }
+
+    [Fact]
     public void Owner_transfers_an_address_when_its_last_local_endpoint_disappears()
     {
         var (cluster, owner) = StartWithApiAccessOnlyOnOwner(nodeCount: 3);

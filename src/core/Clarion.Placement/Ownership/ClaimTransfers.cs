@@ -137,16 +137,20 @@ internal sealed class ClaimTransfers(NodeName self)
                 retryCount = lastAttempt.RetryCount + 1;
         }
 
+        // An ineligible node is not in the ring. Its attempts go to one node after another, because a node with an
+        // outdated view returns the group instead of passing it on.
+        var predecessor = ring.Contains(self) ? self : lastAttempt?.Destination ?? self;
+        var destination = ring[(ring.IndexOf(predecessor) + 1) % ring.Count];
         var retryAt = now + RetryBackoff.GetDelay(retryCount);
-        attempts[service] = new Attempt(now, retryAt, retryCount, ring);
+        attempts[service] = new Attempt(now, retryAt, retryCount, ring, destination);
         NextDeadline = Instant.Earliest(NextDeadline, retryAt);
 
-        var destination = ring[(ring.IndexOf(self) + 1) % ring.Count];
         foreach (var address in eligibility.Included.SelectMany(included => included.Service.Addresses).Distinct())
             pending.Add((address, destination, cause));
     }
 
-    private sealed record Attempt(Instant StartedAt, Instant RetryAt, int RetryCount, List<NodeName> Ring)
+    private sealed record Attempt(
+        Instant StartedAt, Instant RetryAt, int RetryCount, List<NodeName> Ring, NodeName Destination)
     {
         /// <summary>Whether another node owned the group when it was last placed.</summary>
         public bool IsOnOtherNode { get; set; }
