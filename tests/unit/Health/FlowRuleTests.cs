@@ -108,6 +108,14 @@ public sealed class FlowRuleTests
     }
 
     [Fact]
+    public void Fallback_for_a_speaker_that_still_reports_degrades_the_IP()
+    {
+        Change("n1", section => section with { NodesWithoutSpeaker = ["n2"] });
+
+        Assert.Equal("PodsWithoutSpeaker", cluster.EvaluateService("db").Flows!.Reason.Code);
+    }
+
+    [Fact]
     public void Gap_between_two_speaker_pods_is_not_a_fallback()
     {
         cluster.Pods.Remove("n2");

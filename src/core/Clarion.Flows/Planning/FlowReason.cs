@@ -125,7 +125,8 @@ public static class FlowReasons
             "Use the same MTU for the pods, the node network and the interfaces on which clients arrive."),
         FlowReason.ReturnPathBlocked => (
             "The network drops packets that a node sends from a load balancer IP, so kube-proxy handles new flows.",
-            "Allow the load balancer IPs as source addresses on every node that runs pods of the Service."),
+            "Allow the load balancer IPs as source addresses on every node that runs pods of the Service, including "
+            + "in the firewall rule for the gossip port (UDP 7946 by default)."),
         FlowReason.NoProbeResponse => (
             "A speaker does not acknowledge path probes, so kube-proxy handles the new flows of the probing node.",
             "Allow the gossip port (UDP 7946 by default) between the nodes and all loopback traffic, and check that "

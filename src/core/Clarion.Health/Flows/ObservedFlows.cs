@@ -12,7 +12,6 @@ internal sealed class ObservedFlows
     {
         NodesWithoutSpeaker = nodes.Values.SelectMany(node => node.Report?.StableFlows.NodesWithoutSpeaker ?? [])
             .Select(name => new NodeName(name))
-            .Where(name => nodes.GetValueOrDefault(name)?.Report is null)
             .ToHashSet();
         NotReadyNodes = (
             from node in nodes.Values
@@ -35,7 +34,7 @@ internal sealed class ObservedFlows
     /// <summary>The live nodes, or no nodes if no Service requests stable flows.</summary>
     public IReadOnlyList<ObservedFlowNode> Nodes { get; }
 
-    /// <summary>The nodes that a speaker has excluded from its plans because they have no running speaker.</summary>
+    /// <summary>The nodes that a speaker has excluded from its plans because it reaches no speaker there.</summary>
     public IReadOnlySet<NodeName> NodesWithoutSpeaker { get; }
 
     /// <summary>The NotReady nodes by address. The speakers use them as carriers while they respond.</summary>
