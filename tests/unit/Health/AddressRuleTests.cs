@@ -34,6 +34,19 @@ public sealed class AddressRuleTests
     }
 
     [Fact]
+    public void Services_to_which_another_controller_gave_the_same_IP_have_no_sharing_conflict()
+    {
+        foreach (var name in new[] { "api", "web" })
+        {
+            cluster.AddService(name, "192.0.2.11", "n1")
+                .Annotate(name, Annotations.AddressRecord, $"service=default/{name} ips=192.0.2.100")
+                .ChangeService(name, item => item with { Metadata = item.Metadata with { IngressManager = "k3s" } });
+        }
+
+        Assert.Null(Find("AddressHeldTwice"));
+    }
+
+    [Fact]
     public void Status_conflict_is_reported_while_the_status_has_the_assigned_IP()
     {
         var service = cluster.AddService("web", "192.0.2.100", "n1").Services["web"];

@@ -40,9 +40,10 @@ internal sealed class AddressRules : HealthRules
     /// <summary>Reports each Service that may not share the IP with an older Service.</summary>
     private static IEnumerable<HealthFinding> CheckSharing(AddressFacts address)
     {
-        var requests = address.Services.Select(service => service.Request)
-            .OrderBy(request => request.CreationTimestamp).ToList();
-        var oldest = requests[0];
+        var requests = address.Services.Where(service => !IsOverwrittenByOtherController(service))
+            .Select(service => service.Request).OrderBy(request => request.CreationTimestamp).ToList();
+        if (requests is not [var oldest, ..])
+            yield break;
         var holdersByPort = new Dictionary<PortKey, ServiceRequest>();
         foreach (var request in requests)
         {
