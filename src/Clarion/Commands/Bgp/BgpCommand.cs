@@ -1,5 +1,7 @@
 using Clarion.Api.Views;
 using Clarion.Health;
+using Clarion.Health.General;
+using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands.Bgp;
 
@@ -73,12 +75,17 @@ internal static class BgpCommand
             IdentityColumnCount = 2,
             EmptyText = queryErrors.Count > 0 ? null : ExplainNoSessions(dryRun),
         };
-        var isImpaired = dryRun.Health.ClusterFindings.Any(
-            finding => finding is { Rank: CauseRank.Session, Impact: >= Impact.Degraded });
+        // The table already shows the sessions that are down.
+        var problems = dryRun.Health.ClusterFindings
+            .Where(finding => finding is { Rank: CauseRank.Session, Impact: >= Impact.Degraded })
+            .Where(finding => finding.Reason.Code != nameof(HealthReason.SessionDown))
+            .Select(finding => Finding.FromHealth(finding).WithNamespace(dryRun.Snapshot)).ToList();
         return CommandOutcome.FromDocument(
-            new Document(table, CreateGracefulRestartHint(dryRun, sessions.Select(entry => entry.Session)),
+            new Document(
+                table, WarningsCommand.CreateTable(problems) with { Title = "Warnings" },
+                CreateGracefulRestartHint(dryRun, sessions.Select(entry => entry.Session)),
                 dryRun.CreateNotCheckedSection(queryErrors)),
-            isImpaired || sessions.Exists(entry => !entry.Session.IsUp));
+            problems.Count > 0 || sessions.Exists(entry => !entry.Session.IsUp));
     }
 
     /// <summary>

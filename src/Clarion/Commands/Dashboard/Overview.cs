@@ -70,7 +70,7 @@ internal static class Overview
     }
 
     private static TableSection GetTable(CommandOutcome result) =>
-        result.Document!.Sections.OfType<TableSection>().Single();
+        result.Document!.Sections.OfType<TableSection>().First();
 
     /// <summary>
     /// Creates the layer 2 table with full sentences instead of reason codes. Addresses without an owner are omitted

@@ -17,6 +17,7 @@ sessions:
   routesSent: 0
   bfd: null
   lastError: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor
+warnings: []
 notChecked:
 - "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
 - "The speaker on n3 was not queried: cannot get pods/proxy metallb-system/speaker-3: error trying to reach service: connection refused"
