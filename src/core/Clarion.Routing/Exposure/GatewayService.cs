@@ -108,7 +108,7 @@ public static class GatewayService
                 _ => "RequireDualStack",
             },
             IpFamilies = families.Count > 0 ? families : null,
-            Ports = [.. ports.Select(port => new ServicePort(port.Name, port.Protocol, port.Number))],
+            Ports = [.. ports.Select(port => new ServicePort(port.Name, port.Protocol, port.Number, port.AppProtocol))],
         };
         if (!requested.NeedsLoadBalancer)
             return clusterIPSpec;
