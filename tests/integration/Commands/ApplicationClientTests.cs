@@ -59,6 +59,16 @@ public sealed class ApplicationClientTests
     }
 
     [Fact]
+    public async Task Server_that_reads_the_request_and_closes_the_connection_has_not_responded()
+    {
+        var result = await RequestAsync(
+            ApplicationProtocol.Http,
+            async stream => await stream.ReadExactlyAsync(new byte[ApplicationRequest.MaxLength], Cancellation));
+
+        Assert.Equal(RequestOutcome.Closed, result.Outcome);
+    }
+
+    [Fact]
     public async Task Server_that_closes_the_connection_without_reading_is_not_a_failure()
     {
         var result = await RequestAsync(ApplicationProtocol.Http, _ => Task.CompletedTask);

@@ -95,9 +95,6 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     public async Task Check_of_a_working_BGP_Service_makes_no_packet_loop()
     {
         await lab.StartAsync();
-        // The hash includes the ports, so that packets from one node reach both advertising nodes.
-        await lab.CreateCommand("router", "bash", "-c", "echo 1 > /proc/sys/net/ipv4/fib_multipath_hash_policy")
-            .RunOrThrowAsync(Cancellation);
         await WaitForExitCodeAsync(0, "client", "admin", "192.168.10.1", "--no-connect");
         var expiredBefore = await CountExpiredPacketsAsync();
 

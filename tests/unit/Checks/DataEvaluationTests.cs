@@ -69,6 +69,7 @@ public sealed class DataEvaluationTests
     [Theory]
     [InlineData(RequestOutcome.FullSizeResponse, null, "Passed , 0 gaps")]
     [InlineData(RequestOutcome.ShortResponse, null, "Passed , 0 gaps")]
+    [InlineData(RequestOutcome.Closed, null, "Passed , 1 gaps")]
     [InlineData(RequestOutcome.Reset, null, "Passed , 1 gaps")]
     [InlineData(null, null, "Passed , 1 gaps")]
     [InlineData(RequestOutcome.BodyMissing, null, "Failed ApplicationNoResponse, 0 gaps")]

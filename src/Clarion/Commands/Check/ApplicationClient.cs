@@ -96,6 +96,8 @@ internal sealed class ApplicationClient(TimeProvider time)
             }
 
             length += count;
+            if (length == 0)
+                return RequestOutcome.Closed;
             var info = TcpInfo.Read(socket);
             if (length >= info.SendMss && info.ReceiveMss >= info.SendMss)
                 return RequestOutcome.FullSizeResponse;

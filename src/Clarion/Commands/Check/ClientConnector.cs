@@ -15,12 +15,6 @@ namespace Clarion.Commands.Check;
 /// <param name="clusterLocation">Where the CLI runs if that is inside the cluster, or null.</param>
 internal sealed class ClientConnector(string? clusterLocation, ProxyDetector proxyDetector, TimeProvider time)
 {
-    /// <summary>
-    /// The size in bytes of the ICMP messages that full-size pings are compared with. It fits the minimum MTU of IPv6,
-    /// and exceeds the 1,024 bytes above which some firewalls drop all pings.
-    /// </summary>
-    private const int SmallPingBytes = 1_100;
-
     /// <summary>The timeout per connection. It allows for two retransmissions and for a failed ARP lookup.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
 
@@ -68,7 +62,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
         if (candidates is not [var announcer, ..])
             return ClientEvaluator.EvaluateEcho(target, step, echo: null);
         var packetBytes = results.Min(result => result.PacketBytes);
-        var echo = await new EchoSender(SmallPingBytes, time).SendAsync(announcer, packetBytes, cancellationToken);
+        var echo = await new EchoSender(time).SendAsync(announcer, packetBytes, cancellationToken);
         return ClientEvaluator.EvaluateEcho(target, step, echo);
     }
 

@@ -10,9 +10,14 @@ namespace Clarion.Speaker.Probing;
 /// Sends full-size and small ICMP echo requests (RFC 792 and RFC 4443) to a node. A reply has the size of its
 /// request, so it tests the MTU in both directions. This class is thread-safe.
 /// </summary>
-/// <param name="smallMessageBytes">The size of the small ICMP messages. It must be even and at least 12.</param>
-public sealed class EchoSender(int smallMessageBytes, TimeProvider time)
+public sealed class EchoSender(TimeProvider time)
 {
+    /// <summary>
+    /// The size in bytes of the ICMP messages that full-size ones are compared with. It fits the minimum MTU of IPv6,
+    /// and exceeds the 1,024 bytes above which some firewalls drop all pings.
+    /// </summary>
+    private const int SmallMessageBytes = 1_100;
+
     /// <summary>The offset of the random value in the data. A datagram socket overwrites the identifier.</summary>
     private const int NonceOffset = 8;
 
@@ -57,14 +62,14 @@ public sealed class EchoSender(int smallMessageBytes, TimeProvider time)
         var nonce = (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
         // The checksum is computed over an even number of bytes.
         var fullSizeBytes = (result.PacketBytes - IpPacket.GetHeaderLength(family)) & ~1;
-        if (fullSizeBytes <= smallMessageBytes)
+        if (fullSizeBytes <= SmallMessageBytes)
             return result with { Error = $"the path allows packets of only {result.PacketBytes} bytes" };
         var buffer = new byte[TcpProbeRequest.MaxPacketBytes];
         foreach (var timeout in Timeouts)
         {
             // The full-size request is sent first, so that a rate limit drops the small one.
             _ = await socket.SendAsync(CreateRequest(family, nonce, fullSizeBytes), cancellationToken);
-            _ = await socket.SendAsync(CreateRequest(family, nonce, smallMessageBytes), cancellationToken);
+            _ = await socket.SendAsync(CreateRequest(family, nonce, SmallMessageBytes), cancellationToken);
             var start = time.GetTimestamp();
             var hasTimedOut = false;
             while (!hasTimedOut)
@@ -77,7 +82,7 @@ public sealed class EchoSender(int smallMessageBytes, TimeProvider time)
                     var replyBytes = GetReplyLength(buffer.AsSpan(0, length), socket, nonce);
                     if (replyBytes == fullSizeBytes)
                         return result with { HasFullSizeReply = true };
-                    if (replyBytes == smallMessageBytes)
+                    if (replyBytes == SmallMessageBytes)
                         result = result with { SmallReplies = result.SmallReplies + 1 };
                 }
             }
@@ -103,11 +108,16 @@ public sealed class EchoSender(int smallMessageBytes, TimeProvider time)
         }
     }
 
-    /// <summary>Makes the socket receive only the target's messages, and never block.</summary>
+    /// <summary>Makes the socket receive only the target's messages, never fragment and never block.</summary>
     private static void Connect(Socket socket, IpAddress target)
     {
+        const int IPPROTO_IPV6 = 41;
+        const int IPV6_MTU_DISCOVER = 23;
+        const int IPV6_PMTUDISC_DO = 2;
         if (target.Family == IpFamily.IPv4)
             socket.DontFragment = true;
+        else
+            socket.SetRawSocketOption(IPPROTO_IPV6, IPV6_MTU_DISCOVER, BitConverter.GetBytes(IPV6_PMTUDISC_DO));
         socket.Connect(target.ToIPAddress(), 0);
         socket.Blocking = false;
     }

@@ -25,12 +25,9 @@ internal sealed class ProbeSender(TimeProvider time, ILogger logger)
     /// <summary>The maximum number of packets that are read at a time, so that a flood cannot stall a probe.</summary>
     private const int MaxPacketsPerPoll = 1_024;
 
-    /// <summary>The size in bytes of the small ICMP messages. It is the default of ping(8).</summary>
-    private const int SmallPingBytes = 64;
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    private readonly EchoSender echoSender = new(SmallPingBytes, time);
+    private readonly EchoSender echoSender = new(time);
     private uint probeCount = (uint)RandomNumberGenerator.GetInt32(SourcePortBlocks);
 
     /// <summary>Runs a probe that <see cref="ProbePolicy"/> allows. Failures are reported in the response.</summary>

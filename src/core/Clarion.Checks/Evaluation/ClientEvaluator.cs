@@ -117,7 +117,7 @@ public static class ClientEvaluator
     {
         var connections = CheckText.FormatCount(target.ConnectionsPerPort * target.TcpPorts.Length, "connection");
         var message = $"This machine ({source}) opened {connections} to {CheckText.FormatPorts(target.TcpPorts)}.";
-        var responding = requests.Where(request => request.Outcome != RequestOutcome.Reset).ToList();
+        var responding = requests.Where(request => request.Outcome <= RequestOutcome.ShortResponse).ToList();
         if (responding.Count > 0)
         {
             message += $" The application responded on {CheckText.FormatPorts(responding.Select(entry => entry.Port))}"
@@ -136,6 +136,7 @@ public static class ClientEvaluator
         return request?.Outcome switch
         {
             null => new CoverageGap(ResponseAspect, subject, "only HTTP and TLS ports get a request"),
+            RequestOutcome.Closed => new CoverageGap(ResponseAspect, subject, "the connection was closed instead"),
             RequestOutcome.Reset => new CoverageGap(ResponseAspect, subject, $"the request failed: {request.Error}"),
             _ => null,
         };

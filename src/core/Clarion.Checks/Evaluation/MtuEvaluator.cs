@@ -61,8 +61,8 @@ public sealed class MtuEvaluator(
         if (fullSize.Echoes.FirstOrDefault(entry => entry.IsBlackHole()) is { } echo)
         {
             return Fail(
-                $"Node {GetNode(echo)} ({echo.Address}) replies to small pings from {path.Origin.Node.Name}, but not "
-                + $"to pings of {echo.PacketBytes} bytes.");
+                $"Node {GetNode(echo)} ({echo.Address}) replies to smaller pings from {path.Origin.Node.Name}, but "
+                + $"not to pings of {echo.PacketBytes} bytes.");
         }
 
         var result = EvaluateDelivery(port, fullSize.PacketBytes, control?.Error);

@@ -15,8 +15,11 @@ public enum RequestOutcome
     /// <summary>The response had at least one full-size segment.</summary>
     FullSizeResponse,
 
-    /// <summary>The application sent only small segments, or closed the connection in an orderly way.</summary>
+    /// <summary>The application sent only small segments.</summary>
     ShortResponse,
+
+    /// <summary>The connection was closed without a response, as a TLS proxy does for an unknown host name.</summary>
+    Closed,
 
     /// <summary>The connection was reset. Some applications reject a request in that way, and so do proxies.</summary>
     Reset,
