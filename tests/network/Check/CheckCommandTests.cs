@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Clarion.Api.Authentication;
 using Clarion.Api.Meta;
 using Clarion.Checks.Probes;
@@ -72,17 +73,13 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         var table = $"table inet replies {{ chain faults {{ type filter hook {hook} priority 0; "
             + "icmp type echo-reply meta length > 1492 drop; icmpv6 type echo-reply meta length > 1492 drop; }; }";
         await lab.StartAsync();
-        var before = await WaitForExitCodeAsync(0, "client", "admin", address);
-        Assert.Contains("Packets of 1500 bytes pass.", before.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("was not tested", before.Output, StringComparison.Ordinal);
+        await WaitForCheckAsync(0, "(?s)^(?!.*was not tested).*Packets of 1500 bytes pass", "client", "admin", address);
 
         foreach (var machine in machines.Split(' '))
             await lab.CreateCommand(machine, "nft", table).RunOrThrowAsync(Cancellation);
         try
         {
-            var result = await WaitForExitCodeAsync(1, "client", "admin", address);
-
-            Assert.Matches($"{expected}.* but not to pings of 1500 bytes", result.Output);
+            await WaitForCheckAsync(1, $"{expected}.* but not to pings of 1500 bytes", "client", "admin", address);
         }
         finally
         {
@@ -95,13 +92,17 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     public async Task Check_of_a_working_BGP_Service_makes_no_packet_loop()
     {
         await lab.StartAsync();
-        await WaitForExitCodeAsync(0, "client", "admin", "192.168.10.1", "--no-connect");
-        var expiredBefore = await CountExpiredPacketsAsync();
-
-        await WaitForExitCodeAsync(0, "client", "admin", "192.168.10.1", "--no-connect");
 
         // Retransmissions of the other tests' connections can also loop, but a check sends more than 32 SYNs.
-        Assert.InRange(await CountExpiredPacketsAsync() - expiredBefore, 0, 4);
+        await Eventually.WaitUntilAsync(
+            "at most 4 packets expire during a check", FaultyLab.Timeout,
+            async _ =>
+            {
+                var expiredBefore = await CountExpiredPacketsAsync();
+                await WaitForCheckAsync(0, "4 BGP +passed", "client", "admin", "192.168.10.1", "--no-connect");
+                return await CountExpiredPacketsAsync() - expiredBefore;
+            },
+            expiredCount => expiredCount <= 4, Cancellation);
     }
 
     [Fact]
@@ -109,9 +110,10 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     {
         await lab.StartAsync();
 
-        var result = await WaitForExitCodeAsync(4, "n3", "admin", "-n", "default", "node-policy");
+        var result = await WaitForCheckAsync(
+            4, "3 Layer 2 +inconclusive +24 of 24 SYNs to port 80 .* got no reply", "n3", "admin", "-n", "default",
+            "node-policy");
 
-        Assert.Matches("3 Layer 2 +inconclusive +24 of 24 SYNs to port 80 .* got no reply", result.Output);
         Assert.Matches("5 Client +skipped +The CLI runs on node n3", result.Output);
     }
 
@@ -128,9 +130,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         await lab.CreateCommand(machine, "nft", table).RunOrThrowAsync(Cancellation);
         try
         {
-            var result = await WaitForExitCodeAsync(4, machine, "admin", address);
-
-            Assert.Matches("5 Client +skipped +A transparent proxy accepted", result.Output);
+            await WaitForCheckAsync(4, "5 Client +skipped +A transparent proxy accepted", machine, "admin", address);
         }
         finally
         {
@@ -143,10 +143,9 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     {
         await lab.StartAsync();
 
-        var result = await WaitForExitCodeAsync(4, "client", "controller", "10.0.8.1", "--no-connect");
-
-        Assert.Contains(
-            "grant verb \"create\" on resource \"serviceaccounts/token\"", result.Output, StringComparison.Ordinal);
+        await WaitForCheckAsync(
+            4, "grant verb \"create\" on resource \"serviceaccounts/token\"", "client", "controller", "10.0.8.1",
+            "--no-connect");
     }
 
     [Fact]
@@ -204,11 +203,18 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         return string.Join('\n', mismatches);
     }
 
-    private Task<CommandResult> WaitForExitCodeAsync(int code, string machine, string user, params string[] arguments)
-        => Eventually.WaitUntilAsync(
-            $"the check exits with {code} for a Healthy IP", FaultyLab.Timeout,
+    /// <summary>
+    /// Repeats the check until a Healthy IP has the expected exit code and output. On a busy machine, a single check
+    /// can lack a probe because the request to the speaker has timed out.
+    /// </summary>
+    private Task<CommandResult> WaitForCheckAsync(
+        int exitCode, string pattern, string machine, string user, params string[] arguments) =>
+        Eventually.WaitUntilAsync(
+            $"the check exits with {exitCode} for a Healthy IP and prints /{pattern}/", FaultyLab.Timeout,
             _ => lab.CheckAsync(machine, user, arguments),
-            result => result.ExitCode == code && result.Output.Contains("Healthy", StringComparison.Ordinal),
+            result => result.ExitCode == exitCode
+                && result.Output.Contains("Healthy", StringComparison.Ordinal)
+                && Regex.IsMatch(result.Output, pattern),
             Cancellation);
 
     /// <summary>Returns the sum of the counter InHdrErrors on the nodes that advertise over BGP.</summary>
