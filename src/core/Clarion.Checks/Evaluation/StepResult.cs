@@ -11,7 +11,7 @@ public sealed record StepResult(CheckStep Step, StepStatus Status, string Messag
     /// </summary>
     public bool MayAffectOnlyNodes { get; init; }
 
-    /// <summary>What the step could not test although it passed. Gaps do not change the outcome.</summary>
+    /// <summary>The aspects that the step could not test. Gaps do not change the outcome.</summary>
     public IReadOnlyList<CoverageGap> Gaps { get; init; } = [];
 }
 

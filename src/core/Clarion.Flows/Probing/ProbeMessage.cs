@@ -79,7 +79,9 @@ public readonly record struct ProbeMessage(ProbeKind Kind, long Nonce, IpAddress
         payload[..Length].Clear();
         BinaryPrimitives.WriteUInt64BigEndian(payload, Magic);
         payload[KindOffset] = (byte)Kind;
-        payload[FlagsOffset] = (byte)((IsAck ? AckFlag : 0) | (HasReply ? ReplyFlag : 0));
+        var ackFlag = IsAck ? AckFlag : 0;
+        var replyFlag = HasReply ? ReplyFlag : 0;
+        payload[FlagsOffset] = (byte)(ackFlag | replyFlag);
         BinaryPrimitives.WriteUInt16BigEndian(payload[PodMtuOffset..], PodMtu);
         BinaryPrimitives.WriteInt64BigEndian(payload[NonceOffset..], Nonce);
         Recipient.WriteBytes(payload[RecipientOffset..]);
