@@ -50,9 +50,10 @@ class WireGuardTests(FailoverTests, StableFlowsTests, ClusterTestCase):
         self.assert_served_by([owner], self.service)
 
     def test_tunnel_failure_is_reported(self):
-        owner = self.wait_for_owner(self.service)
+        self.wait_for_owner(self.service)
 
-        self.block_tunnel(owner)
+        # The tunnel fails in both directions. Otherwise, the peer would receive gossip and report only the lost pings.
+        self.block_tunnel(*self.cluster.nodes)
 
         for address in self.service.addresses:
             self.wait_for_health(address, "Degraded", "NodeNetworkUnreachable")
@@ -67,7 +68,10 @@ class WireGuardTests(FailoverTests, StableFlowsTests, ClusterTestCase):
         successor = self.wait_for_owner(self.service, other_than=owner)
         self.assert_served_by([successor], self.service)
 
-    def block_tunnel(self, node):
-        node.nft(f"table inet fault {{ chain input {{ type filter hook input priority 0; udp dport {PORT} drop; }}; }}")
+    def block_tunnel(self, *nodes):
+        """Drops the tunnel's packets that arrive at the given nodes."""
         self.addCleanup(self.wait_for_quiet_owner, self.service)
-        self.addCleanup(node.nft, "delete table inet fault")
+        for node in nodes:
+            node.nft("table inet fault { chain input { type filter hook input priority 0; "
+                     f"udp dport {PORT} drop; }}; }}")
+            self.addCleanup(node.nft, "delete table inet fault")
