@@ -201,7 +201,7 @@ public sealed class Allocator
     {
         clock.Now = now;
         publisher.Outbox = outbox;
-        reservations.ExpireHolds();
+        assignments.ExpireHolds();
     }
 
     /// <summary>

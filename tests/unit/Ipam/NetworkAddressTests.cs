@@ -124,6 +124,39 @@ public sealed class NetworkAddressTests
         cluster.Put("a", request => request with { ExternalAddresses = [First], RequestedAddresses = [First] }));
 
     [Fact]
+    public void Service_regains_its_recorded_external_IP_when_the_hold_for_another_Service_expires()
+    {
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"));
+        cluster.Put("holder");
+        cluster.Put("waiting", request => request with
+        {
+            ExternalAddresses = [First],
+            Record = cluster.Requests["holder"].Record,
+        });
+        cluster.Delete("holder");
+        Assert.Empty(cluster.GetAddresses("waiting"));
+
+        cluster.Advance(Allocator.HoldTime);
+        Assert.Equal("10.0.0.0", cluster["waiting"]);
+    }
+
+    [Fact]
+    public void Service_that_keeps_a_subnet_address_can_request_a_second_IP_family()
+    {
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/30", "fd00::/126"));
+        cluster.Put("a", request => request with { RequestedAddresses = [First] });
+        cluster.Restart(new Random(1));
+        cluster.Report("n1", new NodeNetwork { SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0") });
+
+        cluster.Put("a", request => request with
+        {
+            Families = [IpFamily.IPv4, IpFamily.IPv6],
+            RequestedAddresses = [First, IpAddress.ParseOrThrow("fd00::1")],
+        });
+        Assert.Equal("10.0.0.0, fd00::1", cluster["a"]);
+    }
+
+    [Fact]
     public void Chosen_address_of_a_foreign_host_is_replaced_and_avoided_for_other_Services()
     {
         cluster.Put("a");

@@ -31,8 +31,17 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
     /// </summary>
     public HashSet<IpAddress> UnannouncedAddresses { get; } = [];
 
+    /// <summary>Gets a cached delegate, to avoid allocating one for each event.</summary>
+    private Action<IpAddress> EnqueueCallback => field ??= changedAddresses.Enqueue;
+
     /// <summary>Dequeues the next address to offer to waiting Services.</summary>
     public bool TryDequeueChangedAddress(out IpAddress address) => changedAddresses.TryDequeue(out address);
+
+    /// <summary>
+    /// Ends the holds that have expired, and queues their addresses for an offer. A hold may have kept another Service
+    /// from regaining its recorded address.
+    /// </summary>
+    public void ExpireHolds() => reservations.ExpireHolds(EnqueueCallback);
 
     /// <summary>
     /// Replaces a Service's request. If the sharing key, backend key or ports changed, the Service's addresses are

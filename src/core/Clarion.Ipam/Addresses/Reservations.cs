@@ -63,17 +63,23 @@ internal sealed class Reservations(PoolTable pools, EventClock clock)
         Unreserve(address);
     }
 
-    public void ExpireHolds()
+    /// <summary>Ends the holds that have expired.</summary>
+    /// <param name="onExpired">Receives each address for which a hold has ended.</param>
+    public void ExpireHolds(Action<IpAddress> onExpired)
     {
         if (!(NextDeadline <= clock.Now))
             return;
         Instant? earliestExpiry = null;
         foreach (var (hold, expiry) in holdExpiries)
         {
-            if (expiry <= clock.Now)
-                RemoveHold(hold.Address, hold.Service);
-            else
+            if (expiry > clock.Now)
+            {
                 earliestExpiry = Instant.Earliest(earliestExpiry, expiry);
+                continue;
+            }
+
+            RemoveHold(hold.Address, hold.Service);
+            onExpired(hold.Address);
         }
 
         var nextScan = clock.Now + ExpiryInterval;

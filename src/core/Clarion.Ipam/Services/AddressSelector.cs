@@ -117,8 +117,10 @@ internal sealed class AddressSelector(
         var pair = AddressPair.None;
         foreach (var address in request.RequestedAddresses)
         {
-            if (!ReferenceEquals(pools.Find(address), pool) || !pool.IsAssignable(address)
-                || !addresses.IsAvailableTo(address, service))
+            if (!ReferenceEquals(pools.Find(address), pool))
+                return false;
+            var isAssignable = pool.IsAssignable(address) || service.Addresses.Contains(address);
+            if (!isAssignable || !addresses.IsAvailableTo(address, service))
                 return false;
             pair = pair.With(address);
         }
