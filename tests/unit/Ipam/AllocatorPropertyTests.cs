@@ -4,7 +4,6 @@ using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Clarion.Tests.Unit.Ipam;
@@ -13,7 +12,7 @@ public sealed class AllocatorPropertyTests
 {
     [Fact]
     public void Allocator_invariants_hold_after_every_random_event() =>
-        ForAll((cluster, oracle) => oracle.Check());
+        ForAll((_, oracle, _) => oracle.Check());
 
     /// <summary>
     /// Regression test: a Service held 10.0.0.0 when its pool enabled avoidBuggyIPs, and the count of free addresses
@@ -30,7 +29,7 @@ public sealed class AllocatorPropertyTests
     }
 
     [Fact]
-    public void Replaying_the_current_state_changes_no_outcome() => ForAll((cluster, _) =>
+    public void Replaying_the_current_state_changes_no_outcome() => ForAll((cluster, _, _) =>
     {
         var outcomesBefore = cluster.Outcomes.ToDictionary();
         AllocatorEvent[] replayedEvents =
@@ -48,24 +47,22 @@ public sealed class AllocatorPropertyTests
     });
 
     [Fact]
-    public void Restart_gives_the_same_outcomes_for_any_event_order()
+    public void Restart_gives_the_same_outcomes_for_any_event_order() => ForAll((cluster, oracle, step) =>
     {
-        var random = new Random(1);
-        ForAll((cluster, oracle) =>
-        {
-            var outcomesBefore = cluster.Outcomes.Values.OrderBy(outcome => outcome.Service)
-                .ToList<AllocationOutcome>();
-            cluster.Restart(random);
-            oracle.ResetGracePeriods();
+        // A restart forgets the holds, and a hold can keep a Service from regaining its recorded address.
+        if (cluster.Requests.Values.Any(request => IsWaitingForRecordedAddress(cluster, request)))
+            cluster.Advance(Allocator.HoldTime);
+        var outcomesBefore = cluster.Outcomes.Values.OrderBy(outcome => outcome.Service).ToList<AllocationOutcome>();
+        cluster.Restart(new Random(step));
+        oracle.ResetGracePeriods();
 
-            Assert.Equal(
-                outcomesBefore.Select(outcome => (outcome.Service, outcome.Addresses, outcome.Pool)),
-                cluster.Outcomes.Values.OrderBy(outcome => outcome.Service)
-                    .Select(outcome => (outcome.Service, outcome.Addresses, outcome.Pool)));
-            Assert.Equal(0, cluster.Allocator.DuplicateCount);
-            oracle.Check();
-        });
-    }
+        Assert.Equal(
+            outcomesBefore.Select(outcome => (outcome.Service, outcome.Addresses, outcome.Pool)),
+            cluster.Outcomes.Values.OrderBy(outcome => outcome.Service)
+                .Select(outcome => (outcome.Service, outcome.Addresses, outcome.Pool)));
+        Assert.Equal(0, cluster.Allocator.DuplicateCount);
+        oracle.Check();
+    });
 
     [Fact]
     public void Reinstallation_changes_no_address_when_the_pools_return_late_and_one_at_a_time() =>
@@ -162,6 +159,11 @@ public sealed class AllocatorPropertyTests
             AssertAddressesKept(cluster, expected);
         });
 
+    private static bool IsWaitingForRecordedAddress(Cluster cluster, ServiceRequest request) =>
+        request.IsLoadBalancer && request.Families.Any(family =>
+            request.Record.Find(family) is { } address && !request.AssignedAddresses.Contains(address)
+            && cluster.Configuration.FindPool(address, request.Record.Pool) is { IsFrozen: false });
+
     private static Cluster CreateWithNamespaces(Cluster original)
     {
         var cluster = Cluster.Create();
@@ -218,28 +220,28 @@ public sealed class AllocatorPropertyTests
     }
 
     /// <summary>Runs a scenario on the state that results from random events.</summary>
-    private static void ForAllFinalStates(Action<Cluster, Random> scenario) => Check.One(
-        Config.QuickThrowOnFailure.WithMaxTest(300),
+    private static void ForAllFinalStates(Action<Cluster, Random> scenario) =>
         Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue).ArrayOf(40), Shrink), steps =>
         {
             var cluster = Cluster.Create();
             foreach (var step in steps)
                 RandomSteps.Apply(cluster, step);
             scenario(cluster, new Random(steps.FirstOrDefault()));
-        }));
+        }).Verify(cases: 300);
 
-    private static void ForAll(Action<Cluster, AllocationOracle> check) => Check.One(
-        Config.QuickThrowOnFailure.WithMaxTest(150),
-        Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue).ArrayOf(60), Shrink), steps => Run(steps, check)));
+    /// <summary>Runs a check after each random event. The check also receives the number of that event.</summary>
+    private static void ForAll(Action<Cluster, AllocationOracle, int> check) =>
+        Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue).ArrayOf(60), Shrink), steps => Run(steps, check))
+            .Verify(cases: 150);
 
-    private static void Run(int[] steps, Action<Cluster, AllocationOracle> check)
+    private static void Run(int[] steps, Action<Cluster, AllocationOracle, int> check)
     {
         var cluster = Cluster.Create();
         var oracle = new AllocationOracle(cluster);
         foreach (var step in steps)
         {
             RandomSteps.Apply(cluster, step);
-            check(cluster, oracle);
+            check(cluster, oracle, step);
         }
     }
 

@@ -1,5 +1,4 @@
 using Clarion.Ipam.Pools;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Clarion.Tests.Unit.Ipam;
@@ -8,8 +7,7 @@ public sealed class IntervalSetTests
 {
     [Fact]
     public void IntervalSet_behaves_like_a_sorted_set() =>
-        Check.One(Config.QuickThrowOnFailure.WithMaxTest(200), Prop.ForAll(
-            Arb.From(Gen.Choose(-300, 299).ArrayOf(2_000)), BehavesAsSortedSet));
+        Prop.ForAll(Arb.From(Gen.Choose(-300, 299).ArrayOf(2_000)), BehavesAsSortedSet).Verify(cases: 200);
 
     [Fact]
     public void IntervalSet_handles_both_ends_of_the_full_IPv6_range()

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Clarion.Membership.Claims;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Clarion.Tests.Unit.Membership;
@@ -64,7 +63,7 @@ public sealed class GossipCodecTests
             }
 
             Assert.Equal(list.OrderBy(GetSortKey), decoded.OrderBy(GetSortKey));
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
         static (string, long, UInt128, IpFamily) GetSortKey(Claim claim) =>
             (claim.Owner.Value, claim.Epoch, claim.Address.Value, claim.Address.Family);

@@ -6,7 +6,6 @@ using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
-using FsCheck;
 using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
@@ -66,7 +65,7 @@ public sealed class IncrementalPlanTests
             Assert.All(planner.Placements, entry => Assert.Equal(entry.Value, reportedPlacements[entry.Key]));
             Assert.All(reportedPlacements.Where(entry => !planner.Placements.ContainsKey(entry.Key)),
                 entry => Assert.Null(entry.Value.Owner));
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(300).WithEndSize(120));
+        }).Verify(cases: 300, maxSize: 120);
 
     /// <summary>
     /// Creates a cluster in which all Services are announced. The node "anchor" ensures that one node is always Ready.

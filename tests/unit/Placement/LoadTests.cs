@@ -7,7 +7,6 @@ using Clarion.Placement.Layer2;
 using Clarion.Placement.Ownership;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
-using FsCheck;
 using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
@@ -35,7 +34,7 @@ public sealed class LoadTests
                 Assert.True(counts.Max() - counts.Min() <= 1, string.Join(' ', counts));
                 Assert.Equal(counts, Nodes.Select(node => planner.GetLoad(new NodeName(node))));
             }
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     [Fact]
     public void Placement_is_independent_of_the_order_within_a_batch()
@@ -205,7 +204,7 @@ public sealed class LoadTests
             Assert.DoesNotContain(new NodeName("b"), speakers.Owners.Values);
             Assert.All(Nodes, node => Assert.Equal(
                 speakers.Owners.Values.Count(owner => owner == new NodeName(node)), CountOwned(speakers, node)));
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     [Fact]
     public void Drained_node_stops_announcing_after_2_seconds_without_a_handover()
@@ -261,7 +260,7 @@ public sealed class LoadTests
                 Assert.All(speakers[node].Placements.Values,
                     placement => Assert.Equal(speakers.Owners[placement.Addresses[0]], placement.Owner));
             }
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     [Fact]
     public void Node_that_does_not_claim_its_addresses_is_skipped()

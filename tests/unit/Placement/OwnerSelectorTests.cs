@@ -20,7 +20,7 @@ public sealed class OwnerSelectorTests
 
         Assert.Equal(
             OwnerSelector.SelectOwner(group, readyNodes, null), OwnerSelector.SelectOwner(reversed, readyNodes, null));
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Failure_of_another_node_does_not_change_the_owner() => Prop.ForAll(Bytes, bytes =>
@@ -29,7 +29,7 @@ public sealed class OwnerSelectorTests
         var before = OwnerSelector.SelectOwner(group, readyNodes, null);
         foreach (var failedNode in readyNodes.Where(member => member != before.Owner))
             Assert.Equal(before, OwnerSelector.SelectOwner(group, readyNodes.Remove(failedNode), null));
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void New_node_either_becomes_the_owner_or_changes_nothing() => Prop.ForAll(Bytes, bytes =>
@@ -41,7 +41,7 @@ public sealed class OwnerSelectorTests
             var after = OwnerSelector.SelectOwner(group, readyNodes.Add(node), null);
             Assert.True(after.Owner == node || after == before);
         }
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Owner_is_a_ready_eligible_node_with_the_highest_weight() => Prop.ForAll(Bytes, bytes =>
@@ -54,7 +54,7 @@ public sealed class OwnerSelectorTests
         if (readyCandidates.Count > 0)
             Assert.Equal(readyCandidates.Max(node => node.Weight),
                 readyCandidates.Single(node => node.Node == decision.Owner).Weight);
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Current_owner_keeps_a_group_while_it_is_eligible() => Prop.ForAll(Bytes, bytes =>
@@ -65,7 +65,7 @@ public sealed class OwnerSelectorTests
                 OwnerSelector.SelectOwner(group, readyNodes, owner));
         Assert.Equal(OwnerSelector.SelectOwner(group, readyNodes, null),
             OwnerSelector.SelectOwner(group, readyNodes, new NodeName("unknown-node")));
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Reason_is_NoSpeaker_when_no_eligible_node_is_ready()

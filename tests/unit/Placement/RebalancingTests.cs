@@ -3,7 +3,6 @@ using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
-using FsCheck;
 using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
@@ -30,7 +29,7 @@ public sealed class RebalancingTests
             var surplus = before.Sum(count => Math.Max(0, count - maxBalancedCount));
             var deficit = before.Sum(count => Math.Max(0, minBalancedCount - count));
             Assert.Equal(Math.Max(surplus, deficit), moves.Count);
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     [Fact]
     public void Every_move_targets_an_eligible_node_and_reduces_the_imbalance() =>
@@ -53,7 +52,7 @@ public sealed class RebalancingTests
                 Assert.True(Math.Abs(loads[move.From] - loads[move.To]) < imbalance);
                 Assert.True(++moveCount <= 10 * groups.Count, "Rebalancing does not terminate.");
             }
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     [Fact]
     public void Group_does_not_move_to_a_less_preferred_node()

@@ -1,6 +1,5 @@
 using Clarion.Neighbors.Announcing;
 using Clarion.Primitives;
-using FsCheck;
 using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Neighbors.TestHosts;
 
@@ -53,7 +52,7 @@ public sealed class AnnouncementPaceTests
                     windowStart++;
                 Assert.InRange(windowEnd - windowStart + 1, 1, rate + burst + 1);
             }
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     [Fact]
     public void Every_address_gets_all_of_its_frames_in_order() => Prop.ForAll(
@@ -69,7 +68,7 @@ public sealed class AnnouncementPaceTests
                     .Select(i => i % 2 == 0 ? AnnouncementKind.ArpRequest : AnnouncementKind.ArpReply),
                 frames.Select(sent => sent.Frame.Kind)));
             Assert.Equal(count * 12, harness.Sent.Count);
-        }).QuickCheckThrowOnFailure();
+        }).Verify();
 
     private static IpAddress[] CreateAddresses(int count) =>
         [.. Enumerable.Range(0, count).Select(i => OwnedIPv4 with { Value = OwnedIPv4.Value + (uint)i })];

@@ -54,7 +54,7 @@ public sealed class ArpFrameTests
         frame.Write(bytes);
         Assert.True(ArpFrame.TryRead(bytes, out var parsed, out _));
         Assert.Equal(frame, parsed);
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Parsed_frames_serialize_to_the_original_bytes()

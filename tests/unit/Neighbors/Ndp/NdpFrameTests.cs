@@ -72,7 +72,7 @@ public sealed class NdpFrameTests
         Assert.True(
             NdpFrame.TryRead(bytes.AsSpan(0, message.Write(bytes)), NdpType.Solicitation, out var parsed, out _));
         Assert.Equal(message, parsed);
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Random_advertisements_round_trip() => Prop.ForAll(Advertisements.ToArbitrary(), message =>
@@ -81,7 +81,7 @@ public sealed class NdpFrameTests
         var length = message.Write(bytes);
         Assert.True(NdpFrame.TryRead(bytes.AsSpan(0, length), NdpType.Advertisement, out var parsed, out _));
         Assert.Equal(message, parsed);
-    }).QuickCheckThrowOnFailure();
+    }).Verify();
 
     [Fact]
     public void Kernel_messages_serialize_to_the_original_bytes()
