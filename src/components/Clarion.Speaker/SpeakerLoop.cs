@@ -190,7 +190,7 @@ internal sealed class SpeakerLoop : IDisposable
         }
         var ownershipChanges = ownership.Update(inputs, now, changes);
         inputs.Clear();
-        claimPublisher.Publish(ownershipChanges, ownership.Membership);
+        claimPublisher.Publish(ownershipChanges, ownership.Membership, ownership.ClusterState.Owners);
         LogNewValidationErrors();
         ApplyPlacementChanges();
         changes.Clear();

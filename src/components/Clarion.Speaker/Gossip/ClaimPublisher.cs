@@ -10,6 +10,11 @@ namespace Clarion.Speaker.Gossip;
 /// </summary>
 internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
 {
+    /// <summary>
+    /// The claims that the gossip thread has not applied yet. Each update repeats them until then, but they count once.
+    /// </summary>
+    private readonly HashSet<ClaimedAddress> pendingClaims = [];
+
     /// <summary>When the dead owner last replied, or null if no failover is in progress.</summary>
     private Instant? failoverStartedAt;
 
@@ -22,12 +27,19 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
     /// <summary>Publishes the changes without waiting for the gossip thread.</summary>
     /// <param name="changes">The result of an update.</param>
     /// <param name="membership">The state that the update was based on.</param>
-    public void Publish(OwnershipChanges changes, MembershipState membership)
+    /// <param name="owners">The claims that the update was based on.</param>
+    public void Publish(
+        OwnershipChanges changes, MembershipState membership, ImmutableDictionary<IpAddress, NodeName> owners)
     {
         foreach (var request in changes.GetRequests())
             gossip.Post(request);
         foreach (var claim in changes.Claimed)
-            RecordClaim(claim, membership);
+        {
+            if (pendingClaims.Add(claim))
+                RecordClaim(claim, membership);
+        }
+
+        pendingClaims.RemoveWhere(claim => GetOwner(owners, claim.Address) != claim.PreviousOwner);
         foreach (var (addresses, destination, cause) in changes.Transferred)
         {
             if (cause == TransferCause.HandoverTimeout)
@@ -44,6 +56,9 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
             gossip.Statistics.Takeovers.RecordFailover(now - startedAt);
         failoverStartedAt = null;
     }
+
+    private static NodeName? GetOwner(ImmutableDictionary<IpAddress, NodeName> owners, IpAddress address) =>
+        owners.TryGetValue(address, out var owner) ? owner : null;
 
     private void RecordClaim(ClaimedAddress claim, MembershipState membership)
     {
