@@ -2437,6 +2437,9 @@ spec:
             # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
             - name: DOTNET_GCgen0size
               value: "1000000"
+            # Without a limit, each thread's malloc arena retains the TLS buffers of its busiest moment.
+            - name: MALLOC_ARENA_MAX
+              value: "2"
             - name: METALLB_NAMESPACE
               valueFrom:
                 fieldRef:
@@ -2580,6 +2583,9 @@ spec:
             - --port=9120
             - --log-level=info
           env:
+            # Without a limit, each thread's malloc arena retains the TLS buffers of its busiest moment.
+            - name: MALLOC_ARENA_MAX
+              value: "2"
             - name: METALLB_NAMESPACE
               valueFrom:
                 fieldRef:
