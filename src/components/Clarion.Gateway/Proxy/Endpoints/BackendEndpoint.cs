@@ -22,8 +22,8 @@ internal sealed class BackendEndpoint(string address)
 
     public string Address => address;
 
-    /// <summary>The idle connections for cleartext HTTP/1.1 requests.</summary>
-    public Http1Pool ConnectionPool { get; } = new(address);
+    /// <summary>The idle connections for HTTP/1.1 requests.</summary>
+    public Http1Pool ConnectionPool { get; } = new();
 
     /// <summary>The number of requests and connections in progress.</summary>
     public int ActiveCount => Volatile.Read(ref activeCount);

@@ -13,7 +13,7 @@ namespace Clarion.Gateway.Proxy.Endpoints;
 internal sealed class Upstream
 {
     /// <summary>The combined timeout for the TCP and TLS handshakes.</summary>
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
 
     private readonly BackendTlsSettings? tls;
     private readonly SslStreamCertificateContext? clientCertificate;
@@ -41,8 +41,6 @@ internal sealed class Upstream
 
     /// <summary>The client. It accepts only <see cref="EndpointRequest"/> messages.</summary>
     public HttpMessageInvoker Http { get; }
-
-    public bool HasTls => tls is not null;
 
     /// <summary>The URI scheme for requests to the endpoints.</summary>
     public string Scheme => tls is null ? "http" : "https";

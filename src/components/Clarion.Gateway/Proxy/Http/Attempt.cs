@@ -10,6 +10,12 @@ internal sealed class Attempt(Exchange exchange)
 
     public BackendEndpoint Endpoint { get; set; } = null!;
 
+    /// <summary>The TLS settings and the HTTP/2 client for the endpoint.</summary>
+    public Upstream Upstream { get; set; } = null!;
+
+    /// <summary>Whether the request asks the endpoint to switch protocols.</summary>
+    public bool IsUpgrade => exchange.IsWebSocket;
+
     /// <summary>The path and query to send to the endpoint.</summary>
     public string Target { get; set; } = "";
 

@@ -93,6 +93,7 @@ internal sealed class Exchange
         Span = null;
         TrustedHeaders = null;
         Attempt.Replay = null;
+        Attempt.Upstream = null!;
         Rule = null;
         Backend = null;
         SessionEndpoint = null;

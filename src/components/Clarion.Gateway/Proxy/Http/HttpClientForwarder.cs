@@ -8,16 +8,15 @@ namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>
 /// Forwards a request with <see cref="HttpMessageInvoker"/> and streams the response back to the client. This path
-/// serves HTTP/2 endpoints, TLS endpoints and WebSockets. Cleartext HTTP/1.1 uses <c>Http1Forwarder</c>.
+/// serves HTTP/2 endpoints. HTTP/1.1 uses <c>Http1Forwarder</c>.
 /// </summary>
 internal static class HttpClientForwarder
 {
     private const int BufferLength = 16 * 1024;
 
     /// <summary>Makes one attempt to forward the request.</summary>
-    /// <param name="version">The HTTP version to use with the endpoint.</param>
     [SuppressMessage("Reliability", "CA2000", Justification = "The message owns its content.")]
-    public static async ValueTask<AttemptResult> ForwardAsync(Attempt attempt, Upstream upstream, Version version)
+    public static async ValueTask<AttemptResult> ForwardAsync(Attempt attempt)
     {
         var context = attempt.Context;
         var body = attempt.OpenBody();
@@ -29,11 +28,11 @@ internal static class HttpClientForwarder
         // SocketsHttpHandler may resend any request that has no content. Empty content prevents that for non-idempotent
         // methods.
         using var message = CreateRequest(
-            context, upstream, attempt.Endpoint, version, attempt.Target,
+            context, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target,
             body is not null || IsIdempotent(context.Request.Method) ? body : new ByteArrayContent([]));
         try
         {
-            using var response = await upstream.Http.SendAsync(message, deadlineToken);
+            using var response = await attempt.Upstream.Http.SendAsync(message, deadlineToken);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && body is not { IsReplayable: false })
                 return AttemptResult.RetriableStatus;
@@ -139,12 +138,6 @@ internal static class HttpClientForwarder
         }
 
         await using var body = await response.Content.ReadAsStreamAsync(deadlineToken);
-        if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
-        {
-            await WebSocketRelay.RunAsync(context, body);
-            return;
-        }
-
         // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
         if (response.IsSuccessStatusCode && WebSocketRelay.IsExtendedConnect(context))
         {

@@ -10,8 +10,8 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <list type="number">
 /// <item>Select an endpoint: the session's endpoint on the first attempt, and otherwise by load.</item>
 /// <item>
-/// Send the request and stream the response, with <see cref="Http1Forwarder"/> for cleartext HTTP/1.1 and
-/// <see cref="HttpClientForwarder"/> for everything else.
+/// Send the request and stream the response, with <see cref="Http1Forwarder"/> for HTTP/1.1 and
+/// <see cref="HttpClientForwarder"/> for HTTP/2.
 /// </item>
 /// <item>If the pooled connection was stale, resend on a new one where that is safe (idempotent retries).</item>
 /// <item>Record the result for outlier ejection (<see cref="BackendEndpoint"/>).</item>
@@ -42,6 +42,7 @@ internal sealed class RetryingForwarder : IDisposable
         var attempt = exchange.Attempt;
         var selectedMirrors = RequestMirrors.Choose(rule, backend);
         attempt.Target = target;
+        attempt.Upstream = exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
         if ((rule.Retry is not null || selectedMirrors is not null) && HttpClientForwarder.HasBody(exchange.Context))
             attempt.Replay = new ReplayBuffer();
         var retriesLeft = rule.Retry?.Attempts ?? 0;
@@ -53,7 +54,7 @@ internal sealed class RetryingForwarder : IDisposable
             attempt.Endpoint.BeginRequest();
             try
             {
-                result = await RunAttemptAsync(exchange, backend);
+                result = await RunAttemptAsync(attempt, backend);
                 if (result == AttemptResult.StaleConnection && attempt.Replay is not { IsDiscarded: true })
                     result = await http1.ForwardOnNewConnectionAsync(attempt);
             }
@@ -117,14 +118,8 @@ internal sealed class RetryingForwarder : IDisposable
         return true;
     }
 
-    private ValueTask<AttemptResult> RunAttemptAsync(Exchange exchange, WeightedBackend backend)
-    {
-        var upstream = exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
-        return backend.UsesHttp2 || upstream.HasTls || exchange.IsWebSocket
-            ? HttpClientForwarder.ForwardAsync(
-                exchange.Attempt, upstream, HttpClientForwarder.GetHttpVersion(backend.UsesHttp2))
-            : http1.ForwardAsync(exchange.Attempt);
-    }
+    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend) =>
+        backend.UsesHttp2 ? HttpClientForwarder.ForwardAsync(attempt) : http1.ForwardAsync(attempt);
 
     private static void SetFailureReply(Exchange exchange, AttemptResult result)
     {

@@ -1,5 +1,8 @@
 using System.Buffers;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Clarion.Gateway.Proxy.Endpoints;
 
 namespace Clarion.Gateway.Proxy.Http1;
 
@@ -7,7 +10,9 @@ namespace Clarion.Gateway.Proxy.Http1;
 /// An HTTP/1.1 connection to an endpoint, used by one request at a time. <see cref="ConnectionReaper"/> closes it when
 /// the deadline passes or the client disconnects, which fails any pending operation.
 /// </summary>
-internal sealed class Http1Connection(Socket socket) : IDisposable
+/// <param name="tls">The TLS stream on top of the socket, or null for cleartext.</param>
+/// <param name="upstream">The TLS settings that the connection was opened with.</param>
+internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream upstream) : IDisposable
 {
     /// <summary>
     /// The size of the connection's dedicated buffer, in bytes. It is not rented, because the shared pool holds too few
@@ -27,6 +32,11 @@ internal sealed class Http1Connection(Socket socket) : IDisposable
     private int unreadEnd;
     private long deadline = long.MaxValue;
     private CancellationToken clientDisconnected;
+
+    /// <summary>The zero-byte TLS read that <see cref="TryResume"/> started, or null if none is pending.</summary>
+    private Task<int>? readAhead;
+
+    public Upstream Upstream => upstream;
 
     /// <summary>
     /// The headers of the last response. Most headers repeat in the next response, so the parser reuses these strings.
@@ -51,19 +61,27 @@ internal sealed class Http1Connection(Socket socket) : IDisposable
     /// </summary>
     public byte[] Buffer => buffer;
 
-    /// <summary>Whether the endpoint has neither closed the connection nor sent unsolicited data.</summary>
-    public bool IsUsable
+    /// <summary>Checks an idle connection before it is reused.</summary>
+    /// <returns>
+    /// True if the idle timeout has not passed, and the endpoint has neither closed the connection nor sent unsolicited
+    /// data.
+    /// </returns>
+    public bool TryResume()
     {
-        get
+        if (IdleUntil <= TimeProvider.System.GetTimestamp())
+            return false;
+        try
         {
-            try
-            {
+            if (tls is null)
                 return !socket.Poll(0, SelectMode.SelectRead);
-            }
-            catch (ObjectDisposedException)
-            {
-                return false;
-            }
+            // Polling the socket would miss data in the buffer of the TLS stream, and would mistake a session ticket
+            // for data.
+            readAhead = tls.ReadAsync(Memory<byte>.Empty).AsTask();
+            return !readAhead.IsCompleted;
+        }
+        catch (ObjectDisposedException)
+        {
+            return false;
         }
     }
 
@@ -82,6 +100,13 @@ internal sealed class Http1Connection(Socket socket) : IDisposable
             clientDisconnected = disconnectToken;
             HasExpired = false;
         }
+    }
+
+    /// <summary>Removes the deadline. The timeouts of a rule do not apply to an upgraded connection.</summary>
+    public void ClearDeadline()
+    {
+        lock (gate)
+            deadline = long.MaxValue;
     }
 
     /// <summary>Ends the request, starts the idle timeout and returns any rented buffer.</summary>
@@ -107,20 +132,34 @@ internal sealed class Http1Connection(Socket socket) : IDisposable
             if (now < deadline && !clientDisconnected.IsCancellationRequested)
                 return false;
             HasExpired = now >= deadline;
-            socket.Dispose();
+            Dispose();
             return true;
         }
     }
 
-    /// <exception cref="SocketException">The connection has failed.</exception>
-    public async ValueTask SendAsync(ReadOnlyMemory<byte> bytes)
+    /// <exception cref="SocketException">The cleartext connection has failed.</exception>
+    /// <exception cref="IOException">The TLS connection has failed.</exception>
+    public async ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default)
     {
+        if (tls is not null)
+        {
+            await tls.WriteAsync(bytes, cancellationToken);
+            return;
+        }
+
         while (bytes.Length > 0)
-            bytes = bytes[await socket.SendAsync(bytes, SocketFlags.None)..];
+            bytes = bytes[await socket.SendAsync(bytes, SocketFlags.None, cancellationToken)..];
     }
 
     /// <summary>Receives directly into the caller's memory.</summary>
-    public ValueTask<int> ReceiveAsync(Memory<byte> memory) => socket.ReceiveAsync(memory, SocketFlags.None);
+    public ValueTask<int> ReceiveAsync(Memory<byte> memory, CancellationToken cancellationToken = default)
+    {
+        if (tls is null)
+            return socket.ReceiveAsync(memory, SocketFlags.None, cancellationToken);
+        return readAhead is null
+            ? tls.ReadAsync(memory, cancellationToken)
+            : ReceiveAfterReadAheadAsync(memory, cancellationToken);
+    }
 
     /// <summary>
     /// Appends received data to <see cref="Unread"/>. The caller must pass the result to <see cref="CommitReceived"/>.
@@ -162,7 +201,19 @@ internal sealed class Http1Connection(Socket socket) : IDisposable
         ReplaceBuffer(larger);
     }
 
-    public void Dispose() => socket.Dispose();
+    public void Dispose()
+    {
+        socket.Dispose();
+        tls?.Dispose();
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<int> ReceiveAfterReadAheadAsync(Memory<byte> memory, CancellationToken cancellationToken)
+    {
+        await readAhead!;
+        readAhead = null;
+        return await tls!.ReadAsync(memory, cancellationToken);
+    }
 
     private void ReplaceBuffer(byte[] next)
     {

@@ -1,19 +1,22 @@
+using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Http;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Gateway.Proxy.Http1;
 
 /// <summary>
-/// Forwards one request to an endpoint over cleartext HTTP/1.1. It sends the request body while it receives the
-/// response, because an endpoint can reject an upload before it has received all of it.
+/// Forwards one request to an endpoint over HTTP/1.1, with or without TLS. It sends the request body while it receives
+/// the response, because an endpoint can reject an upload before it has received all of it.
 /// </summary>
 internal sealed class Http1Forwarder(ConnectionReaper reaper)
 {
     /// <summary>Makes one attempt, on a pooled connection if one is available.</summary>
     public ValueTask<AttemptResult> ForwardAsync(Attempt attempt) =>
-        attempt.Endpoint.ConnectionPool.TryRent(reaper) is { } idleConnection
+        attempt.Endpoint.ConnectionPool.TryRent(attempt.Upstream, reaper) is { } idleConnection
             ? ForwardAsync(attempt, idleConnection)
             : ForwardOnNewConnectionAsync(attempt);
 
@@ -23,15 +26,27 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         Http1Connection connection;
         try
         {
-            connection = await attempt.Endpoint.ConnectionPool.ConnectAsync(reaper, attempt.Endpoint.ConnectTimeout);
+            connection = await ConnectAsync(attempt);
         }
-        catch (SocketException)
+        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
         {
             return AttemptResult.ConnectFailed;
         }
 
         var result = await ForwardAsync(attempt, connection);
         return result == AttemptResult.StaleConnection ? AttemptResult.Failed : result;
+    }
+
+    private async Task<Http1Connection> ConnectAsync(Attempt attempt)
+    {
+        using var timeoutSource = new CancellationTokenSource(Upstream.HandshakeTimeout, TimeProvider.System);
+        var socket = await EndpointConnector.ConnectAsync(
+            IPEndPoint.Parse(attempt.Endpoint.Address), attempt.Endpoint.ConnectTimeout, timeoutSource.Token);
+        var stream = await attempt.Upstream.SecureAsync(
+            new NetworkStream(socket, ownsSocket: true), SslApplicationProtocol.Http11, timeoutSource.Token);
+        var connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
+        reaper.Add(connection);
+        return connection;
     }
 
     /// <summary>
@@ -57,12 +72,17 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             if (body is not null)
                 bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, isChunked));
             ResponseStatusLine statusLine;
-            while (!TryReadFinalHeaders(connection, out statusLine))
+            while (!TryReadFinalHeaders(connection, attempt.IsUpgrade, out statusLine))
                 connection.CommitReceived(await connection.ReceiveAsync());
             if (attempt.RetriableStatusCodes?.Contains(statusLine.Status) == true
                 && body is not { IsReplayable: false })
                 return AttemptResult.RetriableStatus;
+            // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
+            if (attempt.IsUpgrade && statusLine.Status is >= 200 and < 300 && WebSocketRelay.IsExtendedConnect(context))
+                throw new IOException($"The endpoint responded to an upgrade request with status {statusLine.Status}.");
             var framing = ResponseFraming.CopyHeaders(context, connection, statusLine);
+            if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
+                return await RelayUpgradeAsync(context, connection);
             hasResponseBody = framing.Length != 0;
             await ResponseBody.CopyAsync(context, connection, framing);
             isReusable = framing.IsReusable && bodyUpload.IsCompletedSuccessfully && connection.Unread.Length == 0;
@@ -103,6 +123,14 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         }
     }
 
+    private static async Task<AttemptResult> RelayUpgradeAsync(HttpContext context, Http1Connection connection)
+    {
+        connection.ClearDeadline();
+        await using var endpoint = new UpgradedStream(connection);
+        await WebSocketRelay.RunAsync(context, endpoint);
+        return AttemptResult.Completed;
+    }
+
     private static async Task StopUploadAsync(RequestBody body, Task bodyUpload)
     {
         await body.StopAsync();
@@ -127,14 +155,19 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     /// <summary>
     /// Reads the final status line and headers if they have arrived, and skips informational (1xx) responses.
     /// </summary>
-    private static bool TryReadFinalHeaders(Http1Connection connection, out ResponseStatusLine statusLine)
+    /// <param name="isUpgrade">Whether the request asked for an upgrade, which makes a 101 response final.</param>
+    private static bool TryReadFinalHeaders(
+        Http1Connection connection, bool isUpgrade, out ResponseStatusLine statusLine)
     {
         while (ResponseStatusLine.TryRead(connection, out statusLine))
         {
             if (statusLine.Status >= 200)
                 return true;
-            if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
+            if (statusLine.Status != StatusCodes.Status101SwitchingProtocols)
+                continue;
+            if (!isUpgrade)
                 throw new IOException("The endpoint switched protocols although no upgrade was requested.");
+            return true;
         }
 
         return false;

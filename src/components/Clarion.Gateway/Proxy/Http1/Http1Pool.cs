@@ -1,55 +1,61 @@
-using System.Net;
 using Clarion.Gateway.Proxy.Endpoints;
 
 namespace Clarion.Gateway.Proxy.Http1;
 
-/// <summary>A pool of idle HTTP/1.1 connections to one endpoint.</summary>
-internal sealed class Http1Pool(string address)
+/// <summary>
+/// A pool of idle HTTP/1.1 connections to one endpoint. A connection is reused only with the TLS settings and the
+/// client certificate that it was opened with.
+/// </summary>
+internal sealed class Http1Pool
 {
-    /// <summary>The pool size. Further connections are closed when they are returned.</summary>
+    /// <summary>The pool size. If the pool is full, the connection that has been idle the longest is closed.</summary>
     private const int MaxIdleConnections = 128;
 
-    private readonly Stack<Http1Connection> idleConnections = new();
-    private readonly EndPoint endpoint = IPEndPoint.Parse(address);
+    /// <summary>The idle connections. The most recently used one is last.</summary>
+    private readonly List<Http1Connection> idleConnections = [];
 
     /// <summary>Returns the most recently used connection that is still usable, or null if there is none.</summary>
-    public Http1Connection? TryRent(ConnectionReaper reaper)
+    public Http1Connection? TryRent(Upstream upstream, ConnectionReaper reaper)
     {
-        while (true)
+        while (Take(upstream) is { } connection)
         {
-            Http1Connection? connection;
-            lock (idleConnections)
-            {
-                if (!idleConnections.TryPop(out connection))
-                    return null;
-            }
-
-            if (connection.IdleUntil > TimeProvider.System.GetTimestamp() && connection.IsUsable)
+            if (connection.TryResume())
                 return connection;
             reaper.Close(connection);
         }
-    }
 
-    /// <exception cref="System.Net.Sockets.SocketException">The connection was refused or timed out.</exception>
-    public async Task<Http1Connection> ConnectAsync(ConnectionReaper reaper, TimeSpan timeout)
-    {
-        var connection = new Http1Connection(
-            await EndpointConnector.ConnectAsync(endpoint, timeout, CancellationToken.None));
-        reaper.Add(connection);
-        return connection;
+        return null;
     }
 
     public void Return(Http1Connection connection, ConnectionReaper reaper)
     {
+        Http1Connection oldest;
         lock (idleConnections)
         {
-            if (idleConnections.Count < MaxIdleConnections)
-            {
-                idleConnections.Push(connection);
+            idleConnections.Add(connection);
+            if (idleConnections.Count <= MaxIdleConnections)
                 return;
+            oldest = idleConnections[0];
+            idleConnections.RemoveAt(0);
+        }
+
+        reaper.Close(oldest);
+    }
+
+    private Http1Connection? Take(Upstream upstream)
+    {
+        lock (idleConnections)
+        {
+            for (var i = idleConnections.Count - 1; i >= 0; i--)
+            {
+                var connection = idleConnections[i];
+                if (connection.Upstream != upstream)
+                    continue;
+                idleConnections.RemoveAt(i);
+                return connection;
             }
         }
 
-        reaper.Close(connection);
+        return null;
     }
 }

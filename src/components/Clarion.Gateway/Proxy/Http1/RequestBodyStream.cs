@@ -34,12 +34,12 @@ internal sealed class RequestBodyStream(Http1Connection connection, bool isChunk
             part.CopyTo(chunk.AsMemory(length));
             length += part.Length;
             "\r\n"u8.CopyTo(chunk.AsSpan(length));
-            await connection.SendAsync(chunk.AsMemory(0, length + 2));
+            await connection.SendAsync(chunk.AsMemory(0, length + 2), cancellationToken);
             buffer = buffer[part.Length..];
         }
 
         if (!isChunked)
-            await connection.SendAsync(buffer);
+            await connection.SendAsync(buffer, cancellationToken);
     }
 
     /// <summary>Ends the body. For chunked encoding, this sends the last chunk.</summary>

@@ -57,7 +57,7 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
         foreach (var (name, value) in connection.LastHeaders)
         {
             if (HeaderRules.IsEndToEnd(name, connectionOptions)
-                && !((isChunked || response.Status == 204) && EqualsIgnoreCase(name, "Content-Length")))
+                && !((isChunked || response.Status is 101 or 204) && EqualsIgnoreCase(name, "Content-Length")))
                 headers.Append(name, value);
         }
 
