@@ -224,7 +224,8 @@ internal sealed class BenchmarkProxies : IDisposable
                     File.ReadAllText($"{Folder}/site"), File.ReadAllText($"{Folder}/site.key")),
             },
         };
-        File.WriteAllBytes($"{Folder}/snapshot", SnapshotMessages.Encode(new PartitionedSnapshot(snapshot).FullUpdate));
+        File.WriteAllBytes(
+            $"{Folder}/snapshot", SnapshotMessages.Encode(PartitionedSnapshot.Create(snapshot).FullUpdate));
         return StartAsync(core: 1, TcpPort,
         [
             SourceTree.Program, "gateway-proxy", "--controller=127.0.0.1:1", $"--snapshot-file={Folder}/snapshot",

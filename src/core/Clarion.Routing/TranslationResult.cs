@@ -8,6 +8,7 @@ namespace Clarion.Routing;
 /// <summary>
 /// The result of a translation: the routing snapshot and the desired statuses. Conditions have no transition times yet.
 /// </summary>
+/// <param name="Parts">The snapshot in the form in which it is sent to the proxies.</param>
 /// <param name="Gateways">The status of each Clarion-managed Gateway.</param>
 /// <param name="Ports">The Service ports of each of those Gateways, including the ports of its ListenerSets.</param>
 /// <param name="ListenerSets">The status of each ListenerSet that references one of those Gateways.</param>
@@ -17,24 +18,38 @@ namespace Clarion.Routing;
 /// <param name="Policies">
 /// The status of every BackendTLSPolicy. A policy that no Clarion Gateway uses has no ancestors.
 /// </param>
+/// <param name="ProxyPorts">The proxy port of each served port, by the Gateway's NAMESPACE/NAME and the port.</param>
 public sealed record TranslationResult(
-    RoutingSnapshot Snapshot,
+    PartitionedSnapshot Parts,
     ImmutableArray<GatewayClass> Classes,
     ImmutableDictionary<ObjectKey, GatewayStatus> Gateways,
     ImmutableDictionary<ObjectKey, ImmutableArray<ExposedPort>> Ports,
     ImmutableDictionary<ObjectKey, ListenerSetStatus> ListenerSets,
     IReadOnlyDictionary<RouteId, ImmutableArray<RouteParentStatus>> Routes,
-    ImmutableDictionary<ObjectKey, PolicyStatus> Policies)
+    ImmutableDictionary<ObjectKey, PolicyStatus> Policies,
+    IReadOnlyDictionary<(string Gateway, int Port), int> ProxyPorts)
 {
-    private readonly Dictionary<(string Gateway, int Port), int> proxyPorts = Snapshot.Ports
-        .DistinctBy(port => (port.Gateway, port.Port))
-        .ToDictionary(port => (port.Gateway, port.Port), port => port.ProxyPort);
+    /// <summary>The snapshot as a proxy sees it. It is assembled from all parts on first use.</summary>
+    public RoutingSnapshot Snapshot
+    {
+        get
+        {
+            if (field is null)
+            {
+                var assembler = new SnapshotAssembler();
+                assembler.TryApply(Parts.FullUpdate);
+                field = assembler.Assemble();
+            }
+
+            return field;
+        }
+    }
 
     /// <summary>
     /// Returns the port on which the proxies listen for a Gateway port, or null if the port is not served.
     /// </summary>
     public int? FindProxyPort(ObjectKey gateway, int port) =>
-        proxyPorts.TryGetValue((gateway.ToString(), port), out var proxyPort) ? proxyPort : null;
+        ProxyPorts.TryGetValue((gateway.ToString(), port), out var proxyPort) ? proxyPort : null;
 }
 
 /// <summary>Identifies a route of any kind.</summary>

@@ -39,6 +39,7 @@ public sealed class Translator
 
     private readonly RouteCache routeCache = new();
     private BackendResolver? backends;
+    private PartitionedSnapshot snapshot = PartitionedSnapshot.Empty;
 
     /// <summary>Translates the objects once, without a cache.</summary>
     public static TranslationResult Translate(GatewayObjects objects) => new Translator().Update(objects);
@@ -55,27 +56,33 @@ public sealed class Translator
             policy.ClearAncestors();
         var gateways = GetManagedGateways(objects).OrderBy(gateway => gateway.Metadata.Key)
             .ToDictionary(gateway => gateway.Metadata.Key, gateway => new GatewayState(gateway, objects, backends));
-        var (routes, usedBackends) = AttachRoutes(objects, new RouteParents(gateways));
+        var parts = new List<SnapshotPart>();
+        var (routes, usedBackends) = AttachRoutes(objects, new RouteParents(gateways), parts);
         foreach (var gateway in gateways.Values)
             AddAuthBackends(gateway, usedBackends);
-        var snapshot = new RoutingSnapshot(
-            [.. gateways.Values.SelectMany(gateway => gateway.Ports)],
-            usedBackends.ToDictionary(
-                entry => entry.Key, entry => backends.GetEndpoints(entry.Key), StringComparer.Ordinal))
+        var ports = gateways.Values.SelectMany(gateway => gateway.Ports).ToList();
+        parts.AddRange(ports.GroupBy(port => port.Gateway).Select(
+            group => new SnapshotPart(new PartKey(PartKind.Gateway, group.Key), [.. group])));
+        parts.AddRange(gateways.Values.SelectMany(gateway => gateway.Certificates)
+            .DistinctBy(certificate => certificate.Name)
+            .Select(entry => new SnapshotPart(new(PartKind.Certificate, entry.Name), Certificate: entry.Value)));
+        foreach (var (name, backend) in usedBackends)
         {
-            BackendTls = usedBackends.Where(entry => entry.Value.Tls is not null)
-                .ToImmutableSortedDictionary(entry => entry.Key, entry => entry.Value.Tls!, StringComparer.Ordinal),
-            Certificates = gateways.Values.SelectMany(gateway => gateway.Certificates)
-                .DistinctBy(certificate => certificate.Name)
-                .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Value, StringComparer.Ordinal),
-        };
+            parts.Add(new SnapshotPart(new PartKey(PartKind.Endpoints, name), Endpoints: backends.GetEndpoints(name)));
+            if (backend.Tls is not null)
+                parts.Add(new SnapshotPart(new PartKey(PartKind.BackendTls, name), BackendTls: backend.Tls));
+        }
+
+        snapshot = snapshot.ReplaceAll(parts);
         return new TranslationResult(
             snapshot, GetManagedClasses(objects),
             gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.Status),
             gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.ExposedPorts),
             gateways.Values.SelectMany(gateway => gateway.ListenerSetStatuses).ToImmutableDictionary(),
             routes,
-            backends.Policies.ToImmutableDictionary(policy => policy.Key, policy => policy.Status));
+            backends.Policies.ToImmutableDictionary(policy => policy.Key, policy => policy.Status),
+            ports.DistinctBy(port => (port.Gateway, port.Port))
+                .ToDictionary(port => (port.Gateway, port.Port), port => port.ProxyPort));
     }
 
     /// <summary>Returns the Gateways whose class Clarion manages.</summary>
@@ -103,7 +110,7 @@ public sealed class Translator
 
     /// <returns>The status of each route, and the routes' backends by name.</returns>
     private (Dictionary<RouteId, ImmutableArray<RouteParentStatus>> Routes, Dictionary<string, Backend> UsedBackends)
-        AttachRoutes(GatewayObjects objects, RouteParents parents)
+        AttachRoutes(GatewayObjects objects, RouteParents parents, List<SnapshotPart> parts)
     {
         var states = routeCache.Update(objects.Routes, parents, backends!);
         var routes = new Dictionary<RouteId, ImmutableArray<RouteParentStatus>>(states.Count);
@@ -111,6 +118,8 @@ public sealed class Translator
         foreach (var state in states)
         {
             routes.Add(state.Id, state.Attach(parents, objects));
+            if (state.Part is { } part)
+                parts.Add(part);
             foreach (var backend in state.Backends)
                 usedBackends.TryAdd(backend.Name!, backend);
         }

@@ -36,7 +36,7 @@ public sealed class DistributionTests : IDisposable
             var receivedPort = cache.Apply(change!).Ports[0].Port;
             received.Add((receivedPort, change!.From is null));
             source.Publish(CreateSnapshot(receivedPort));
-            source.Publish(CreateSnapshot(receivedPort + 1));
+            source.Publish(CreateSnapshot(receivedPort + 1, CreateSnapshot(receivedPort)));
             return received.Count == 3;
         });
         Assert.Equal([(1, true), (2, false), (3, false)], received);
@@ -81,12 +81,12 @@ public sealed class DistributionTests : IDisposable
     {
         var file = Path.Combine(folder.FullName, "snapshot");
         var first = new SnapshotCache(file, NullLogger.Instance);
-        var lastSnapshot = new PartitionedSnapshot(CreateSnapshot(1));
+        var lastSnapshot = CreateSnapshot(1);
         first.Apply(lastSnapshot.FullUpdate);
         for (var port = 2; port < 20; port++)
         {
-            var next = new PartitionedSnapshot(CreateSnapshot(port), lastSnapshot);
-            first.Apply(next.ComputeDelta(lastSnapshot));
+            var next = CreateSnapshot(port, lastSnapshot);
+            first.Apply(next.Delta);
             lastSnapshot = next;
             await AssertRestoredAsync(port);
         }
@@ -103,9 +103,9 @@ public sealed class DistributionTests : IDisposable
         }
     }
 
-    private static RoutingSnapshot CreateSnapshot(int port) =>
-        new RoutingSnapshot(
-            [new GatewayPort("a/front", port, 20_000, [])], new Dictionary<string, IReadOnlyList<string>>());
+    private static PartitionedSnapshot CreateSnapshot(int port, PartitionedSnapshot? previous = null) =>
+        (previous ?? PartitionedSnapshot.Empty).ReplaceAll(SnapshotPart.Split(
+            RoutingSnapshot.Empty with { Ports = [new GatewayPort("a/front", port, 20_000, [])] }));
 
     /// <param name="onChange">Handles a change and returns <c>true</c> to stop following.</param>
     private async Task FollowAsync(int port, SnapshotCache cache, Func<SnapshotChange?, bool> onChange)

@@ -28,8 +28,8 @@ public sealed class IncrementalTranslationTests
             var translator = new Translator();
             cluster.CaCertificates[new("a", "ca")] = "PEM";
             cluster.BackendVersion = hasVersions ? new object() : null;
-            var partitioned = new PartitionedSnapshot(RoutingSnapshot.Empty);
-            var parts = partitioned.FullUpdate.Apply([])!;
+            var assembler = new SnapshotAssembler();
+            assembler.TryApply(PartitionedSnapshot.Empty.FullUpdate);
             for (var step = 0; step < 60; step++)
             {
                 for (var i = random.Next(4); i >= 0; i--)
@@ -42,11 +42,9 @@ public sealed class IncrementalTranslationTests
                 var full = cluster.Translate();
                 Assert.Equal(Serialize(full), Serialize(incremental));
 
-                var nextPartitioned = new PartitionedSnapshot(incremental.Snapshot, partitioned);
-                Assert.Equal(new PartitionedSnapshot(full.Snapshot).Version, nextPartitioned.Version);
-                parts = RoundTrip(nextPartitioned.ComputeDelta(partitioned)).Apply(parts)!;
-                partitioned = nextPartitioned;
-                Assert.Equal(Serialize(full.Snapshot), Serialize(SnapshotPart.Assemble(parts)));
+                Assert.Equal(full.Parts.Version, incremental.Parts.Version);
+                Assert.True(assembler.TryApply(RoundTrip(incremental.Parts.Delta)));
+                Assert.Equal(Serialize(full.Snapshot), Serialize(assembler.Assemble()));
             }
         }
     }
@@ -58,15 +56,32 @@ public sealed class IncrementalTranslationTests
         var translator = new Translator();
         for (var i = 0; i < 300; i++)
             cluster.AddRoute($"r{i}", "front", [$"{i}.example"], CreateBackendRule("web"), ageDays: 300 - i);
-        var before = new PartitionedSnapshot(cluster.Translate(translator).Snapshot);
+        cluster.Translate(translator);
         cluster.Routes.RemoveAt(7);
         cluster.Routes[200] = cluster.Routes[200] with { Spec = cluster.Routes[200].Spec with { Hostnames = ["x"] } };
         // A new generation with the same spec produces no delta.
         var unchangedRoute = cluster.Routes[100];
         cluster.Routes[100] = unchangedRoute with { Metadata = unchangedRoute.Metadata with { Generation = 8 } };
-        var delta = new PartitionedSnapshot(cluster.Translate(translator).Snapshot, before).ComputeDelta(before);
-        Assert.Equal(["x", "x"], delta.Splices.SelectMany(item => item.Added).Select(item => item.Rule!.Hostnames[0]));
-        Assert.Equal(4, delta.Splices.Sum(item => item.Dropped));
+        var delta = cluster.Translate(translator).Parts.Delta;
+        Assert.Equal(["x"], Assert.Single(delta.Parts).Route!.Rules[0].Hostnames);
+        Assert.Equal("a/r7 (HTTPRoute)", Assert.Single(delta.Removed).Name);
+    }
+
+    [Fact]
+    public void Rule_is_sent_and_built_once_for_all_listeners_and_hostnames()
+    {
+        var marker = $"/{new string('m', 100)}";
+        var cluster = new RoutingTestCluster().AddService("web", "10.0.0.1")
+            .AddGateway("front", [.. Enumerable.Range(0, 64).Select(i => $"{80 + (i % 2)} *.h{i}.example")])
+            .AddRoute("www", "front", ["*.example", "a.h0.example"], CreateBackendRule("web", marker));
+        var update = cluster.Translate().Parts.FullUpdate;
+        Assert.Equal(1, JsonSerializer.Serialize(update, SnapshotJson.Default.SnapshotChange).AsSpan().Count(marker));
+
+        var assembler = new SnapshotAssembler();
+        assembler.TryApply(RoundTrip(update));
+        var rules = assembler.Assemble().Ports.SelectMany(port => port.Listeners).SelectMany(item => item.Rules);
+        Assert.Equal(64, rules.Count());
+        Assert.Single(rules.Distinct(ReferenceEqualityComparer.Instance));
     }
 
     /// <summary>Makes a random change to the objects.</summary>

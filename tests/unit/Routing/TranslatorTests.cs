@@ -2,6 +2,7 @@ using System.Text.Json;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
@@ -28,7 +29,14 @@ public sealed class TranslatorTests
         cluster.AddGateway("front", listener).AddRoute(
             "www", "front", SplitHostnames(routeHostnames), CreateBackendRule("web"));
         var rule = Assert.Single(Assert.Single(cluster.Translate().Snapshot.Ports).Listeners[0].Rules);
-        Assert.Equal(expected, string.Join(' ', rule.Hostnames));
+        var table = new RouteTable(cluster.Translate().Snapshot.Ports[0]);
+        var hosts = rule.Hostnames.Where(hostname => GetSampleHosts(hostname)
+            .Any(host => table.Find(new RouteTableTests.FakeRequest(host, "/")) is not null));
+        Assert.Equal(expected, string.Join(' ', hosts));
+
+        static string[] GetSampleHosts(string hostname) =>
+            [hostname.Replace("*", "a", StringComparison.Ordinal),
+                hostname.Replace("*", "b.a", StringComparison.Ordinal)];
     }
 
     [Theory]

@@ -106,7 +106,7 @@ internal sealed class TranslationLoop(
         var objects = ReadObjects();
         AllocatePorts(objects);
         var result = translator.Update(objects);
-        source.Publish(result.Snapshot);
+        source.Publish(result.Parts);
         if (current is null)
             Log.InitialSyncComplete(logger, result.Gateways.Count, result.Routes.Count);
         Volatile.Write(ref current, result);

@@ -5,7 +5,6 @@ namespace Clarion.Gateway.Distribution;
 /// <summary>Holds the latest snapshot and publishes its changes to all proxy connections.</summary>
 internal sealed class SnapshotSource
 {
-    private PartitionedSnapshot? lastSnapshot;
     private State state = new(null);
 
     public SnapshotVersion Version => Volatile.Read(ref state).Version;
@@ -19,17 +18,14 @@ internal sealed class SnapshotSource
     }
 
     /// <summary>Publishes a snapshot unless it equals the previous one. Only one loop may call this method.</summary>
-    public void Publish(RoutingSnapshot snapshot)
+    public void Publish(PartitionedSnapshot snapshot)
     {
-        var previous = lastSnapshot;
-        var next = new PartitionedSnapshot(snapshot, lastSnapshot);
-        lastSnapshot = next;
-        if (previous?.Version == next.Version)
+        var previous = Version;
+        if (previous.Name == snapshot.Version)
             return;
-        var previousVersion = Version;
-        Volatile.Write(ref state, new State(next));
-        previousVersion.SetNext(
-            previous is null ? null : SnapshotMessages.Encode(next.ComputeDelta(previous)), Version);
+        var delta = snapshot.Delta.From == previous.Name ? SnapshotMessages.Encode(snapshot.Delta) : null;
+        Volatile.Write(ref state, new State(snapshot));
+        previous.SetNext(delta, Version);
     }
 
     private sealed class State(PartitionedSnapshot? snapshot)

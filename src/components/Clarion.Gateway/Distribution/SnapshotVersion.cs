@@ -13,8 +13,8 @@ internal sealed class SnapshotVersion(string name)
     public string Name => name;
 
     /// <summary>
-    /// Completes with the next version and the encoded delta to it. The delta is null if the next version is the first
-    /// snapshot.
+    /// Completes with the next version and the encoded delta to it. The delta is null if the next version was not derived
+    /// from this one.
     /// </summary>
     public Task<(byte[]? Delta, SnapshotVersion Version)> Next => next.Task;
 

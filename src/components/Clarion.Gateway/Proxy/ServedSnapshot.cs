@@ -25,8 +25,9 @@ internal sealed class ServedSnapshot
         BackendCache backends,
         ServedSnapshot? previous = null)
     {
+        var pathTables = new PathTableCache();
         ports = snapshot.Ports.ToDictionary(GetKey, port => (
-            port, new RouteTable(port, previous?.ports.GetValueOrDefault(GetKey(port)).Table)));
+            port, new RouteTable(port, previous?.ports.GetValueOrDefault(GetKey(port)).Table, pathTables)));
         this.certificates = certificates.Update(snapshot);
         endpointPools = backends.UpdateEndpointPools(snapshot);
         upstreams = backends.UpdateUpstreams(snapshot, this.certificates);

@@ -12,13 +12,13 @@ namespace Clarion.Gateway.Proxy;
 /// <param name="file">The path of the file, or null to disable persistence.</param>
 internal sealed class SnapshotCache(string? file, ILogger logger)
 {
-    private IReadOnlyList<SnapshotPart> parts = [];
+    private SnapshotAssembler assembler = new();
 
     /// <summary>The number of bytes that can be appended before the file is compacted.</summary>
     private long bytesUntilCompaction;
 
     /// <summary>The version of the cached snapshot, or an empty string if there is none.</summary>
-    public string Version { get; private set; } = "";
+    public string Version => assembler.Version;
 
     /// <returns>The snapshot to serve until a controller responds, or null if none was saved.</returns>
     public async Task<RoutingSnapshot?> RestoreAsync(CancellationToken cancellationToken)
@@ -41,7 +41,7 @@ internal sealed class SnapshotCache(string? file, ILogger logger)
             Log.SnapshotFileFailed(logger, file!, exception.Message);
         }
 
-        return Version.Length == 0 ? null : SnapshotPart.Assemble(parts);
+        return Version.Length == 0 ? null : assembler.Assemble();
     }
 
     /// <returns>The updated snapshot.</returns>
@@ -53,13 +53,12 @@ internal sealed class SnapshotCache(string? file, ILogger logger)
         ApplyInMemory(change);
         if (file is not null)
             Save(file, change);
-        return SnapshotPart.Assemble(parts);
+        return assembler.Assemble();
     }
 
     public void Clear()
     {
-        parts = [];
-        Version = "";
+        assembler = new SnapshotAssembler();
         bytesUntilCompaction = 0;
         if (file is not null)
             File.Delete(file);
@@ -67,21 +66,10 @@ internal sealed class SnapshotCache(string? file, ILogger logger)
 
     private void ApplyInMemory(SnapshotChange change)
     {
-        IReadOnlyList<SnapshotPart>? next = null;
-        if (change.From is null)
-            next = change.Apply([]);
-        else if (change.From == Version)
-            next = change.Apply(parts);
-
-        if (next is null)
-        {
-            parts = [];
-            Version = "";
-            throw new IOException($"The snapshot change from version \"{change.From}\" does not match the cache.");
-        }
-
-        parts = next;
-        Version = change.To;
+        if (assembler.TryApply(change))
+            return;
+        assembler = new SnapshotAssembler();
+        throw new IOException($"The snapshot change from version \"{change.From}\" does not match the cache.");
     }
 
     /// <summary>
@@ -101,7 +89,7 @@ internal sealed class SnapshotCache(string? file, ILogger logger)
             }
 
             if (change.From is not null)
-                message = SnapshotMessages.Encode(new SnapshotChange(null, Version, [new Splice(0, 0, parts)]));
+                message = SnapshotMessages.Encode(assembler.FullUpdate);
             // The snapshot contains private keys.
             PrivateFile.Replace(path, stream => stream.Write(message));
             bytesUntilCompaction = message.Length;

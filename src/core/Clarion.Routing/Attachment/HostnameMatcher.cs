@@ -7,21 +7,12 @@ namespace Clarion.Routing.Attachment;
 internal static class HostnameMatcher
 {
     /// <summary>
-    /// Returns the route hostnames that intersect a listener's hostname. A wildcard is not narrowed to the listener's
-    /// hostname, because precedence between routes depends on the hostnames that the routes declare.
+    /// Returns a route's distinct hostnames in lowercase. They are not narrowed to a listener's hostname, because
+    /// precedence between routes depends on the hostnames that the routes declare.
     /// </summary>
     /// <param name="routeHostnames">The route's hostnames. An empty list matches every host.</param>
-    public static IReadOnlyList<string> GetIntersecting(string listenerHostname, IReadOnlyList<string> routeHostnames)
-    {
-        if (routeHostnames.Count == 0)
-            return [""];
-        return
-        [
-            .. routeHostnames.Select(name => name.ToLowerInvariant())
-                .Where(name => Intersects(listenerHostname, name))
-                .Distinct(),
-        ];
-    }
+    public static IReadOnlyList<string> Normalize(IReadOnlyList<string> routeHostnames) =>
+        routeHostnames.Count == 0 ? [""] : [.. routeHostnames.Select(name => name.ToLowerInvariant()).Distinct()];
 
     /// <summary>Returns whether at least one host matches both hostnames.</summary>
     public static bool Intersects(string first, string second) => Covers(first, second) || Covers(second, first);

@@ -7,15 +7,13 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Attachment;
 
-/// <summary>Holds the state of a listener during one translation, including the rules of its attached routes.</summary>
+/// <summary>Holds the state of a listener and counts its attached routes.</summary>
 internal sealed class ListenerState
 {
     private readonly Listener listener;
-    private readonly string qualifiedName;
     private readonly NamespaceRule allowedNamespaces;
     private readonly ClientValidation? clientValidation;
     private readonly RoutingError? referenceError;
-    private AttachedRules? lastAttachedRules;
 
     /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
     /// <param name="conflict">The listener's protocol or hostname conflict with another listener, or null.</param>
@@ -30,7 +28,8 @@ internal sealed class ListenerState
         this.listener = listener;
         Auth = new ListenerAuth(listener, gateway, set, backends);
         Hostname = listener.Hostname?.ToLowerInvariant() ?? "";
-        qualifiedName = set is null ? listener.Name : $"{set.Metadata.Key}/{listener.Name}";
+        var qualifiedName = set is null ? listener.Name : $"{set.Metadata.Key}/{listener.Name}";
+        Id = new ListenerId(gateway.Metadata.Key.ToString(), listener.Port, qualifiedName);
         var owner = (
             Kind: set is null ? "Gateway" : "ListenerSet",
             Namespace: (set?.Metadata ?? gateway.Metadata).Namespace ?? "");
@@ -72,6 +71,8 @@ internal sealed class ListenerState
         }
     }
 
+    public ListenerId Id { get; }
+
     public string Name => listener.Name;
 
     public int Port => listener.Port;
@@ -102,13 +103,8 @@ internal sealed class ListenerState
     /// <summary>The server certificate, or null if the listener needs none or the reference is invalid.</summary>
     public ListenerCertificate? Certificate { get; }
 
-    private int AttachedRouteCount { get; set; }
-
-    /// <summary>The rules of the attached HTTPRoutes and GRPCRoutes.</summary>
-    private List<HttpRule> Rules { get; } = [];
-
-    /// <summary>The rules of the attached TLSRoutes, TCPRoutes and UDPRoutes.</summary>
-    private List<StreamRule> Streams { get; } = [];
+    /// <summary>The number of attached routes that have usable rules.</summary>
+    public int AttachedRouteCount { get; set; }
 
     private ImmutableArray<RouteGroupKind> SupportedKinds { get; }
 
@@ -125,26 +121,13 @@ internal sealed class ListenerState
         && Error is null && other.Error is null
         && Attachment.HostnameMatcher.Intersects(Hostname, other.Hostname);
 
-    public GatewayListener ToSnapshot() => new(qualifiedName, Hostname, Rules, Certificate?.Name)
+    public GatewayListener ToSnapshot() => new(Id.Name, Hostname, [], Certificate?.Name)
     {
-        Streams = listener.Protocol is "HTTP" or "HTTPS" ? null : Streams,
+        Streams = listener.Protocol is "HTTP" or "HTTPS" ? null : [],
         IsPassthrough = IsPassthrough,
         ClientValidation = clientValidation,
         AuthServers = Auth.Servers.Count > 0 ? Auth.Servers : null,
     };
-
-    /// <summary>
-    /// Adds a route's rules. A route is added only once, even if several of its parentRefs select this listener.
-    /// </summary>
-    public void Attach(AttachedRules rules)
-    {
-        if (ReferenceEquals(rules, lastAttachedRules))
-            return;
-        lastAttachedRules = rules;
-        AttachedRouteCount += rules.HasNoUsableRules ? 0 : 1;
-        Rules.AddRange(rules.Http);
-        Streams.AddRange(rules.Streams);
-    }
 
     /// <summary>
     /// Returns whether the listener's <c>allowedRoutes</c> allows routes of the given kind and namespace.

@@ -13,7 +13,10 @@ namespace Clarion.Routing.Attachment;
 /// </summary>
 internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver backends)
 {
-    private readonly Dictionary<string, AttachedRules?> rulesByListenerHostname = new(StringComparer.Ordinal);
+    private readonly IReadOnlyList<string> hostnames = HostnameMatcher.Normalize(route.Hostnames);
+
+    /// <summary>The listeners of the last attachment. A listener that several parentRefs select appears once.</summary>
+    private readonly HashSet<ListenerState> attachedListeners = [];
 
     /// <summary>The result of the last attachment for each parentRef.</summary>
     private readonly (bool IsManaged, RoutingReason? FailureReason)[] outcomes =
@@ -30,6 +33,9 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
     public IRoute Route => route;
 
     public RouteId Id { get; } = new(rules.Kind, route.Metadata.Key);
+
+    /// <summary>The route's part of the snapshot, or null if the route is attached to no listener.</summary>
+    public SnapshotPart? Part { get; private set; }
 
     /// <summary>The resolved, usable backends of the route.</summary>
     public ImmutableArray<Backend> Backends { get; } =
@@ -65,6 +71,7 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
     public ImmutableArray<RouteParentStatus> Attach(RouteParents parents, GatewayObjects objects)
     {
         var hasChanged = false;
+        attachedListeners.Clear();
         for (var i = 0; i < route.ParentRefs.Count; i++)
         {
             var outcome = AttachToParent(route.ParentRefs[i], parents, objects);
@@ -82,7 +89,21 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
             ];
         }
 
+        Part = attachedListeners.Count > 0 ? CreatePart() : null;
         return statuses;
+    }
+
+    /// <summary>Returns the existing part if the listeners are the same, so that it is not hashed again.</summary>
+    private SnapshotPart CreatePart()
+    {
+        var listeners = attachedListeners.Select(listener => listener.Id).ToArray();
+        if (Part?.Route!.Listeners.SequenceEqual(listeners) == true)
+            return Part;
+        return new SnapshotPart(new PartKey(PartKind.Route, $"{Id.Key} ({Id.Kind})"), Route: new RoutePart(
+            route.Metadata.CreationTimestamp,
+            listeners,
+            [.. rules.Http.Select(rule => rule with { Hostnames = hostnames })],
+            [.. rules.Streams.Select(rule => rule with { Hostnames = hostnames })]));
     }
 
     private (bool IsManaged, RoutingReason? FailureReason) AttachToParent(
@@ -117,16 +138,11 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
             }
 
             failureReason = RoutingReason.NoMatchingListenerHostname;
-            var hostname = listener.Hostname;
-            if (!rulesByListenerHostname.TryGetValue(hostname, out var attachedRules))
-            {
-                attachedRules = AttachedRules.Create(rules, hostname, route.Hostnames);
-                rulesByListenerHostname.Add(hostname, attachedRules);
-            }
-            if (attachedRules is null)
+            if (!hostnames.Any(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname)))
                 continue;
             isAttached = true;
-            listener.Attach(attachedRules);
+            if (attachedListeners.Add(listener) && !rules.HasNoUsableRules)
+                listener.AttachedRouteCount++;
         }
 
         return isAttached ? null : failureReason;
@@ -176,22 +192,5 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
             // The only other reason is UnsupportedValue, which means that rules were dropped.
             _ => rules.DroppedRulesError!,
         };
-    }
-}
-
-/// <summary>The rules of a route, restricted to the route hostnames that intersect one listener hostname.</summary>
-internal sealed record AttachedRules(
-    IReadOnlyList<HttpRule> Http, IReadOnlyList<StreamRule> Streams, bool HasNoUsableRules)
-{
-    /// <returns>The rules, or null if no route hostname intersects the listener's hostname.</returns>
-    public static AttachedRules? Create(RouteRules rules, string listenerHostname, IReadOnlyList<string> routeHostnames)
-    {
-        var hostnames = HostnameMatcher.GetIntersecting(listenerHostname, routeHostnames);
-        if (hostnames.Count == 0)
-            return null;
-        return new AttachedRules(
-            [.. rules.Http.Select(rule => rule with { Hostnames = hostnames })],
-            [.. rules.Streams.Select(rule => rule with { Hostnames = hostnames })],
-            rules.HasNoUsableRules);
     }
 }

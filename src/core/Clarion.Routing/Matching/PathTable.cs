@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
@@ -9,6 +10,9 @@ namespace Clarion.Routing.Matching;
 /// </summary>
 internal sealed class PathTable
 {
+    /// <summary>The compiled matches of each rule. All tables that contain a rule share them.</summary>
+    private static readonly ConditionalWeakTable<HttpRule, Candidate[]> CandidatesByRule = [];
+
     private readonly Dictionary<string, Candidate[]>.AlternateLookup<ReadOnlySpan<char>> exact;
 
     private readonly Candidate[] regexCandidates;
@@ -24,7 +28,7 @@ internal sealed class PathTable
     public PathTable(HttpRule[] rules)
     {
         this.rules = rules;
-        var candidates = rules.SelectMany(rule => rule.Matches, (rule, match) => new Candidate(rule, match)).ToList();
+        var candidates = rules.SelectMany(rule => CandidatesByRule.GetValue(rule, CreateCandidates)).ToList();
         exact = BuildLookup(candidates.Where(candidate => candidate.IsExact), path => path);
         regexCandidates =
         [
@@ -55,6 +59,9 @@ internal sealed class PathTable
             path = path[..end];
         }
     }
+
+    private static Candidate[] CreateCandidates(HttpRule rule) =>
+        [.. rule.Matches.Select(match => new Candidate(rule, match))];
 
     private static HttpRule? FindFirstMatch(Candidate[] candidates, IRoutableRequest request)
     {

@@ -1,3 +1,4 @@
+using Clarion.Routing.Attachment;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
@@ -11,13 +12,15 @@ public sealed class RouteTable
     private readonly HostTable<ListenerTable> listeners;
 
     /// <param name="previous">The previous table, or null. Its unchanged parts are reused.</param>
-    public RouteTable(GatewayPort port, RouteTable? previous = null)
+    /// <param name="pathTables">The path tables that the ports of a snapshot share, or null for a single port.</param>
+    public RouteTable(GatewayPort port, RouteTable? previous = null, PathTableCache? pathTables = null)
     {
         ArgumentNullException.ThrowIfNull(port);
+        pathTables ??= new PathTableCache();
         listeners = new HostTable<ListenerTable>(port.Listeners.Select(listener =>
         {
-            var hosts = BuildHostTable(listener, previous?.listeners.GetEntry(listener.Hostname));
-            return (listener.Hostname, (ListenerTable?)new ListenerTable(listener, hosts, BuildStreamTable(listener)));
+            var table = BuildListenerTable(listener, previous?.listeners.GetEntry(listener.Hostname), pathTables);
+            return (listener.Hostname, (ListenerTable?)table);
         }));
     }
 
@@ -57,11 +60,24 @@ public sealed class RouteTable
         return streams.FindNext(host, ref position);
     }
 
+    private static ListenerTable BuildListenerTable(
+        GatewayListener listener, ListenerTable? previous, PathTableCache pathTables)
+    {
+        var hosts = previous is not null && ReferenceEquals(previous.Listener.Rules, listener.Rules)
+            ? previous.Hosts
+            : BuildHostTable(listener, previous, pathTables);
+        var streams = previous is not null && ReferenceEquals(previous.Listener.Streams, listener.Streams)
+            ? previous.Streams
+            : BuildStreamTable(listener);
+        return new ListenerTable(listener, hosts, streams);
+    }
+
     /// <summary>
     /// Builds a listener's path tables. Unchanged rules at the start and end of the list are skipped, and only the
     /// hostnames of the remaining rules are rebuilt.
     /// </summary>
-    private static HostTable<PathTable> BuildHostTable(GatewayListener listener, ListenerTable? previous)
+    private static HostTable<PathTable> BuildHostTable(
+        GatewayListener listener, ListenerTable? previous, PathTableCache pathTables)
     {
         var rules = listener.Rules;
         var oldRules = previous?.Listener.Rules ?? [];
@@ -76,6 +92,7 @@ public sealed class RouteTable
 
         var rulesByChangedHostname =
             rules.Take(start..end).Concat(oldRules.Take(start..oldEnd)).SelectMany(rule => rule.Hostnames)
+            .Where(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname))
             .Distinct().ToDictionary(hostname => hostname, _ => new List<HttpRule>());
         if (rulesByChangedHostname.Count == 0 && previous is not null)
             return previous.Hosts;
@@ -87,18 +104,18 @@ public sealed class RouteTable
 
         return new HostTable<PathTable>(
             rulesByChangedHostname.Select(
-                host => (host.Key, BuildPathTable(host.Value, previous?.Hosts.GetEntry(host.Key)))),
+                host => (host.Key, BuildPathTable(host.Value, previous?.Hosts.GetEntry(host.Key), pathTables))),
             previous?.Hosts);
     }
 
     /// <summary>
     /// Builds a path table, or reuses the previous one if its rules are the same. Returns null if there are no rules.
     /// </summary>
-    private static PathTable? BuildPathTable(List<HttpRule> rules, PathTable? previous)
+    private static PathTable? BuildPathTable(List<HttpRule> rules, PathTable? previous, PathTableCache pathTables)
     {
         if (rules.Count == 0)
             return null;
-        return previous?.HasSameRules(rules) == true ? previous : new PathTable([.. rules]);
+        return previous?.HasSameRules(rules) == true ? previous : pathTables.GetOrCreate([.. rules]);
     }
 
     /// <summary>Builds a listener's stream table. If several routes have the same hostname, the oldest wins.</summary>

@@ -112,6 +112,10 @@ public sealed record GatewayListener(
     /// The servers that must all allow a request before it is matched against the rules, or null if there are none.
     /// </summary>
     public IReadOnlyList<AuthServer>? AuthServers { get; init; }
+
+    /// <summary>Returns a copy with other rules. An HTTP or HTTPS listener gets no stream rules.</summary>
+    internal GatewayListener WithRules(IReadOnlyList<HttpRule> rules, IReadOnlyList<StreamRule> streams) =>
+        this with { Rules = rules, Streams = Streams is null ? null : streams };
 }
 
 /// <summary>The settings for validating client certificates (frontend mTLS).</summary>
@@ -143,7 +147,7 @@ public sealed record TlsCertificate(string Chain, string Key)
     public override string ToString() => "***";
 }
 
-/// <summary>The rule of a TLSRoute, TCPRoute or UDPRoute, as attached to one listener.</summary>
+/// <summary>The rule of a TLSRoute, TCPRoute or UDPRoute. All listeners of the route share it.</summary>
 /// <param name="Route">The NAMESPACE/NAME of the route.</param>
 /// <param name="Hostnames">The SNI hostnames that the rule matches.</param>
 public sealed record StreamRule(
@@ -154,10 +158,10 @@ public sealed record StreamRule(
     public IReadOnlyList<Prefix>? AllowedSources { get; init; }
 }
 
-/// <summary>A rule of an HTTPRoute or GRPCRoute, as attached to one listener.</summary>
+/// <summary>A rule of an HTTPRoute or GRPCRoute. All listeners of the route share it.</summary>
 /// <param name="Route">The NAMESPACE/NAME of the route.</param>
 /// <param name="Hostnames">
-/// The hostnames that the rule matches, in the format of <see cref="GatewayListener.Hostname"/>.
+/// The hostnames of the route, in the format of <see cref="GatewayListener.Hostname"/>.
 /// </param>
 /// <param name="Matches">The rule applies if any of these matches.</param>
 public sealed record HttpRule(

@@ -1,102 +1,87 @@
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>
-/// One element of a flattened snapshot. Exactly one property is set. In a list of parts, each port is followed by its
-/// listeners, and each listener by its rules. The port and listener parts themselves therefore contain no children.
+/// The unit in which controllers send configuration to proxies. Exactly one value is set, as the key's kind indicates.
 /// </summary>
+/// <param name="Ports">A Gateway's ports. Their listeners contain no rules, because routes are separate parts.</param>
 public sealed record SnapshotPart(
-    GatewayPort? Port = null,
-    GatewayListener? Listener = null,
-    HttpRule? Rule = null,
-    StreamRule? Stream = null,
-    Named<IReadOnlyList<string>>? Endpoints = null,
-    Named<BackendTlsSettings>? BackendTls = null,
-    Named<TlsCertificate>? Certificate = null)
+    PartKey Key,
+    IReadOnlyList<GatewayPort>? Ports = null,
+    RoutePart? Route = null,
+    IReadOnlyList<string>? Endpoints = null,
+    BackendTlsSettings? BackendTls = null,
+    TlsCertificate? Certificate = null)
 {
-    /// <summary>Reassembles a snapshot from its parts.</summary>
-    public static RoutingSnapshot Assemble(IReadOnlyList<SnapshotPart> parts)
+    /// <summary>
+    /// Splits a snapshot that was not translated from Gateway API objects, such as the fixed configuration of the lab.
+    /// The rules of each listener become one route.
+    /// </summary>
+    public static IEnumerable<SnapshotPart> Split(RoutingSnapshot snapshot)
     {
-        ArgumentNullException.ThrowIfNull(parts);
-        var ports = new List<GatewayPort>();
-        var listeners = new List<GatewayListener>();
-        var rules = new List<HttpRule>();
-        var streams = new List<StreamRule>();
-        var endpoints = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);
-        var tls = new Dictionary<string, BackendTlsSettings>(StringComparer.Ordinal);
-        var certificates = new Dictionary<string, TlsCertificate>(StringComparer.Ordinal);
-        foreach (var part in parts)
+        ArgumentNullException.ThrowIfNull(snapshot);
+        foreach (var ports in snapshot.Ports.GroupBy(port => port.Gateway))
+            yield return new SnapshotPart(new PartKey(PartKind.Gateway, ports.Key), [.. ports.Select(RemoveRules)]);
+        foreach (var port in snapshot.Ports)
         {
-            if (part.Rule is { } rule)
+            foreach (var listener in port.Listeners)
             {
-                rules.Add(rule);
-            }
-            else if (part.Endpoints is { } entry)
-            {
-                endpoints.Add(entry.Name, entry.Value);
-            }
-            else if (part.Port is { } port)
-            {
-                listeners = [];
-                ports.Add(port with { Listeners = listeners });
-            }
-            else if (part.Listener is { } listener)
-            {
-                rules = [];
-                if (listener.Streams is not null)
-                    streams = [];
-                listeners.Add(listener with { Rules = rules, Streams = listener.Streams is null ? null : streams });
-            }
-            else if (part.Stream is { } stream)
-            {
-                streams.Add(stream);
-            }
-            else if (part.BackendTls is { } settings)
-            {
-                tls.Add(settings.Name, settings.Value);
-            }
-            else if (part.Certificate is { } certificate)
-            {
-                certificates.Add(certificate.Name, certificate.Value);
+                var id = new ListenerId(port.Gateway, port.Port, listener.Name);
+                yield return new SnapshotPart(
+                    new PartKey(PartKind.Route, $"{id.Gateway}:{id.Port}/{id.Name}"),
+                    Route: new RoutePart(null, [id], listener.Rules, listener.Streams ?? []));
             }
         }
 
-        return new RoutingSnapshot(ports, endpoints) { BackendTls = tls, Certificates = certificates };
+        foreach (var (name, endpoints) in snapshot.Endpoints)
+            yield return new SnapshotPart(new PartKey(PartKind.Endpoints, name), Endpoints: endpoints);
+        foreach (var (name, tls) in snapshot.BackendTls)
+            yield return new SnapshotPart(new PartKey(PartKind.BackendTls, name), BackendTls: tls);
+        foreach (var (name, certificate) in snapshot.Certificates)
+            yield return new SnapshotPart(new PartKey(PartKind.Certificate, name), Certificate: certificate);
     }
+
+    private static GatewayPort RemoveRules(GatewayPort port) =>
+        port with { Listeners = [.. port.Listeners.Select(listener => listener.WithRules([], []))] };
 }
 
-/// <summary>An entry in one of a snapshot's dictionaries.</summary>
-public sealed record Named<T>(string Name, T Value);
+/// <summary>The kinds of <see cref="SnapshotPart"/>.</summary>
+public enum PartKind
+{
+    Gateway,
+    Route,
+    Endpoints,
+    BackendTls,
+    Certificate,
+}
+
+/// <summary>Identifies a part of a snapshot.</summary>
+/// <param name="Name">
+/// NAMESPACE/NAME for a Gateway, NAMESPACE/NAME (KIND) for a route, and otherwise the key in the corresponding
+/// dictionary of <see cref="RoutingSnapshot"/>.
+/// </param>
+public readonly record struct PartKey(PartKind Kind, string Name);
+
+/// <summary>The rules of one route. They are sent once, however many listeners and hostnames use them.</summary>
+/// <param name="CreatedAt">The route's creation time. The oldest route wins if two rules match equally.</param>
+/// <param name="Listeners">The listeners to which the route is attached.</param>
+public sealed record RoutePart(
+    DateTimeOffset? CreatedAt,
+    IReadOnlyList<ListenerId> Listeners,
+    IReadOnlyList<HttpRule> Rules,
+    IReadOnlyList<StreamRule> Streams);
+
+/// <summary>Identifies a listener in a snapshot.</summary>
+/// <param name="Gateway">The value of <see cref="GatewayPort.Gateway"/>.</param>
+/// <param name="Port">The value of <see cref="GatewayPort.Port"/>.</param>
+/// <param name="Name">The value of <see cref="GatewayListener.Name"/>.</param>
+public readonly record struct ListenerId(string Gateway, int Port, string Name);
 
 /// <summary>A delta that turns one snapshot into another.</summary>
 /// <param name="From">
 /// The version that the delta applies to, or null if the change contains a complete snapshot.
 /// </param>
 /// <param name="To">The resulting version.</param>
-/// <param name="Splices">The edits, in order from the first part. The parts after the last edit are kept.</param>
-public sealed record SnapshotChange(string? From, string To, IReadOnlyList<Splice> Splices)
-{
-    /// <returns>The new parts, or null if the delta covers more parts than the list has.</returns>
-    public IReadOnlyList<SnapshotPart>? Apply(IReadOnlyList<SnapshotPart> previous)
-    {
-        ArgumentNullException.ThrowIfNull(previous);
-        if (Splices.Sum(splice => (long)splice.Kept + splice.Dropped) > previous.Count)
-            return null;
-        var next = new List<SnapshotPart>(previous.Count + Splices.Sum(splice => splice.Added.Count));
-        var position = 0;
-        foreach (var splice in Splices)
-        {
-            next.AddRange(previous.Skip(position).Take(splice.Kept));
-            next.AddRange(splice.Added);
-            position += splice.Kept + splice.Dropped;
-        }
-
-        next.AddRange(previous.Skip(position));
-        return next;
-    }
-}
-
-/// <summary>
-/// One edit of a delta: keep <c>Kept</c> parts, remove the next <c>Dropped</c> parts, and insert <c>Added</c> in their
-/// place.
-/// </summary>
-public sealed record Splice(int Kept, int Dropped, IReadOnlyList<SnapshotPart> Added);
+/// <param name="Parts">The parts that were added or replaced.</param>
+/// <param name="Removed">The keys of the parts that were removed.</param>
+public sealed record SnapshotChange(
+    string? From, string To, IReadOnlyList<SnapshotPart> Parts, IReadOnlyList<PartKey> Removed);

@@ -59,7 +59,7 @@ internal sealed class LabPrograms(LabFolder folder)
     public LabProcess StartGatewayProxy(Machine machine, RoutingSnapshot snapshot)
     {
         File.WriteAllBytes(
-            folder.GatewaySnapshotPath, SnapshotMessages.Encode(new PartitionedSnapshot(snapshot).FullUpdate));
+            folder.GatewaySnapshotPath, SnapshotMessages.Encode(PartitionedSnapshot.Create(snapshot).FullUpdate));
         return Start(machine, "gateway-proxy", Executables.Clarion, [
             "gateway-proxy", "--snapshot-file", folder.GatewaySnapshotPath, "--controller=127.0.0.1:1",
             "--health-probe-port=17473", "--access-log", "--log-level", folder.LogLevel,
