@@ -213,7 +213,7 @@ internal sealed class BenchmarkProxies : IDisposable
                 CreatePort(Http1Port, httpListener),
                 CreatePort(Http2Port, httpListener),
                 CreatePort(GrpcPort, httpListener with { Rules = [grpcRule] }),
-                CreatePort(TlsPort, httpListener with { Certificate = "site" }, PortProtocol.Tls),
+                CreatePort(TlsPort, httpListener with { Certificates = ["site"] }, PortProtocol.Tls),
                 CreatePort(TcpPort, tcpListener, PortProtocol.Tcp),
             ],
             new Dictionary<string, IReadOnlyList<string>> { ["pods"] = [Backend], ["grpc"] = [Http2Backend] })

@@ -50,7 +50,7 @@ public sealed class CertificateValidationTests : ScriptedBackendTest
             [
                 new GatewayPort("a/front", Port, Port,
                     [new GatewayListener("https", "", [CreateRule()],
-                        "site") { ClientValidation = new ClientValidation(
+                        ["site"]) { ClientValidation = new ClientValidation(
                             authority.CertificatePem, allowsInsecureFallback) }],
                     PortProtocol.Tls),
             ],

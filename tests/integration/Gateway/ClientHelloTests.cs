@@ -14,10 +14,10 @@ public sealed class ClientHelloTests
         string host, string expected)
     {
         var hello = await CaptureClientHelloAsync(host);
-        Assert.True(ClientHello.TryReadServerName(hello, out var name));
-        Assert.Equal(expected, name);
+        Assert.True(ClientHello.TryRead(hello, out var parsed));
+        Assert.Equal(expected, parsed?.ServerName);
         for (var length = 0; length < hello.Length; length++)
-            Assert.False(ClientHello.TryReadServerName(hello.AsSpan(0, length), out _));
+            Assert.False(ClientHello.TryRead(hello.AsSpan(0, length), out _));
 
         // The same ClientHello, fragmented across several TLS records.
         var body = hello.AsSpan(5);
@@ -28,15 +28,15 @@ public sealed class ClientHelloTests
             fragmented.AddRange([22, 3, 1, 0, (byte)part.Length, .. part]);
         }
 
-        Assert.True(ClientHello.TryReadServerName([.. fragmented], out name));
-        Assert.Equal(expected, name);
+        Assert.True(ClientHello.TryRead([.. fragmented], out parsed));
+        Assert.Equal(expected, parsed?.ServerName);
     }
 
     [Fact]
     public async Task Parser_does_not_throw_on_non_TLS_or_corrupted_input()
     {
-        Assert.True(ClientHello.TryReadServerName("GET / HTTP/1.1"u8, out var name));
-        Assert.Null(name);
+        Assert.True(ClientHello.TryRead("GET / HTTP/1.1"u8, out var parsed));
+        Assert.Null(parsed);
         var hello = await CaptureClientHelloAsync("www.example");
         var random = new Random(7);
         for (var i = 0; i < 20_000; i++)
@@ -44,7 +44,7 @@ public sealed class ClientHelloTests
             var corrupted = (byte[])hello.Clone();
             for (var j = random.Next(1, 5); j > 0; j--)
                 corrupted[random.Next(corrupted.Length)] = (byte)random.Next(256);
-            ClientHello.TryReadServerName(corrupted.AsSpan(0, random.Next(corrupted.Length + 1)), out _);
+            ClientHello.TryRead(corrupted.AsSpan(0, random.Next(corrupted.Length + 1)), out _);
         }
     }
 

@@ -70,8 +70,8 @@ public sealed class StreamTests : ProxyTest
             {
                 Streams = [CreateStreamRule("secret")], IsPassthrough = true,
             },
-            new GatewayListener("end", "end.example", [], "end.example") { Streams = [CreateStreamRule("tcp")] },
-            new GatewayListener("web", "www.example", [CreateRule()], "www.example"),
+            new GatewayListener("end", "end.example", [], ["end.example"]) { Streams = [CreateStreamRule("tcp")] },
+            new GatewayListener("web", "www.example", [CreateRule()], ["www.example"]),
             tlsBackend.Endpoint);
 
         var stream = new SslStream(await ConnectAsync());

@@ -34,6 +34,20 @@ internal sealed class TestCertificateAuthority : IDisposable
         return new TlsCertificate(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
+    /// <summary>Creates a self-signed certificate for a key, with a name that differs from its host.</summary>
+    public static TlsCertificate SelfSign(string name, string host, AsymmetricAlgorithm key, int validYears = 99)
+    {
+        var request = key is RSA rsa
+            ? new CertificateRequest($"CN={name}", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            : new CertificateRequest($"CN={name}", (ECDsa)key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(host);
+        request.CertificateExtensions.Add(names.Build());
+        using var certificate = request.CreateSelfSigned(
+            DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(validYears));
+        return new TlsCertificate(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+    }
+
     public static X509Certificate2 LoadWithKey(TlsCertificate certificate)
     {
         using var ephemeral = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);

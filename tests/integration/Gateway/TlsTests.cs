@@ -24,7 +24,7 @@ public sealed class TlsTests : ProxyTest
     [InlineData("x.b.example", "CN=*.b.example first")]
     [InlineData("bad.b.example", null)]
     [InlineData("b.example", null)]
-    [InlineData("", null)]
+    [InlineData("", "CN=a.example first")]
     public async Task Client_gets_the_certificate_of_the_listener_that_matches_its_SNI(string host, string? subject)
     {
         if (subject is null)
@@ -135,7 +135,7 @@ public sealed class TlsTests : ProxyTest
         GatewayListener CreateListener(string hostname) => new(
             hostname, hostname,
             [new HttpRule("a/www", [""], [new Api.Gateways.HttpRouteMatch()], [], [new WeightedBackend("pod", 1, [])])],
-            hostname);
+            [hostname]);
         string[] hostnames = ["a.example", "*.b.example", "bad.b.example"];
         return Proxy.ApplySnapshotAsync(new RoutingSnapshot(
             [new GatewayPort("a/front", Port, Port, [.. hostnames.Select(CreateListener)], PortProtocol.Tls)],

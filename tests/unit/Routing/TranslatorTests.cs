@@ -196,7 +196,7 @@ public sealed class TranslatorTests
         // listener.
         var port = Assert.Single(translation.Snapshot.Ports);
         Assert.Equal(PortProtocol.Tls, port.Protocol);
-        Assert.Equal(translation.Snapshot.Certificates.Keys.SingleOrDefault(), port.Listeners[0].Certificate);
+        Assert.Equal(translation.Snapshot.Certificates.Keys, port.Listeners[0].Certificates ?? []);
     }
 
     [Fact]

@@ -84,7 +84,7 @@ internal static class GatewayFindings
 
     /// <summary>
     /// Converts the conditions of a Gateway or ListenerSet and of its listeners. A listener condition is skipped if the
-    /// parent has the same reason.
+    /// parent reports the same problem.
     /// </summary>
     private static IEnumerable<Finding> FromStatus(
         string subject, IReadOnlyList<Condition>? conditions, IReadOnlyList<ListenerStatus>? listeners)
@@ -93,7 +93,8 @@ internal static class GatewayFindings
         return parentProblems.SelectMany(condition => FromCondition(subject, condition)).Concat(
             from listener in listeners ?? []
             from condition in GetProblemConditions(listener.Conditions)
-            where !parentProblems.Exists(parentCondition => parentCondition.Reason == condition.Reason)
+            where !parentProblems.Exists(parentCondition =>
+                parentCondition.Reason == condition.Reason && parentCondition.Message == condition.Message)
             from finding in FromCondition(
                 subject, condition with { Message = $"Listener {listener.Name}: {condition.Message}" })
             select finding);

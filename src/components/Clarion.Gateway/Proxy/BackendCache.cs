@@ -1,4 +1,3 @@
-using System.Net.Security;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 
@@ -36,7 +35,7 @@ internal sealed class BackendCache
     /// <summary>Returns the clients for TLS backends, by backend name and client certificate name.</summary>
     /// <param name="certificates">The snapshot's parsed certificates, by name.</param>
     public IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> UpdateUpstreams(
-        RoutingSnapshot snapshot, IReadOnlyDictionary<string, SslStreamCertificateContext?> certificates)
+        RoutingSnapshot snapshot, IReadOnlyDictionary<string, ServedCertificate?> certificates)
     {
         var nextUpstreams = new Dictionary<(BackendTlsSettings, TlsCertificate?), Upstream>();
         var result = new Dictionary<(string, string?), Upstream>();
@@ -50,7 +49,8 @@ internal sealed class BackendCache
                 {
                     upstream = upstreams.GetValueOrDefault(key)
                         ?? new Upstream(
-                            tls, certificateName is null ? null : certificates.GetValueOrDefault(certificateName));
+                            tls,
+                            certificateName is null ? null : certificates.GetValueOrDefault(certificateName)?.Context);
                     nextUpstreams.Add(key, upstream);
                 }
 

@@ -11,21 +11,21 @@ namespace Clarion.Gateway.Proxy;
 /// </summary>
 internal sealed class CertificateCache
 {
-    private Dictionary<TlsCertificate, SslStreamCertificateContext?> contexts = [];
+    private Dictionary<TlsCertificate, ServedCertificate?> parsed = [];
 
     /// <summary>
     /// Returns the snapshot's certificates by name, and evicts all other certificates from the cache. An unusable
     /// certificate maps to null.
     /// </summary>
-    public IReadOnlyDictionary<string, SslStreamCertificateContext?> Update(RoutingSnapshot snapshot)
+    public IReadOnlyDictionary<string, ServedCertificate?> Update(RoutingSnapshot snapshot)
     {
-        contexts = snapshot.Certificates.Values.Distinct().ToDictionary(
+        parsed = snapshot.Certificates.Values.Distinct().ToDictionary(
             certificate => certificate,
-            certificate => contexts.TryGetValue(certificate, out var cached) ? cached : CreateContext(certificate));
-        return snapshot.Certificates.ToDictionary(entry => entry.Key, entry => contexts[entry.Value]);
+            certificate => parsed.TryGetValue(certificate, out var cached) ? cached : Parse(certificate));
+        return snapshot.Certificates.ToDictionary(entry => entry.Key, entry => parsed[entry.Value]);
     }
 
-    private static SslStreamCertificateContext? CreateContext(TlsCertificate certificate)
+    private static ServedCertificate? Parse(TlsCertificate certificate)
     {
         try
         {
@@ -33,7 +33,7 @@ internal sealed class CertificateCache
             chain.ImportFromPem(certificate.Chain);
             // The certificate is left to the garbage collector, because handshakes in progress may still use it.
             var leaf = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);
-            return SslStreamCertificateContext.Create(leaf, chain, offline: true);
+            return new ServedCertificate(SslStreamCertificateContext.Create(leaf, chain, offline: true));
         }
         catch (Exception exception)
             when (exception is CryptographicException or ArgumentException or NotSupportedException)

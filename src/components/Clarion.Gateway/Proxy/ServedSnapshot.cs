@@ -1,4 +1,5 @@
 using System.Net.Security;
+using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
@@ -11,7 +12,7 @@ namespace Clarion.Gateway.Proxy;
 internal sealed class ServedSnapshot
 {
     private readonly Dictionary<(int Port, bool IsUdp), (GatewayPort Port, RouteTable Table)> ports;
-    private readonly IReadOnlyDictionary<string, SslStreamCertificateContext?> certificates;
+    private readonly IReadOnlyDictionary<string, ServedCertificate?> certificates;
     private readonly IReadOnlyDictionary<string, EndpointPool> endpointPools;
     private readonly IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> upstreams;
     private readonly Upstream cleartextUpstream;
@@ -43,11 +44,18 @@ internal sealed class ServedSnapshot
         ports.TryGetValue((proxyPort, isUdp), out var entry) ? entry : null;
 
     /// <summary>
-    /// Returns a listener's certificate, or null if there is no usable certificate. The listener must then reject
-    /// handshakes.
+    /// Returns a listener's certificate for a client, or null if there is no usable certificate. The listener must then
+    /// reject the handshake.
     /// </summary>
-    public SslStreamCertificateContext? GetCertificate(GatewayListener listener) =>
-        listener.Certificate is { } name ? certificates[name] : null;
+    /// <param name="hello">The client's ClientHello, or null if it was not parsed because there is no choice.</param>
+    public SslStreamCertificateContext? GetCertificate(GatewayListener listener, ClientHello? hello)
+    {
+        var usable = (listener.Certificates ?? []).Select(name => certificates[name]).OfType<ServedCertificate>();
+        var selected = hello is null
+            ? usable.FirstOrDefault()
+            : ServedCertificate.Select(usable, hello, TimeProvider.System.GetUtcNow());
+        return selected?.Context;
+    }
 
     /// <summary>Returns the ready endpoints of a backend. The pool can be empty.</summary>
     public EndpointPool GetEndpoints(string backend) => endpointPools.GetValueOrDefault(backend) ?? EndpointPool.Empty;

@@ -100,7 +100,7 @@ internal sealed class GatewayState
 
     /// <summary>The certificates that the proxies present to clients and to backends.</summary>
     public IEnumerable<ListenerCertificate> Certificates => ServedListeners
-        .Select(listener => listener.Certificate)
+        .SelectMany(listener => listener.Certificates)
         .Append(FindAcceptanceError() is null ? backendClientCertificate : null)
         .OfType<ListenerCertificate>();
 

@@ -9,24 +9,43 @@ namespace Clarion.Routing.Attachment;
 /// <param name="Name">The NAMESPACE/NAME of the certificate's Secret.</param>
 internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
 {
+    /// <summary>Resolves all <c>tls.certificateRefs</c> of a listener that terminates TLS.</summary>
+    /// <returns>The valid certificates in order, and an error that names each invalid reference.</returns>
+    public static (IReadOnlyList<ListenerCertificate> Certificates, RoutingError? Error) ResolveAll(
+        (string Kind, string Namespace) owner, Listener listener, GatewayObjects objects)
+    {
+        const string Field = "tls.certificateRefs";
+        if (listener.Tls?.CertificateRefs is not { Count: > 0 } references)
+        {
+            return ([], new RoutingError(
+                RoutingReason.InvalidCertificateRef,
+                $"TLS termination requires a certificate, but {Field} is empty.",
+                $"Reference a kubernetes.io/tls Secret in {Field}."));
+        }
+
+        var results = references
+            .Select(reference => Resolve(owner, reference, Field, RoutingReason.InvalidCertificateRef, objects))
+            .ToList();
+        return (
+            [.. results.Select(result => result.Certificate).OfType<ListenerCertificate>().Distinct()],
+            RoutingError.Combine(results.Select(result => result.Error)));
+    }
+
     /// <summary>Resolves a reference to a TLS Secret.</summary>
     /// <param name="owner">The kind and namespace of the object that contains the reference.</param>
-    /// <param name="reference">The reference, or null if the field is empty.</param>
     /// <param name="field">The path of the field that contains the reference, for error messages.</param>
     /// <param name="invalidReason">The reason code for every error except a missing ReferenceGrant.</param>
     public static (ListenerCertificate? Certificate, RoutingError? Error) Resolve(
         (string Kind, string Namespace) owner,
-        SecretObjectReference? reference,
+        SecretObjectReference reference,
         string field,
         RoutingReason invalidReason,
         GatewayObjects objects)
     {
         if (reference is not { Group: null or "", Kind: null or "Secret" })
         {
-            var detail = reference is null
-                ? $"TLS termination requires a certificate, but {field} is empty."
-                : $"Certificate reference \"{reference.Name}\" has unsupported kind \"{reference.Kind ?? "Secret"}\" "
-                    + $"in group \"{reference.Group}\".";
+            var detail = $"Certificate reference \"{reference.Name}\" has unsupported kind "
+                + $"\"{reference.Kind ?? "Secret"}\" in group \"{reference.Group}\".";
             return (null, new RoutingError(invalidReason, detail, $"Reference a kubernetes.io/tls Secret in {field}."));
         }
 

@@ -40,26 +40,20 @@ internal sealed class ListenerState
             .Select(kind => kind with { Group = kind.Group ?? Translator.Group }).ToList();
         SupportedKinds = requestedKinds.Count == 0 ? protocolKinds : [.. protocolKinds.Where(requestedKinds.Contains)];
         if (IsTls && !IsPassthrough)
-        {
-            var reference = listener.Tls?.CertificateRefs is [var first, ..] ? first : null;
-            (Certificate, referenceError) = ListenerCertificate.Resolve(
-                owner, reference, "tls.certificateRefs", RoutingReason.InvalidCertificateRef, objects);
-        }
+            (Certificates, referenceError) = ListenerCertificate.ResolveAll(owner, listener, objects);
 
-        if (requestedKinds.Find(kind => !protocolKinds.Contains(kind)) is { } invalidKind)
-        {
-            referenceError = new RoutingError(
-                RoutingReason.InvalidRouteKinds,
-                $"Route kind \"{invalidKind.Kind}\" in group \"{invalidKind.Group}\" is not supported on a listener "
-                    + $"with protocol {listener.Protocol}.");
-        }
+        var kindErrors = requestedKinds.Except(protocolKinds).Select(invalidKind => new RoutingError(
+            RoutingReason.InvalidRouteKinds,
+            $"Route kind \"{invalidKind.Kind}\" in group \"{invalidKind.Group}\" is not supported on a listener "
+                + $"with protocol {listener.Protocol}."));
+        referenceError = RoutingError.Combine([.. kindErrors, referenceError]);
 
         Error = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : conflict;
         if (listener.Protocol != "HTTPS")
             return;
 
         (clientValidation, var caError) = ClientValidationReader.Read(gateway, Port, objects);
-        referenceError ??= caError;
+        referenceError = RoutingError.Combine([referenceError, caError]);
 
         // Fail closed: without a CA, the listener would accept clients that have no certificate.
         if (caError is not null && clientValidation is null)
@@ -85,7 +79,7 @@ internal sealed class ListenerState
     public RoutingError? Error { get; }
 
     /// <summary>Whether the listener is accepted and has a certificate if it terminates TLS.</summary>
-    public bool CanServe => Error is null && (!IsTls || IsPassthrough || Certificate is not null);
+    public bool CanServe => Error is null && (!IsTls || IsPassthrough || Certificates.Count > 0);
 
     public PortProtocol Protocol => listener.Protocol switch
     {
@@ -100,8 +94,8 @@ internal sealed class ListenerState
     /// </summary>
     public bool AllowsInsecureFallback => clientValidation?.AllowsInsecureFallback == true;
 
-    /// <summary>The server certificate, or null if the listener needs none or the reference is invalid.</summary>
-    public ListenerCertificate? Certificate { get; }
+    /// <summary>The valid server certificates, in the order of <c>tls.certificateRefs</c>.</summary>
+    public IReadOnlyList<ListenerCertificate> Certificates { get; } = [];
 
     /// <summary>The number of attached routes that have usable rules.</summary>
     public int AttachedRouteCount { get; set; }
@@ -121,8 +115,9 @@ internal sealed class ListenerState
         && Error is null && other.Error is null
         && Attachment.HostnameMatcher.Intersects(Hostname, other.Hostname);
 
-    public GatewayListener ToSnapshot() => new(Id.Name, Hostname, [], Certificate?.Name)
+    public GatewayListener ToSnapshot() => new(Id.Name, Hostname, [])
     {
+        Certificates = Certificates.Count > 0 ? [.. Certificates.Select(certificate => certificate.Name)] : null,
         Streams = listener.Protocol is "HTTP" or "HTTPS" ? null : [],
         IsPassthrough = IsPassthrough,
         ClientValidation = clientValidation,
@@ -147,7 +142,7 @@ internal sealed class ListenerState
         return new ListenerStatus(Name, SupportedKinds, AttachedRouteCount,
         [
             StatusConditions.Create("Accepted", generation, Error),
-            StatusConditions.Create("ResolvedRefs", generation, referenceError ?? Auth.Error),
+            StatusConditions.Create("ResolvedRefs", generation, RoutingError.Combine([referenceError, Auth.Error])),
             StatusConditions.Create("Programmed", generation, Error ?? (CanServe ? parentError : referenceError)),
             new Condition
             {

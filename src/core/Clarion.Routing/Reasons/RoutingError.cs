@@ -7,10 +7,10 @@ namespace Clarion.Routing.Reasons;
 internal sealed record RoutingError(RoutingReason Reason, string Detail, string? Remedy = null)
 {
     /// <summary>
-    /// The maximum number of errors in one message. A condition's message is limited to 32 KiB, and an error with
-    /// names of the maximum length needs up to 1 KiB.
+    /// The number of characters after which a combined message omits further errors. A condition's message is limited
+    /// to 32 KiB, and an error with names of the maximum length needs up to 1 KiB.
     /// </summary>
-    private const int MaxCombinedErrors = 20;
+    private const int MaxCombinedLength = 16 * 1024;
 
     /// <summary>
     /// The maximum length of a quoted value in a message. An annotation value alone can exceed the size limit of a
@@ -21,24 +21,31 @@ internal sealed record RoutingError(RoutingReason Reason, string Detail, string?
     /// <summary>The condition's message: the detail, followed by exactly one remedy.</summary>
     public string Message { get; private init; } = $"{Detail} {GetRemedy(Reason, Remedy)}";
 
-    /// <summary>
-    /// Combines the errors that have the same reason as the first error, because a condition has only one reason.
-    /// A remedy that applies to several errors appears once, after their details.
-    /// </summary>
-    /// <returns>The combined error, or null if the list is empty.</returns>
-    public static RoutingError? Combine(IReadOnlyList<RoutingError> errors)
-    {
-        if (errors.Count == 0)
-            return null;
+    /// <summary>The errors that this error combines, or null if it is a single error.</summary>
+    private IReadOnlyList<RoutingError>? Parts { get; init; }
 
-        var first = errors[0];
-        var messages = errors
-            .Where(error => error.Reason == first.Reason)
-            .Distinct()
-            .Take(MaxCombinedErrors)
+    /// <summary>
+    /// Combines errors into one message, with the reason of the first error. A remedy that applies to several errors
+    /// appears once, after their details. If the message gets too long, it ends with the number of omitted errors.
+    /// </summary>
+    /// <param name="errors">The errors, which can be combined errors. Null entries are skipped.</param>
+    /// <returns>The combined error, or null if there are no errors.</returns>
+    public static RoutingError? Combine(IEnumerable<RoutingError?> errors)
+    {
+        var parts = errors.OfType<RoutingError>().SelectMany(error => error.Parts ?? [error]).Distinct().ToList();
+        if (parts.Count <= 1)
+            return parts.FirstOrDefault();
+
+        var shownCount = 0;
+        for (var length = 0; shownCount < parts.Count && length < MaxCombinedLength; shownCount++)
+            length += parts[shownCount].Message.Length;
+        var messages = parts
+            .Take(shownCount)
             .GroupBy(error => GetRemedy(error.Reason, error.Remedy), error => error.Detail)
             .Select(details => $"{string.Join(' ', details)} {details.Key}");
-        return first with { Message = string.Join(' ', messages) };
+        if (shownCount < parts.Count)
+            messages = messages.Append($"Errors that are not shown: {parts.Count - shownCount}.");
+        return parts[0] with { Message = string.Join(' ', messages), Parts = parts };
     }
 
     /// <summary>Quotes a user-supplied value. Truncates a long value and escapes control characters.</summary>

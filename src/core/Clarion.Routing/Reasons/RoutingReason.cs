@@ -84,7 +84,7 @@ public static class RoutingReasons
             "The listener is not served because another listener uses an incompatible protocol on the same port.",
             "Change the port of one listener."),
         RoutingReason.InvalidCertificateRef => (
-            "The listener has no usable certificate, so it is not served.",
+            "A certificate of the listener is missing or invalid. Without a valid one, the listener is not served.",
             "Reference a kubernetes.io/tls Secret with a certificate and its key in tls.certificateRefs."),
         RoutingReason.ListenersNotValid => (
             "One or more listeners are invalid.", "See the conditions in status.listeners for the cause."),

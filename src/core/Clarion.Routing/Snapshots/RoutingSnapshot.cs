@@ -91,12 +91,12 @@ public enum PortProtocol
 /// <param name="Rules">
 /// The rules of all attached routes, oldest route first. The order breaks ties between equal matches.
 /// </param>
-/// <param name="Certificate">
-/// The key in <see cref="RoutingSnapshot.Certificates"/>. It is null if the listener needs no certificate. It is also
-/// null if a required certificate is missing, in which case the listener rejects clients.
+/// <param name="Certificates">
+/// The keys in <see cref="RoutingSnapshot.Certificates"/>. It is null if the listener needs no certificate. It is also
+/// null if all required certificates are missing, in which case the listener rejects clients.
 /// </param>
 public sealed record GatewayListener(
-    string Name, string Hostname, IReadOnlyList<HttpRule> Rules, string? Certificate = null)
+    string Name, string Hostname, IReadOnlyList<HttpRule> Rules, IReadOnlyList<string>? Certificates = null)
 {
     /// <summary>The TLS, TCP or UDP rules, oldest route first, or null for an HTTP or HTTPS listener.</summary>
     public IReadOnlyList<StreamRule>? Streams { get; init; }

@@ -72,24 +72,25 @@ internal sealed class ConnectionDispatcher(
             return false;
         if (SourceRanges.IsAllowed(gateway.TrustedProxies ?? [], peer))
             peer = await ReadProxyHeaderAsync(client, gateway.Protocol) ?? peer;
-        // If the port has only HTTP listeners, the HTTP server reads the SNI itself.
-        if (gateway.Listeners.Any(listener => listener.Streams is not null))
+        // If the port has only HTTP listeners with at most one certificate each, the HTTP server reads the SNI itself.
+        ClientHello? hello = null;
+        if (gateway.Listeners.Any(listener => listener.Streams is not null || listener.Certificates?.Count > 1))
         {
-            var serverName = gateway.Protocol == PortProtocol.Tcp ? ""
-                : await FirstBytes.PeekAsync<string?>(client, ClientHello.TryReadServerName, timeoutSource.Token);
-            if (serverName is null || table.FindListener(serverName) is not { } listener)
+            if (gateway.Protocol == PortProtocol.Tls)
+                hello = await FirstBytes.PeekAsync<ClientHello?>(client, ClientHello.TryRead, timeoutSource.Token);
+            var serverName = gateway.Protocol == PortProtocol.Tls ? hello?.ServerName : "";
+            if (serverName is null || TlsListeners.Find(gateway, table, serverName) is not { } listener)
                 return false;
             if (listener.Streams is not null)
             {
                 if (table.FindStream(serverName) is { } rule && SourceRanges.IsAllowed(rule.AllowedSources, peer))
-                    await streams.ServeAsync(client, snapshot, gateway, listener, rule);
+                    await streams.ServeAsync(client, snapshot, gateway, listener, rule, hello);
                 return false;
             }
         }
 
-        await getHttpServer(gateway).HandOverAsync(
-            client, new DownstreamConnection(port, gateway.Gateway, new ClientAddress(peer)), gateway.Protocol,
-            timeoutSource.Token);
+        var downstream = new DownstreamConnection(port, gateway.Gateway, new ClientAddress(peer)) { Hello = hello };
+        await getHttpServer(gateway).HandOverAsync(client, downstream, gateway.Protocol, timeoutSource.Token);
         return true;
     }
 

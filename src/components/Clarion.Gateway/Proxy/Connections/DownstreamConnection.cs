@@ -13,6 +13,9 @@ namespace Clarion.Gateway.Proxy.Connections;
 /// <param name="Peer">The remote address, or the client address from a trusted PROXY protocol header.</param>
 internal sealed record DownstreamConnection(int ProxyPort, string Gateway, ClientAddress Peer)
 {
+    /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
+    public ClientHello? Hello { get; init; }
+
     /// <summary>A token that is canceled when the client disconnects.</summary>
     public CancellationToken Closed { get; init; }
 }

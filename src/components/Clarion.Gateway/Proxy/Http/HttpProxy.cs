@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Auth;
+using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
@@ -98,7 +99,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         HeaderRules.SanitizeRequest(exchange);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
             return Reject(exchange, StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
-        if (port.Protocol == PortProtocol.Tls && IsMisdirected(context, table, listener))
+        if (port.Protocol == PortProtocol.Tls && IsMisdirected(context, port, table, listener))
             return Reject(exchange, StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
         return listener.AuthServers is null ? RouteAsync(exchange, table)
             : authorizer.RunAsync(exchange, listener.AuthServers, RouteAsync, table);
@@ -127,10 +128,10 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     /// Detects HTTP/2 connection coalescing across listeners. Browsers reuse a connection for all names in its
     /// certificate, and retry on a new connection after a 421 response.
     /// </summary>
-    private static bool IsMisdirected(HttpContext context, RouteTable table, GatewayListener listener) =>
-        !ReferenceEquals(
-            listener, context.Features.Get<ITlsHandshakeFeature>() is { } handshake
-                ? table.FindListener(handshake.HostName) : null);
+    private static bool IsMisdirected(
+        HttpContext context, GatewayPort port, RouteTable table, GatewayListener listener) =>
+        context.Features.Get<ITlsHandshakeFeature>() is not { } handshake
+            || !TlsListeners.AllowsRequest(port, table, handshake.HostName, listener);
 
     private static Task Reject(Exchange exchange, int status, string reason)
     {

@@ -154,11 +154,12 @@ internal sealed class HttpServer : IDisposable
     /// <summary>Selects the listener's certificate by SNI, and configures client certificate validation.</summary>
     private ValueTask<SslServerAuthenticationOptions> GetTlsOptions(TlsHandshakeCallbackContext handshake)
     {
-        var port = handshake.Connection.Features.Get<DownstreamConnection>()!.ProxyPort;
+        var downstream = handshake.Connection.Features.Get<DownstreamConnection>()!;
         var host = handshake.ClientHelloInfo.ServerName;
         var snapshot = getSnapshot();
-        if (snapshot.FindPort(port)?.Table.FindListener(host) is not { } listener
-            || snapshot.GetCertificate(listener) is not { } certificate)
+        if (snapshot.FindPort(downstream.ProxyPort) is not var (port, table)
+            || TlsListeners.Find(port, table, host) is not { } listener
+            || snapshot.GetCertificate(listener, downstream.Hello) is not { } certificate)
             throw new AuthenticationException($"No listener with a certificate matches the server name \"{host}\".");
         var options = new SslServerAuthenticationOptions
         {

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 
@@ -23,8 +24,10 @@ internal sealed class StreamProxy
     /// Relays a connection until both sides have closed it. Closes it immediately if no endpoint is available.
     /// </summary>
     /// <param name="listener">The listener that matches the client's connection.</param>
+    /// <param name="hello">The client's ClientHello, or null on a TCP port.</param>
     public async Task ServeAsync(
-        Socket client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule)
+        Socket client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule,
+        ClientHello? hello)
     {
         if (WeightedPicker.Choose(rule.Backends) is not { Name: { } backend }
             || snapshot.GetEndpoints(backend).Choose() is null)
@@ -34,7 +37,7 @@ internal sealed class StreamProxy
         }
 
         using var timeoutSource = new CancellationTokenSource(HandshakeTimeout, TimeProvider.System);
-        var stream = await TerminateTlsAsync(client, snapshot, port, listener, timeoutSource.Token);
+        var stream = await TerminateTlsAsync(client, snapshot, hello, listener, timeoutSource.Token);
         if (stream is null)
         {
             client.Dispose();
@@ -77,14 +80,14 @@ internal sealed class StreamProxy
     private static async Task<Stream?> TerminateTlsAsync(
         Socket client,
         ServedSnapshot snapshot,
-        GatewayPort port,
+        ClientHello? hello,
         GatewayListener listener,
         CancellationToken cancellationToken)
     {
         var networkStream = new NetworkStream(client);
-        if (port.Protocol != PortProtocol.Tls || listener.IsPassthrough)
+        if (hello is null || listener.IsPassthrough)
             return networkStream;
-        if (snapshot.GetCertificate(listener) is not { } certificate)
+        if (snapshot.GetCertificate(listener, hello) is not { } certificate)
             return null;
         var encrypted = new SslStream(networkStream);
         try
