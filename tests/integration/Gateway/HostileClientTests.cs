@@ -19,7 +19,7 @@ public sealed class HostileClientTests : ProxyTest
     [InlineData("/admin%2Fx", 400)]
     [InlineData("/admin;x", 400)]
     [InlineData("/a/..;/admin", 400)]
-    [InlineData("/a/%2e.;x/unrouted", 400)]
+    [InlineData("/%2e.;x/unrouted", 400)]
     public async Task Alternate_path_encodings_do_not_bypass_a_rule(string path, int status)
     {
         var adminRule = CreateRule() with

@@ -10,11 +10,8 @@ public sealed class ProxyTests : ProxyTest
 {
     [Theory]
     [InlineData("/a%2Fb//c?x=%7e&y=1", "/a%2Fb//c?x=%7e&y=1")]
-    [InlineData("/public/../admin", "/admin")]
-    [InlineData("/public/%2e%2E/admin/.", "/admin/")]
-    [InlineData("/%61dmin%7e%41?%61", "/admin~A?%61")]
-    [InlineData("/../../x?../y", "/x?../y")]
-    public async Task Backend_receives_the_normalized_path_and_the_unchanged_query(string sent, string received)
+    [InlineData("/../../%61dmin/.?../%61", "/admin/?../%61")]
+    public async Task Backend_receives_a_path_below_the_root_and_the_unchanged_query(string sent, string received)
     {
         await ServeAsync(CreateRule());
         var response = await SendRawAsync($"GET {sent} HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\n\r\n");
@@ -25,9 +22,9 @@ public sealed class ProxyTests : ProxyTest
     [InlineData("/admin#x")]
     [InlineData("/admin\u00e9")]
     [InlineData("/public/%%32e%%32e/admin")]
-    [InlineData("/public/..%2Fadmin")]
-    [InlineData("/public/..\\admin")]
-    [InlineData("/public/%2e%2e%5cadmin")]
+    [InlineData("/..%2Fadmin")]
+    [InlineData("/..\\admin")]
+    [InlineData("/%2e%2e%5cadmin")]
     public async Task Ambiguous_path_is_rejected_with_400(string sent)
     {
         await ServeAsync(CreateRule());

@@ -26,7 +26,7 @@ internal sealed class HttpAuth : IAuthProtocol
     public static void RemoveSpoofedHeaders(
         IHeaderDictionary headers, ExternalAuthSettings? settings, HashSet<string> trustedHeaders)
     {
-        var allowedResponseHeaders = settings?.AllowedResponseHeaders ?? [];
+        var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).Select(HeaderRules.NormalizeName);
         foreach (var name in headers.Keys.ToList())
         {
             var normalizedName = HeaderRules.NormalizeName(name);
@@ -97,6 +97,6 @@ internal sealed class HttpAuth : IAuthProtocol
     private static bool IsSentToServer(string name, ExternalAuthSettings? settings) =>
         HeaderRules.IsAccessibleToAuthServer(name)
         && (name.Equals("Authorization", StringComparison.OrdinalIgnoreCase)
-            || name.StartsWith("X-Forwarded-", StringComparison.OrdinalIgnoreCase)
+            || ForwardedHeaders.DescribesClient(name)
             || settings?.AllowedHeaders?.Contains(name, StringComparer.OrdinalIgnoreCase) == true);
 }

@@ -70,8 +70,10 @@ internal sealed class ConnectionDispatcher(
         var peer = ((IPEndPoint)client.RemoteEndPoint!).Address;
         if (!SourceRanges.IsAllowed(gateway.AllowedSources, peer))
             return false;
-        if (SourceRanges.IsAllowed(gateway.TrustedProxies ?? [], peer))
-            peer = await ReadProxyHeaderAsync(client, gateway.Protocol) ?? peer;
+        var proxyHeader = SourceRanges.IsAllowed(gateway.TrustedProxies ?? [], peer)
+            ? await ReadProxyHeaderAsync(client, gateway.Protocol)
+            : default;
+        peer = proxyHeader.Client ?? peer;
         // If the port has only HTTP listeners with at most one certificate each, the HTTP server reads the SNI itself.
         ClientHello? hello = null;
         if (gateway.Listeners.Any(listener => listener.Streams is not null || listener.Certificates?.Count > 1))
@@ -89,14 +91,19 @@ internal sealed class ConnectionDispatcher(
             }
         }
 
-        var downstream = new DownstreamConnection(port, gateway.Gateway, new ClientAddress(peer)) { Hello = hello };
+        var downstream = new DownstreamConnection(port, gateway.Gateway, new ClientAddress(peer))
+        {
+            Hello = hello,
+            DestinationPort = proxyHeader.DestinationPort ?? gateway.Port,
+            Scheme = gateway.Protocol == PortProtocol.Tls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp,
+        };
         await getHttpServer(gateway).HandOverAsync(client, downstream, gateway.Protocol, timeoutSource.Token);
         return true;
     }
 
-    /// <returns>The client address from the PROXY header, or null if there is no header or it has no address.</returns>
+    /// <returns>The PROXY header. If the connection has none, the result contains no client address.</returns>
     /// <exception cref="IOException">The header is malformed.</exception>
-    private async Task<IPAddress?> ReadProxyHeaderAsync(Socket client, PortProtocol protocol)
+    private async Task<ProxyHeader> ReadProxyHeaderAsync(Socket client, PortProtocol protocol)
     {
         using var timeoutSource = new CancellationTokenSource(
             protocol == PortProtocol.Tcp ? TcpProxyHeaderTimeout : FirstBytesTimeout, TimeProvider.System);
@@ -111,13 +118,13 @@ internal sealed class ConnectionDispatcher(
 
             // Consume the header, which has already arrived in full.
             await client.ReceiveAsync(new byte[header.Length], CancellationToken.None);
-            return header.Client;
+            return header;
         }
         catch (OperationCanceledException) when (protocol == PortProtocol.Tcp && client.Available == 0)
         {
             // The header may just be delayed. Use an unspecified address, so that the client does not inherit the
             // permissions of the trusted proxy.
-            return IPAddress.Any;
+            return new ProxyHeader(0, IPAddress.Any);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 
 namespace Clarion.Gateway.Proxy.Connections;
@@ -15,6 +16,22 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
 {
     /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
     public ClientHello? Hello { get; init; }
+
+    /// <summary>
+    /// The port that the client connected to: the listener's port, or the port from a trusted PROXY protocol header.
+    /// </summary>
+    public int DestinationPort { get; init; }
+
+    /// <summary>The cached string form of <see cref="DestinationPort"/>, which every request needs.</summary>
+    public string DestinationPortText => field ??= DestinationPort.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>The scheme of the connection, <c>http</c> or <c>https</c>.</summary>
+    public string Scheme { get; init; } = Uri.UriSchemeHttp;
+
+    /// <summary>
+    /// The value for the <c>Client-Cert</c> header, or null unless the TLS handshake has verified a client certificate.
+    /// </summary>
+    public string? ClientCertificateHeader { get; set; }
 
     /// <summary>A token that is canceled when the client disconnects.</summary>
     public CancellationToken Closed { get; init; }

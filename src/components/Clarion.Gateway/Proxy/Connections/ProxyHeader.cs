@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Net;
 using System.Text;
 
@@ -12,7 +13,8 @@ namespace Clarion.Gateway.Proxy.Connections;
 /// <param name="Client">
 /// The client address, or null if the load balancer connects on its own behalf, as in a health check.
 /// </param>
-internal readonly record struct ProxyHeader(int Length, IPAddress? Client = null)
+/// <param name="DestinationPort">The port that the client connected to, or null if there is no client address.</param>
+internal readonly record struct ProxyHeader(int Length, IPAddress? Client = null, int? DestinationPort = null)
 {
     private const int MaxLineLength = 107;
     private const int Version2HeaderLength = 16;
@@ -46,8 +48,9 @@ internal readonly record struct ProxyHeader(int Length, IPAddress? Client = null
         header = end < 0 ? null : Encoding.ASCII.GetString(received[..end]).Split(' ') switch
         {
             [_, "UNKNOWN", ..] => new ProxyHeader(end + 2),
-            [_, "TCP4" or "TCP6", var source, _, _, _] when IPAddress.TryParse(source, out var client) =>
-                new ProxyHeader(end + 2, client),
+            [_, "TCP4" or "TCP6", var source, _, _, var portText] when IPAddress.TryParse(source, out var client)
+                && ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out var port) =>
+                new ProxyHeader(end + 2, client, port),
             _ => null,
         };
         return end >= 0 || received.Length == MaxLineLength;
@@ -65,8 +68,10 @@ internal readonly record struct ProxyHeader(int Length, IPAddress? Client = null
         var addresses = received[Version2HeaderLength..length];
         header = (received[12], received[13], addresses.Length) switch
         {
-            (ProxyCommand, TcpOverIPv4, >= 12) => new ProxyHeader(length, new IPAddress(addresses[..4])),
-            (ProxyCommand, TcpOverIPv6, >= 36) => new ProxyHeader(length, new IPAddress(addresses[..16])),
+            (ProxyCommand, TcpOverIPv4, >= 12) => new ProxyHeader(
+                length, new IPAddress(addresses[..4]), BinaryPrimitives.ReadUInt16BigEndian(addresses[10..])),
+            (ProxyCommand, TcpOverIPv6, >= 36) => new ProxyHeader(
+                length, new IPAddress(addresses[..16]), BinaryPrimitives.ReadUInt16BigEndian(addresses[34..])),
             (LocalCommand, _, _) or (ProxyCommand, not (TcpOverIPv4 or TcpOverIPv6), _) => new ProxyHeader(length),
             _ => null,
         };

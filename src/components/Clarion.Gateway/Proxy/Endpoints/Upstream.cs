@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
@@ -88,7 +89,7 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     : HttpRequestMessage(
         method,
         new Uri(
-            $"{upstream.Scheme}://{endpoint.Address}{target}",
+            $"{upstream.Scheme}://{endpoint.Address}{RequestTarget.EscapeNonAscii(target)}",
             new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }))
 {
     public BackendEndpoint Endpoint => endpoint;

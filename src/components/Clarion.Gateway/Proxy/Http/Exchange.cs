@@ -52,6 +52,12 @@ internal sealed class Exchange
     /// <summary>The normalized path and query that routes are matched against.</summary>
     public string Target { get => RoutableRequest.Target; set => RoutableRequest.Target = value; }
 
+    /// <summary>
+    /// The path and query for the backend, before any rewrite. It is the client's spelling unless
+    /// <see cref="PathGuard"/> replaces it with <see cref="Target"/>.
+    /// </summary>
+    public string ForwardedTarget { get; set; } = "";
+
     /// <summary>The matched rule, or null if no rule matches.</summary>
     public HttpRule? Rule { get; set; }
 

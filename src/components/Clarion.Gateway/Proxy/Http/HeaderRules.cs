@@ -14,6 +14,9 @@ internal static class HeaderRules
     private static readonly SearchValues<char> TokenCharacters = SearchValues.Create(
         "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
+    private static readonly SearchValues<char> PlainNameCharacters = SearchValues.Create(
+        "-:0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+
     /// <summary>Hop-by-hop headers, which apply to a single connection (RFC 9110, section 7.6.1).</summary>
     private static readonly FrozenSet<string> HopByHop = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
@@ -73,7 +76,7 @@ internal static class HeaderRules
             request.Headers.TransferEncoding, "chunked", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
-    /// Removes hop-by-hop, invalid and spoofed headers from a request, and sets the <c>X-Forwarded-*</c> headers.
+    /// Removes hop-by-hop, invalid and spoofed headers from a request, and sets the <see cref="ForwardedHeaders"/>.
     /// </summary>
     public static void SanitizeRequest(Exchange exchange)
     {
@@ -87,7 +90,7 @@ internal static class HeaderRules
         foreach (var (name, _) in CopyToBuffer(headers))
         {
             var normalizedName = NormalizeName(name);
-            var isSpoofed = ForwardedHeaders.IsForwardingHeader(normalizedName)
+            var isSpoofed = ForwardedHeaders.IsReserved(normalizedName)
                 && !(isTrusted && ForwardedHeaders.IsAcceptedFromTrustedProxy(name));
             // Kestrel renames Content-Length to X-Content-Length if the request is also chunked.
             var isConflictingLength = normalizedName.Equals("X-Content-Length", StringComparison.OrdinalIgnoreCase);
@@ -97,10 +100,7 @@ internal static class HeaderRules
 
         if (exchange.IsWebSocket)
             WebSocketRelay.AddUpgradeHeaders(headers);
-        if (isTrusted)
-            ForwardedHeaders.Append(exchange);
-        else
-            ForwardedHeaders.Set(exchange);
+        ForwardedHeaders.Set(exchange, isTrusted);
     }
 
     /// <summary>
@@ -125,10 +125,12 @@ internal static class HeaderRules
     private static bool IsSetCookie(string name) => name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Replaces underscores with hyphens, because some backends treat the two as equal in header names.
+    /// Replaces underscores and other punctuation with hyphens. CGI and PHP backends convert header names to variable
+    /// names, in which these characters are indistinguishable.
     /// </summary>
-    public static string NormalizeName(string name) =>
-        name.Contains('_', StringComparison.Ordinal) ? name.Replace('_', '-') : name;
+    public static string NormalizeName(string name) => name.AsSpan().ContainsAnyExcept(PlainNameCharacters)
+        ? string.Concat(name.Select(character => PlainNameCharacters.Contains(character) ? character : '-'))
+        : name;
 
     /// <summary>
     /// Applies a <c>RequestHeaderModifier</c> or <c>ResponseHeaderModifier</c> filter. A null filter does nothing.

@@ -29,8 +29,8 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <item>Select a backend by session or by weight, and run the rule's and the backend's external authorization.</item>
 /// <item>Apply the header and rewrite filters, and forward the request with <see cref="RetryingForwarder"/>.</item>
 /// </list>
-/// A request uses one snapshot from start to finish. Rules are matched against the same normalized path that the
-/// endpoint receives, unless a filter rewrites it.
+/// A request uses one snapshot from start to finish. Rules are matched against the normalized path, and
+/// <see cref="PathGuard"/> ensures that the endpoint cannot interpret the forwarded path as that of another rule.
 /// </remarks>
 internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 {
@@ -90,7 +90,8 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         var rawTarget = context.Features.Get<IHttpRequestFeature>()!.RawTarget;
         if (!RequestTarget.IsValid(rawTarget) || !HeaderRules.HasUnambiguousFraming(context.Request))
             return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
-        exchange.Target = RequestTarget.Normalize(rawTarget);
+        exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
+        exchange.Target = RequestTarget.Normalize(exchange.ForwardedTarget);
         exchange.Snapshot = getSnapshot();
         if (exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort) is not var (port, table)
             || port.Gateway != exchange.Downstream.Gateway)
@@ -101,6 +102,8 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
             return Reject(exchange, StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(context, port, table, listener))
             return Reject(exchange, StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
+        if (listener.AuthServers is not null && !PathGuard.TryUseNormalizedTarget(exchange))
+            return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         return listener.AuthServers is null ? RouteAsync(exchange, table)
             : authorizer.RunAsync(exchange, listener.AuthServers, RouteAsync, table);
     }
@@ -111,11 +114,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         exchange.Rule = table.Find(exchange.RoutableRequest);
         if (exchange.Rule is not { } rule)
             return Reject(exchange, StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
-        // Some backends normalize the path differently. Reject the request if their version of the path matches another
-        // rule, because the request could otherwise bypass that rule's access controls.
-        if (RequestTarget.GetAlternateNormalization(exchange.Target) is { } alternateTarget
-            && table.Find(new RoutableRequest(request) { Target = alternateTarget }) is { } alternateRule
-            && alternateRule != rule)
+        if (!PathGuard.TrySelectTarget(exchange, table, rule))
             return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         if (!SourceRanges.IsAllowed(rule.AllowedSources, exchange.Client.Value))
             return Reject(exchange, StatusCodes.Status403Forbidden, LocalReplyReason.SourceNotAllowed);
@@ -178,8 +177,8 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     private Task ForwardAsync(Exchange exchange, WeightedBackend backend)
     {
         var rule = exchange.Rule!;
-        var target = rule.Filters.Count + backend.Filters.Count == 0 ? exchange.Target
-            : ApplyFilters([.. rule.Filters, .. backend.Filters], exchange.Context, rule, exchange.Target);
+        var target = rule.Filters.Count + backend.Filters.Count == 0 ? exchange.ForwardedTarget
+            : ApplyFilters([.. rule.Filters, .. backend.Filters], exchange.Context, rule, exchange.ForwardedTarget);
         return forwarder.ForwardAsync(exchange, rule, backend, target);
     }
 

@@ -32,6 +32,9 @@ internal sealed class HttpServer : IDisposable
     /// </summary>
     private const int MaxReadBufferBytes = 128 * 1024;
 
+    /// <summary>The ALPN name of HTTP/1.0. A client that offers only unknown names fails the handshake.</summary>
+    private static readonly SslApplicationProtocol Http10 = new("http/1.0");
+
     private readonly VirtualEndPoint http1 = new("HTTP/1.1");
     private readonly VirtualEndPoint http2 = new("HTTP/2");
     private readonly VirtualEndPoint tls = new("TLS");
@@ -126,6 +129,8 @@ internal sealed class HttpServer : IDisposable
         options.Limits.MaxRequestHeadersTotalSize = maxHeaderBytes;
         options.Limits.MaxRequestHeaderCount = MaxHeaderCount;
         options.Limits.Http2.MaxRequestHeaderFieldSize = maxHeaderBytes;
+        // A proxy that terminates TLS may send ":scheme: https" over cleartext. ForwardedHeaders replaces the value.
+        options.AllowAlternateSchemes = true;
         options.RequestHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
         options.ResponseHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
         options.ConfigureEndpointDefaults(endpoint => endpoint.Use(UnregisterOnClose));
@@ -164,15 +169,19 @@ internal sealed class HttpServer : IDisposable
         var options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = certificate,
-            ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
+            ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11, Http10],
         };
         if (listener.ClientValidation is { } clientValidation)
         {
             options.ClientCertificateRequired = true;
             options.CertificateChainPolicy = TrustedCas.CreateChainPolicy(clientValidation.CaCertificates);
             options.RemoteCertificateValidationCallback = (_, clientCertificate, _, errors) =>
-                clientValidation.AllowsInsecureFallback
-                    || (clientCertificate is not null && errors == SslPolicyErrors.None);
+            {
+                if (clientCertificate is null || errors != SslPolicyErrors.None)
+                    return clientValidation.AllowsInsecureFallback;
+                downstream.ClientCertificateHeader = ForwardedHeaders.FormatCertificate(clientCertificate);
+                return true;
+            };
             // A resumed session could come from another port that did not require a client certificate.
             options.AllowTlsResume = false;
         }
