@@ -1,5 +1,6 @@
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
+using Clarion.Routing.Budgets;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Commands;
@@ -15,12 +16,25 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         HelpName = "PORT",
     };
 
+    private readonly Setting<NamespaceBudgets> budgets = new(
+        "--budgets", null,
+        "Limits for each namespace, as a comma-separated list of BUDGET=LIMIT for all namespaces and "
+        + "NAMESPACE/BUDGET=LIMIT for one. Default: "
+        + $"{string.Join(", ", Budget.All.Select(budget => $"{budget}={budget.DefaultLimit}"))}.",
+        NamespaceBudgets.Default, NamespaceBudgets.Parse)
+    {
+        HelpName = "LIST",
+    };
+
     public GatewayControllerCommand()
         : base(
             "gateway-controller",
             "Run the Gateway control plane, which configures the proxies.",
-            "clarion gateway-controller", []) =>
+            "clarion gateway-controller", [])
+    {
         Add(proxyPort);
+        Add(budgets);
+    }
 
     protected override HostedComponent CreateComponent(
         ParseResult parsed, KubernetesClient client, ILoggerFactory loggers)
@@ -28,7 +42,10 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         var identity = parsed.GetValue(PodName) is { Length: > 0 } pod ? pod : Environment.MachineName;
         var component = new GatewayController(
             identity, parsed.GetRequiredValue(Namespace), parsed.GetValue(proxyPort), client, TimeProvider.System,
-            loggers);
+            loggers)
+        {
+            Budgets = parsed.GetRequiredValue(budgets),
+        };
         return new HostedComponent(
             component.RunAsync, () => component.NotLiveReason, () => component.NotReadyReason, component.Meter);
     }

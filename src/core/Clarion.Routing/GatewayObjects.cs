@@ -3,6 +3,8 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Model.Selectors;
+using Clarion.Routing.Budgets;
+using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing;
@@ -101,4 +103,23 @@ public sealed record GatewayObjects
 
     /// <summary>Returns the proxy port for a Gateway port, or null if none is allocated.</summary>
     public required Func<ObjectKey, int, int?> FindProxyPort { get; init; }
+
+    /// <summary>The limits of each namespace.</summary>
+    public NamespaceBudgets Budgets { get; init; } = NamespaceBudgets.Default;
+
+    /// <summary>
+    /// Returns the size of a TLS Secret's chain and key in bytes, without parsing them, or 0 if it does not exist.
+    /// </summary>
+    public Func<ObjectKey, int> GetTlsSecretSize { get; init; } = _ => 0;
+
+    /// <summary>Returns the text that <see cref="FindCaCertificates"/> would parse, or null if there is none.</summary>
+    public Func<ObjectKey, string?> FindCaBundleText { get; init; } = _ => null;
+
+    /// <summary>
+    /// The errors of the Gateways and ListenerSets that are over budget. Null before <see cref="GatewayAdmission"/>.
+    /// </summary>
+    internal IReadOnlyDictionary<(string Kind, ObjectKey Key), RoutingError>? BudgetErrors { get; init; }
+
+    /// <summary>The ListenerSets of each Gateway. Null before <see cref="GatewayAdmission"/>.</summary>
+    internal ILookup<ObjectKey?, ListenerSet>? ListenerSetsByParent { get; init; }
 }

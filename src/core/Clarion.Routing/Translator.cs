@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Attachment;
 using Clarion.Routing.Backends;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing;
@@ -11,11 +12,13 @@ namespace Clarion.Routing;
 /// <remarks>
 /// <para>A translation has these steps:</para>
 /// <list type="number">
-/// <item>Select the Gateways of Clarion's classes. Validate their settings, listeners, ListenerSets and certificates
+/// <item>Select the Gateways of Clarion's classes, and reject those that are over budget
+/// (<see cref="GatewayAdmission"/>). Validate their settings, listeners, ListenerSets and certificates
 /// (<see cref="GatewayState"/>, <see cref="ListenerState"/>).</item>
-/// <item>Validate the rules of new and changed routes (<see cref="RuleReader"/>) and resolve their backends
-/// (<see cref="BackendResolver"/>).</item>
-/// <item>Attach the routes, oldest first, to the listeners that allow them (<see cref="RouteState"/>).</item>
+/// <item>Find the listeners that allow each route (<see cref="RouteState"/>), and reject the routes that are over
+/// budget (<see cref="RouteLedger"/>).</item>
+/// <item>Validate the rules of the remaining routes (<see cref="Rules.RuleReader"/>), resolve their backends
+/// (<see cref="BackendResolver"/>) and attach them.</item>
 /// <item>Collect the ports, endpoints and certificates into a <see cref="RoutingSnapshot"/>, and build the statuses.
 /// </item>
 /// </list>
@@ -37,7 +40,7 @@ public sealed class Translator
 
     internal const string Group = "gateway.networking.k8s.io";
 
-    private readonly RouteCache routeCache = new();
+    private RouteCache routeCache = new(NamespaceBudgets.Default);
     private BackendResolver? backends;
     private PartitionedSnapshot snapshot = PartitionedSnapshot.Empty;
 
@@ -50,6 +53,13 @@ public sealed class Translator
     public TranslationResult Update(GatewayObjects objects)
     {
         ArgumentNullException.ThrowIfNull(objects);
+        objects = GatewayAdmission.Apply(objects);
+        if (routeCache.Ledger.Budgets != objects.Budgets)
+        {
+            routeCache = new RouteCache(objects.Budgets);
+            backends = null;
+        }
+
         if (backends is null || !backends.IsValidFor(objects))
             backends = new BackendResolver(objects, backends);
         foreach (var policy in backends.Policies)
@@ -116,8 +126,11 @@ public sealed class Translator
         var routes = new Dictionary<RouteId, ImmutableArray<RouteParentStatus>>(states.Count);
         var usedBackends = new Dictionary<string, Backend>(StringComparer.Ordinal);
         foreach (var state in states)
+            state.FindListeners(parents, objects, routeCache.Ledger);
+        routeCache.Ledger.Settle();
+        foreach (var state in states)
         {
-            routes.Add(state.Id, state.Attach(parents, objects));
+            routes.Add(state.Id, state.Attach(routeCache.Ledger.FindRejection(state.Id)));
             if (state.Part is { } part)
                 parts.Add(part);
             foreach (var backend in state.Backends)

@@ -4,6 +4,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Model.Selectors;
 using Clarion.Routing;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
 
@@ -56,6 +57,8 @@ internal sealed class RoutingTestCluster
     /// <summary>Gets or sets the value of <see cref="GatewayObjects.BackendsVersion"/>.</summary>
     public object? BackendVersion { get; set; }
 
+    public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
+
     /// <summary>Translates the current objects.</summary>
     /// <param name="translator">The translator to update incrementally, or null to use a new one.</param>
     public TranslationResult Translate(Translator? translator = null) =>
@@ -81,6 +84,8 @@ internal sealed class RoutingTestCluster
         FindCaCertificates = CaCertificates.GetValueOrDefault,
         FindProxyPort = (_, port) => 20_000 + port,
         BackendsVersion = BackendVersion,
+        Budgets = Budgets,
+        FindCaBundleText = CaCertificates.GetValueOrDefault,
     };
 
     /// <summary>

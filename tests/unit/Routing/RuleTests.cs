@@ -161,10 +161,10 @@ public sealed class RuleTests
     }
 
     [Theory]
-    [InlineData("/a)|(/b", "is invalid: InsufficientOpeningParentheses")]
-    [InlineData("[[:letter:]]", "is invalid: unknown character class [:letter:]")]
-    [InlineData("/(?=a)", "uses lookaround or backreferences, or has too many repetitions")]
-    [InlineData("(a{1000}){1000}", "uses lookaround or backreferences, or has too many repetitions")]
+    [InlineData("/a)|(/b", "is invalid: unexpected )")]
+    [InlineData("[[:letter:]]", "is invalid: unknown character class \"letter\"")]
+    [InlineData("/(?=a)", "uses lookaround")]
+    [InlineData("(a{1000}){1000}", "has too many repetitions")]
     public void Unusable_regular_expression_is_reported_in_the_condition(string expression, string expectedError)
     {
         cluster.AddGateway("front", "80").AddRoute(

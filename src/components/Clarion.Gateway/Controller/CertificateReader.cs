@@ -34,6 +34,12 @@ internal sealed class CertificateReader
     /// </summary>
     public TlsCertificate? Read(Secret secret) => certificateCache.GetValue(secret, Parse);
 
+    /// <summary>Returns the approximate size of a Secret's chain and key in bytes, without decoding them.</summary>
+    public static int GetSize(Secret secret) =>
+        (GetEncodedLength(secret, "tls.crt") + GetEncodedLength(secret, "tls.key")) / 4 * 3;
+
+    private static int GetEncodedLength(Secret secret, string key) => secret.Data?.GetValueOrDefault(key)?.Length ?? 0;
+
     private static string? ParseCaCertificates(string text)
     {
         var certificates = new X509Certificate2Collection();

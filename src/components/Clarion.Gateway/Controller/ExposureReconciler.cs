@@ -37,6 +37,10 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
             [service, proxies, .. existing, .. ports.Select(port => (port, desired.FindProxyPort(key, port.Number)))];
         if (upToDateInputs.TryGetValue(gateway, out var lastInputs) && lastInputs.SequenceEqual(inputs))
             return [];
+
+        // A Gateway that is over budget has no ports. An existing Service is kept, so that the Gateway keeps its IP.
+        if (ports.IsEmpty)
+            return [.. existing.Select(slice => ApiWrite.Delete(client, Kinds.EndpointSlice, slice))];
         List<ApiWrite> writes = [.. GetServiceWrites(gateway, GatewayService.Build(gateway, ports))];
         if (service is not null && GatewayService.FindUnsavedAddressRecord(gateway, service) is { } record)
             writes.Add(CreateRecordWrite(gateway, record));

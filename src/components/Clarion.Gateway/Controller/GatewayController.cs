@@ -5,6 +5,7 @@ using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.LeaderElection;
+using Clarion.Routing.Budgets;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;
@@ -61,6 +62,13 @@ public sealed class GatewayController : IDisposable
             }),
         ];
         ComponentMetrics.AddTo(Meter, [.. informers.All]);
+    }
+
+    /// <summary>The limits of each namespace.</summary>
+    public NamespaceBudgets Budgets
+    {
+        get => translation.Budgets;
+        init => translation.Budgets = value;
     }
 
     public Meter Meter { get; } = new("Clarion.Gateway");

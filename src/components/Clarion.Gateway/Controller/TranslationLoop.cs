@@ -6,6 +6,7 @@ using Clarion.Hosting.Loops;
 using Clarion.Model.Selectors;
 using Clarion.Routing;
 using Clarion.Routing.Attachment;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Exposure;
 using Microsoft.Extensions.Logging;
 
@@ -38,6 +39,9 @@ internal sealed class TranslationLoop(
     private bool isLeader;
     private bool hasAllocatedPorts;
     private bool hasNewWriteError;
+
+    /// <summary>The limits of each namespace. They must not change while the loop runs.</summary>
+    public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
 
     /// <summary>Called after <see cref="Current"/> changes. The callback must not block.</summary>
     public Action? OnChange { get; set; }
@@ -103,7 +107,7 @@ internal sealed class TranslationLoop(
 
     private void Translate()
     {
-        var objects = ReadObjects();
+        var objects = GatewayAdmission.Apply(ReadObjects());
         AllocatePorts(objects);
         var result = translator.Update(objects);
         source.Publish(result.Parts);
@@ -115,8 +119,8 @@ internal sealed class TranslationLoop(
     }
 
     /// <summary>
-    /// Captures the informers' immutable stores, so that they do not change during the translation. TLS Secrets are
-    /// read on demand.
+    /// Captures the informers' immutable stores, so that they do not change during the translation. Certificates are
+    /// parsed on demand.
     /// </summary>
     private GatewayObjects ReadObjects()
     {
@@ -125,6 +129,7 @@ internal sealed class TranslationLoop(
         var slices = informers.EndpointSlices.Store;
         var grants = informers.ReferenceGrants.Store;
         var policies = informers.BackendTlsPolicies.Store;
+        var secrets = informers.TlsSecrets.Store;
         var caConfigMaps = informers.CaConfigMaps.Store;
         var bundles = informers.TrustBundles.Store;
         return new GatewayObjects()
@@ -144,10 +149,12 @@ internal sealed class TranslationLoop(
             FindService = key => services.TryGet(key, out var service) ? service : null,
             GetEndpointSlices = key => slices.Find(GatewayInformers.ServiceIndex, key.ToString()),
             BackendsVersion = (services, slices, grants, policies, caConfigMaps, bundles),
-            FindCertificate = key => informers.TlsSecrets.Store.TryGet(key, out var secret)
-                ? certificates.Read(secret) : null,
-            TlsSecretExists = key => informers.TlsSecrets.Store.TryGet(key, out _),
+            FindCertificate = key => secrets.TryGet(key, out var secret) ? certificates.Read(secret) : null,
+            TlsSecretExists = key => secrets.TryGet(key, out _),
             FindCaCertificates = key => certificates.ReadCaCertificates(FindCaBundle(key)),
+            Budgets = Budgets,
+            GetTlsSecretSize = key => secrets.TryGet(key, out var secret) ? CertificateReader.GetSize(secret) : 0,
+            FindCaBundleText = FindCaBundle,
             FindServiceWriteError = service => WriteErrors.GetValueOrDefault((Kinds.Service.Kind, $"{service}")),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),
         };

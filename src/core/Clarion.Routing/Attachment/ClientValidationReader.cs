@@ -14,9 +14,7 @@ internal static class ClientValidationReader
     public static (ClientValidation? Value, RoutingError? Error) Read(
         Gateway gateway, int port, GatewayObjects objects)
     {
-        var frontend = gateway.Spec.Tls?.Frontend;
-        var tls = frontend?.PerPort?.FirstOrDefault(entry => entry.Port == port)?.Tls ?? frontend?.Default;
-        if (tls?.Validation is not { } validation)
+        if (FindValidation(gateway, port) is not { } validation)
             return (null, null);
 
         var caCertificates = new List<string>();
@@ -40,6 +38,14 @@ internal static class ClientValidationReader
 
         var allowsInsecureFallback = validation.Mode == "AllowInsecureFallback";
         return (new ClientValidation(string.Join('\n', caCertificates), allowsInsecureFallback), firstError);
+    }
+
+    /// <summary>Returns the settings that apply to a port, or null if clients are not validated.</summary>
+    public static FrontendTlsValidation? FindValidation(Gateway gateway, int port)
+    {
+        var frontend = gateway.Spec.Tls?.Frontend;
+        var tls = frontend?.PerPort?.FirstOrDefault(entry => entry.Port == port)?.Tls ?? frontend?.Default;
+        return tls?.Validation;
     }
 
     private static (string? Pem, RoutingError? Error) ResolveCaReference(

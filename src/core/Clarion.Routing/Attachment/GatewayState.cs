@@ -12,6 +12,7 @@ namespace Clarion.Routing.Attachment;
 internal sealed class GatewayState
 {
     private readonly Gateway gateway;
+    private readonly RoutingError? budgetError;
     private readonly GatewaySettings settings;
     private readonly RequestedAddresses requestedAddresses;
     private readonly IReadOnlyList<GatewayAddress> addresses = [];
@@ -25,6 +26,7 @@ internal sealed class GatewayState
     public GatewayState(Gateway gateway, GatewayObjects objects, BackendResolver backends)
     {
         this.gateway = gateway;
+        budgetError = objects.BudgetErrors?.GetValueOrDefault(("Gateway", Key));
         findProxyPort = objects.FindProxyPort;
         requestedAddresses = new RequestedAddresses(gateway);
         var gatewayClass = objects.Classes.First(candidate => candidate.Metadata.Name == gateway.Spec.GatewayClassName);
@@ -160,7 +162,7 @@ internal sealed class GatewayState
     /// <summary>Returns the error that disables the whole Gateway, or null if the Gateway is accepted.</summary>
     private RoutingError? FindAcceptanceError()
     {
-        if ((settings.Error ?? requestedAddresses.Validate()) is { } error)
+        if ((budgetError ?? settings.Error ?? requestedAddresses.Validate()) is { } error)
             return error;
         return AllListeners.All(listener => listener.Error is not null) ? CreateInvalidListenersError() : null;
     }
@@ -222,7 +224,8 @@ internal sealed class GatewayState
                 listeners.Add(new ListenerState(listener, gateway, set, conflict, objects, backends));
             }
 
-            yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable());
+            var setError = objects.BudgetErrors?.GetValueOrDefault(("ListenerSet", set.Metadata.Key));
+            yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable(), setError);
         }
     }
 

@@ -24,8 +24,9 @@ public static class ListenerSetAttachment
     {
         var rule = new NamespaceRule(
             gateway.Spec.AllowedListeners?.Namespaces, gateway.Metadata.Namespace ?? "", "None");
-        return objects.ListenerSets.Where(set => GetParentKey(set) == gateway.Metadata.Key)
-            .OrderBy(set => set.Metadata.CreationTimestamp).ThenBy(set => set.Metadata.Key)
+        var sets = objects.ListenerSetsByParent?[gateway.Metadata.Key]
+            ?? objects.ListenerSets.Where(set => GetParentKey(set) == gateway.Metadata.Key);
+        return sets.OrderBy(set => set.Metadata.CreationTimestamp).ThenBy(set => set.Metadata.Key)
             .Select(set => (set, rule.Allows(set.Metadata.Namespace ?? "", objects.GetNamespaceLabels)));
     }
 

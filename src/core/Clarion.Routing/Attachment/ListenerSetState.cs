@@ -7,14 +7,16 @@ namespace Clarion.Routing.Attachment;
 /// <summary>Holds the state of a ListenerSet during one translation.</summary>
 /// <param name="isAllowed">Whether the Gateway's <c>allowedListeners</c> allows the ListenerSet.</param>
 /// <param name="listeners">The set's listeners. Empty if the set is not allowed.</param>
-internal sealed class ListenerSetState(ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners)
+/// <param name="budgetError">The error if the set is over budget. Its listeners then only block traffic.</param>
+internal sealed class ListenerSetState(
+    ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners, RoutingError? budgetError)
 {
     public ObjectKey Key => set.Metadata.Key;
 
     public ImmutableArray<ListenerState> Listeners => listeners;
 
     /// <summary>Whether the set adds at least one usable listener to the Gateway.</summary>
-    public bool IsAttached => listeners.Any(listener => listener.CanServe);
+    public bool IsAttached => budgetError is null && listeners.Any(listener => listener.CanServe);
 
     /// <param name="missingResource">The address or proxy port that the Gateway still lacks, or null.</param>
     public ListenerSetStatus CreateStatus(ObjectKey gateway, bool isGatewayAccepted, RoutingError? missingResource)
@@ -22,12 +24,13 @@ internal sealed class ListenerSetState(ListenerSet set, bool isAllowed, Immutabl
         var generation = set.Metadata.Generation;
         var acceptanceError = FindAcceptanceError(gateway, isGatewayAccepted);
         var programmingError = acceptanceError ?? missingResource;
+        var reportedListeners = budgetError is null ? listeners : [];
         return new ListenerSetStatus(
             [
                 StatusConditions.Create("Accepted", generation, acceptanceError),
                 StatusConditions.Create("Programmed", generation, programmingError),
             ],
-            [.. listeners.Select(listener => listener.CreateStatus(generation, programmingError, listeners))]);
+            [.. reportedListeners.Select(listener => listener.CreateStatus(generation, programmingError, listeners))]);
     }
 
     private RoutingError? FindAcceptanceError(ObjectKey gateway, bool isGatewayAccepted)
@@ -39,6 +42,8 @@ internal sealed class ListenerSetState(ListenerSet set, bool isAllowed, Immutabl
                 $"Gateway {gateway} does not allow ListenerSets from namespace {Key.Namespace}.");
         }
 
+        if (budgetError is not null)
+            return budgetError;
         if (!isGatewayAccepted)
             return new RoutingError(RoutingReason.ParentNotAccepted, $"Parent Gateway {gateway} is not accepted.");
         if (!IsAttached)

@@ -1,6 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Backends;
-using Clarion.Routing.Rules;
+using Clarion.Routing.Budgets;
 
 namespace Clarion.Routing.Attachment;
 
@@ -8,10 +8,13 @@ namespace Clarion.Routing.Attachment;
 /// Caches translated routes between translations and keeps them sorted oldest first, because the oldest route wins when
 /// two rules match equally. Unchanged routes are neither read nor sorted again.
 /// </summary>
-internal sealed class RouteCache
+internal sealed class RouteCache(NamespaceBudgets budgets)
 {
     private Dictionary<IRoute, RouteState> states = [];
     private List<RouteState> sortedStates = [];
+
+    /// <summary>The claims of the cached routes.</summary>
+    public RouteLedger Ledger { get; } = new(budgets);
 
     /// <summary>Updates the cache and returns the routes, oldest first.</summary>
     /// <param name="routes">
@@ -28,7 +31,7 @@ internal sealed class RouteCache
                 continue;
             if (!states.TryGetValue(route, out var state) || !state.IsCurrent(backends))
             {
-                state = new RouteState(route, ReadRules(kind, route, backends), backends);
+                state = new RouteState(kind, route, backends);
                 changedStates.Add(state);
             }
             nextStates.Add(route, state);
@@ -40,7 +43,11 @@ internal sealed class RouteCache
         foreach (var state in sortedStates)
         {
             if (nextStates.GetValueOrDefault(state.Route) != state)
+            {
+                Ledger.Remove(state.Id);
                 continue;
+            }
+
             while (pending.TryPeek(out var first) && RouteState.ByAge.Compare(first, state) < 0)
                 merged.Add(pending.Dequeue());
             merged.Add(state);
@@ -50,16 +57,5 @@ internal sealed class RouteCache
         states = nextStates;
         sortedStates = merged;
         return merged;
-    }
-
-    private static RouteRules ReadRules(string kind, IRoute route, BackendResolver backends)
-    {
-        var reader = new RuleReader(kind, route, backends);
-        return route switch
-        {
-            HttpRoute http => reader.Read(http.Spec.Rules),
-            GrpcRoute grpc => reader.Read(grpc.Spec.Rules),
-            _ => reader.Read(((StreamRoute)route).Spec.Rules),
-        };
     }
 }

@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Backends;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Reasons;
 using Clarion.Routing.Rules;
 using Clarion.Routing.Snapshots;
@@ -11,19 +12,51 @@ namespace Clarion.Routing.Attachment;
 /// Attaches a route of any kind to each referenced listener that allows the route. An instance caches its results and
 /// is reused until the route or its backends change.
 /// </summary>
-internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver backends)
+/// <remarks>
+/// The work has two phases, so that nothing expensive is done for a route that may not attach or is over budget.
+/// <see cref="FindListeners"/> files the route's claim. After the ledger is settled, <see cref="Attach"/> reads the
+/// rules.
+/// </remarks>
+internal sealed class RouteState
 {
-    private readonly IReadOnlyList<string> hostnames = HostnameMatcher.Normalize(route.Hostnames);
+    private readonly IRoute route;
+    private readonly IReadOnlyList<string> hostnames;
+
+    /// <summary>The backend references, which are checked for every route.</summary>
+    private readonly RouteRules references;
 
     /// <summary>The listeners of the last attachment. A listener that several parentRefs select appears once.</summary>
     private readonly HashSet<ListenerState> attachedListeners = [];
 
-    /// <summary>The result of the last attachment for each parentRef.</summary>
-    private readonly (bool IsManaged, RoutingReason? FailureReason)[] outcomes =
-        new (bool, RoutingReason?)[route.ParentRefs.Count];
+    /// <summary>The last result for each parentRef. The Gateway is null if Clarion does not manage it.</summary>
+    private readonly (ObjectKey? Gateway, RoutingReason? FailureReason)[] outcomes;
 
-    private BackendResolver backends = backends;
-    private ImmutableArray<RouteParentStatus> statuses = [];
+    private BackendResolver backends;
+    private RouteCost? cost;
+
+    /// <summary>The inputs of the claim in the ledger, or null before the first translation.</summary>
+    private (int TableCount, BackendResolver Backends)? claimInputs;
+
+    /// <summary>The rules that are served. Without any, this is <see cref="references"/>.</summary>
+    private RouteRules rules;
+
+    /// <summary>The verdict for which <see cref="rules"/> was read.</summary>
+    private (bool IsAttached, BudgetRejection? Rejection) verdict;
+
+    /// <summary>The status for each parent. It is the default value while it has to be rebuilt.</summary>
+    private ImmutableArray<RouteParentStatus> statuses;
+
+    /// <param name="kind">The route's kind, such as <c>HTTPRoute</c>.</param>
+    public RouteState(string kind, IRoute route, BackendResolver backends)
+    {
+        this.route = route;
+        this.backends = backends;
+        Id = new RouteId(kind, route.Metadata.Key);
+        hostnames = HostnameMatcher.Normalize(route.Hostnames);
+        outcomes = new (ObjectKey?, RoutingReason?)[route.ParentRefs.Count];
+        references = RouteReferences.Read(kind, route, backends);
+        rules = references;
+    }
 
     /// <summary>Orders routes oldest first, then by key and kind.</summary>
     public static IComparer<RouteState> ByAge { get; } = Comparer<RouteState>.Create((left, right) =>
@@ -32,18 +65,13 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
 
     public IRoute Route => route;
 
-    public RouteId Id { get; } = new(rules.Kind, route.Metadata.Key);
+    public RouteId Id { get; }
 
-    /// <summary>The route's part of the snapshot, or null if the route is attached to no listener.</summary>
+    /// <summary>The route's part of the snapshot, or null if the route has no rules on any listener.</summary>
     public SnapshotPart? Part { get; private set; }
 
-    /// <summary>The resolved, usable backends of the route.</summary>
-    public ImmutableArray<Backend> Backends { get; } =
-    [
-        .. rules.BackendLookups.Select(lookup => lookup.Resolution.Backend)
-            .OfType<Backend>()
-            .Where(backend => backend.Name is not null),
-    ];
+    /// <summary>The resolved, usable backends of the route. Empty if the route is not served.</summary>
+    public ImmutableArray<Backend> Backends { get; private set; } = [];
 
     /// <summary>
     /// Returns whether the route's backend references still resolve as they did when the rules were read.
@@ -52,9 +80,9 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
     {
         if (!ReferenceEquals(backends, resolver))
         {
-            foreach (var (reference, referenceField, resolution) in rules.BackendLookups)
+            foreach (var (reference, referenceField, resolution) in references.BackendLookups)
             {
-                if (resolver.Resolve(rules.Kind, route.Metadata, reference, referenceField) != resolution)
+                if (resolver.Resolve(Id.Kind, route.Metadata, reference, referenceField) != resolution)
                     return false;
             }
 
@@ -64,33 +92,101 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
         return true;
     }
 
-    /// <summary>
-    /// Attaches the route and returns its status for each Clarion parent. Returns the same array as before if no result
-    /// changed.
-    /// </summary>
-    public ImmutableArray<RouteParentStatus> Attach(RouteParents parents, GatewayObjects objects)
+    /// <summary>Finds the listeners that allow the route, and updates the route's claim in the ledger.</summary>
+    public void FindListeners(RouteParents parents, GatewayObjects objects, RouteLedger ledger)
     {
-        var hasChanged = false;
         attachedListeners.Clear();
         for (var i = 0; i < route.ParentRefs.Count; i++)
         {
             var outcome = AttachToParent(route.ParentRefs[i], parents, objects);
-            hasChanged |= outcome != outcomes[i];
+            if (outcome != outcomes[i])
+                statuses = default;
             outcomes[i] = outcome;
         }
 
-        if (hasChanged)
+        var tableCount = attachedListeners.Sum(
+            listener => hostnames.Count(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname)));
+        if (claimInputs == (tableCount, backends))
+            return;
+        claimInputs = (tableCount, backends);
+        if (tableCount == 0)
+        {
+            ledger.Remove(Id);
+            return;
+        }
+
+        cost ??= new RouteCost(route, ledger.Budgets.GetLimit(Id.Key.Namespace, Budget.RouteBytes));
+        var backendCharges = GetBackends(references).Distinct().SelectMany(backends.GetCharges);
+        ledger.Set(Id, route.Metadata, cost.CreateClaim(tableCount, backendCharges));
+    }
+
+    /// <summary>
+    /// Attaches the route to the listeners that were found, and returns its status for each Clarion parent. Returns the
+    /// same array as before if no result changed.
+    /// </summary>
+    /// <param name="rejection">The ledger's verdict, or null if the route is within budget.</param>
+    public ImmutableArray<RouteParentStatus> Attach(BudgetRejection? rejection)
+    {
+        var isAttached = attachedListeners.Count > 0;
+        if (verdict != (isAttached, rejection))
+        {
+            verdict = (isAttached, rejection);
+            ReadRules();
+        }
+
+        if (!rules.HasNoUsableRules)
+        {
+            foreach (var listener in attachedListeners)
+                listener.AttachedRouteCount++;
+        }
+
+        foreach (var policy in rules.Policies)
+        {
+            foreach (var gateway in outcomes.Select(outcome => outcome.Gateway).OfType<ObjectKey>())
+                policy.AddAncestor(gateway);
+        }
+
+        if (statuses.IsDefault)
         {
             statuses =
             [
                 .. route.ParentRefs.Zip(outcomes)
-                    .Where(pair => pair.Second.IsManaged)
+                    .Where(pair => pair.Second.Gateway is not null)
                     .Select(pair => CreateParentStatus(pair.First, pair.Second.FailureReason)),
             ];
         }
 
-        Part = attachedListeners.Count > 0 ? CreatePart() : null;
+        Part = isAttached && rejection is not { HasGuard: false } ? CreatePart() : null;
         return statuses;
+    }
+
+    private static IEnumerable<Backend> GetBackends(RouteRules source) =>
+        source.BackendLookups.Select(lookup => lookup.Resolution.Backend).OfType<Backend>();
+
+    private void ReadRules()
+    {
+        Part = null;
+        Backends = [];
+        statuses = default;
+        if (verdict.Rejection is { } rejection)
+        {
+            rules = references with
+            {
+                Http = rejection.HasGuard ? RouteGuard.CreateHttpRules(route) : [],
+                Streams = rejection.HasGuard ? RouteGuard.CreateStreamRules(route) : [],
+                DroppedRulesError = rejection.Error,
+                HasNoUsableRules = true,
+            };
+        }
+        else if (verdict.IsAttached)
+        {
+            rules = new RuleReader(Id.Kind, route, backends).Read();
+            Backends = [.. GetBackends(rules).Where(backend => backend.Name is not null)];
+        }
+        else
+        {
+            rules = references;
+        }
     }
 
     /// <summary>Returns the existing part if the listeners are the same, so that it is not hashed again.</summary>
@@ -106,15 +202,12 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
             [.. rules.Streams.Select(rule => rule with { Hostnames = hostnames })]));
     }
 
-    private (bool IsManaged, RoutingReason? FailureReason) AttachToParent(
+    private (ObjectKey? Gateway, RoutingReason? FailureReason) AttachToParent(
         ParentReference parent, RouteParents parents, GatewayObjects objects)
     {
         if (parents.Find(parent, route) is not { } resolvedParent)
-            return (false, null);
-        foreach (var policy in rules.Policies)
-            policy.AddAncestor(resolvedParent.Gateway);
-        return (true, AttachToListeners(parent, resolvedParent.Listeners, objects)
-            ?? (rules.HasNoUsableRules ? RoutingReason.UnsupportedValue : null));
+            return (null, null);
+        return (resolvedParent.Gateway, AttachToListeners(parent, resolvedParent.Listeners, objects));
     }
 
     /// <returns>
@@ -141,8 +234,7 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
             if (!hostnames.Any(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname)))
                 continue;
             isAttached = true;
-            if (attachedListeners.Add(listener) && !rules.HasNoUsableRules)
-                listener.AttachedRouteCount++;
+            attachedListeners.Add(listener);
         }
 
         return isAttached ? null : failureReason;
@@ -151,6 +243,7 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
     private RouteParentStatus CreateParentStatus(ParentReference parent, RoutingReason? failureReason)
     {
         var generation = route.Metadata.Generation;
+        failureReason ??= rules.HasNoUsableRules ? RoutingReason.UnsupportedValue : null;
         var error = failureReason is { } reason ? CreateAttachmentError(parent, reason) : null;
         var accepted = StatusConditions.Create("Accepted", generation, error);
         List<Condition> conditions =
@@ -189,7 +282,7 @@ internal sealed class RouteState(IRoute route, RouteRules rules, BackendResolver
                 reason, $"{messagePrefix} that allows {rules.Kind}s from namespace {route.Metadata.Namespace}."),
             RoutingReason.NoMatchingListenerHostname => new RoutingError(
                 reason, $"{messagePrefix} that allows the route and matches {string.Join(" or ", route.Hostnames)}."),
-            // The only other reason is UnsupportedValue, which means that rules were dropped.
+            // The only other reason is UnsupportedValue, which means that rules were dropped or are over budget.
             _ => rules.DroppedRulesError!,
         };
     }

@@ -1,4 +1,5 @@
 using Clarion.Api.Meta;
+using Clarion.Routing.Budgets;
 
 namespace Clarion.Routing.Backends;
 
@@ -14,8 +15,12 @@ internal sealed class BackendPolicies
         // If two policies have the same target, the older one takes precedence (GEP-713).
         states =
         [
-            .. objects.BackendTlsPolicies.OrderBy(policy => policy.Metadata.CreationTimestamp)
-                .ThenBy(policy => policy.Metadata.Key).Select(policy => new PolicyState(policy, objects)),
+            .. from policy in objects.BackendTlsPolicies
+               orderby policy.Metadata.CreationTimestamp, policy.Metadata.Key
+               group policy by policy.Metadata.Key.Namespace into ns
+               let account = new BudgetAccount(ns.Key, objects.Budgets)
+               from policy in ns
+               select new PolicyState(policy, objects, account),
         ];
         policiesByTarget = states.SelectMany(state => state.Targets, (state, target) => (state, target))
             .ToLookup(entry => entry.target, entry => entry.state);

@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Exposure;
 using Clarion.Routing.Reasons;
 
@@ -13,7 +14,14 @@ namespace Clarion.Routing.Backends;
 /// </summary>
 internal sealed class BackendResolver
 {
+    /// <summary>The bytes that a route is charged for each BackendTLSPolicy whose status depends on it.</summary>
+    private const int PolicyBytes = 128;
+
     private readonly GatewayObjects objects;
+    private readonly Dictionary<ObjectKey, ServiceSlices> slicesByService = [];
+    private readonly Dictionary<string, (ServiceSlices Slices, string PortName)> sourcesByName =
+        new(StringComparer.Ordinal);
+
     private readonly Dictionary<string, Backend> backendsByName = new(StringComparer.Ordinal);
     private readonly Dictionary<string, BackendEndpoints> endpointsByName = new(StringComparer.Ordinal);
     private readonly IReadOnlyDictionary<string, BackendEndpoints>? previousEndpoints;
@@ -36,8 +44,36 @@ internal sealed class BackendResolver
     public bool IsValidFor(GatewayObjects currentObjects) =>
         currentObjects.BackendsVersion is { } version && version.Equals(objects.BackendsVersion);
 
-    /// <summary>Returns the endpoint addresses of a backend that <see cref="Resolve"/> has resolved.</summary>
-    public IReadOnlyList<string> GetEndpoints(string name) => endpointsByName[name].Endpoints;
+    /// <summary>
+    /// Returns the endpoint addresses of a backend that <see cref="Resolve"/> has resolved. They are read on the first
+    /// call, so a backend that only rejected routes reference costs nothing.
+    /// </summary>
+    public IReadOnlyList<string> GetEndpoints(string name)
+    {
+        if (!endpointsByName.TryGetValue(name, out var endpoints))
+        {
+            var (slices, portName) = sourcesByName[name];
+            endpoints = ReadEndpoints(name, slices.Items, portName);
+            endpointsByName.Add(name, endpoints);
+        }
+
+        return endpoints.Endpoints;
+    }
+
+    /// <summary>Returns what an object's namespace is charged for a reference to a resolved backend.</summary>
+    public IEnumerable<Charge> GetCharges(Backend backend)
+    {
+        if (backend.Policies.Count > 0)
+            yield return new Charge(Budget.ConfigBytes, backend.Policies.Count * PolicyBytes);
+        if (backend.Name is not { } name)
+            yield break;
+        yield return new Charge(Budget.Endpoints, sourcesByName[name].Slices.EndpointCount, name);
+        if (backend.Tls is { } tls)
+        {
+            var bytes = tls.Hostname.Length + tls.SubjectAltNames.Length + (tls.CaCertificates?.Length ?? 0);
+            yield return new Charge(Budget.ConfigBytes, bytes, name);
+        }
+    }
 
     /// <summary>Resolves a backend reference, and checks the ReferenceGrants if it crosses namespaces.</summary>
     /// <param name="kind">The kind of the object that contains the reference.</param>
@@ -98,8 +134,13 @@ internal sealed class BackendResolver
 
     private BackendResolution ResolvePort(string name, ObjectKey key, ServicePort port, string field)
     {
-        var slices = objects.GetEndpointSlices(key).ToList();
-        if (slices.Exists(ProxyEndpointSlices.IsProxySlice))
+        if (!slicesByService.TryGetValue(key, out var slices))
+        {
+            slices = new ServiceSlices([.. objects.GetEndpointSlices(key)]);
+            slicesByService.Add(key, slices);
+        }
+
+        if (slices.HasProxySlice)
         {
             return CreateFailure(
                 RoutingReason.InvalidKind,
@@ -119,7 +160,7 @@ internal sealed class BackendResolver
         // Fail closed: if the policy is unusable, requests fail instead of being sent in plaintext.
         var isUsable = policy is null || policy.Settings is not null;
         if (isUsable)
-            endpointsByName.Add(name, ReadEndpoints(name, slices, port.Name ?? ""));
+            sourcesByName.Add(name, (slices, port.Name ?? ""));
         var backend = new Backend(
             isUsable ? name : null, port.AppProtocol == "kubernetes.io/h2c", policy?.Settings, portPolicies);
         backendsByName.Add(name, backend);
@@ -160,6 +201,15 @@ internal sealed class BackendResolver
         }
 
         return [];
+    }
+
+    /// <summary>The EndpointSlices of a Service, which all its ports share.</summary>
+    private sealed record ServiceSlices(List<EndpointSlice> Items)
+    {
+        public bool HasProxySlice { get; } = Items.Exists(ProxyEndpointSlices.IsProxySlice);
+
+        /// <summary>The number of endpoints. An empty slice counts as one, because it also has to be read.</summary>
+        public long EndpointCount { get; } = Items.Sum(slice => Math.Max(slice.Endpoints?.Count ?? 0, 1L));
     }
 
     /// <summary>The endpoints of a backend, with the EndpointSlices that they were computed from.</summary>

@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 
@@ -21,12 +22,22 @@ internal sealed class PolicyState
     private readonly BackendTlsPolicy policy;
     private readonly SortedSet<ObjectKey> ancestors = [];
     private readonly RoutingError? referenceError;
+    private readonly RoutingError? budgetError;
 
-    public PolicyState(BackendTlsPolicy policy, GatewayObjects objects)
+    /// <param name="account">The account of the older policies in the same namespace.</param>
+    public PolicyState(BackendTlsPolicy policy, GatewayObjects objects, BudgetAccount account)
     {
         this.policy = policy;
-        var caCertificates = new List<string>();
         var validation = policy.Spec.Validation;
+        budgetError = account.TryAdd("BackendTLSPolicy",
+        [
+            .. (validation.CaCertificateRefs ?? []).SelectMany(reference => CertificateCharges.ForCaBundle(
+                ("BackendTLSPolicy", Key.Namespace), reference with { Namespace = null }, objects)),
+        ]);
+        if (budgetError is not null)
+            return;
+
+        var caCertificates = new List<string>();
         foreach (var reference in validation.CaCertificateRefs ?? [])
         {
             if (GatewayObjects.GetCaCertificateKey(reference with { Namespace = null }, Key.Namespace) is not { } key)
@@ -56,7 +67,7 @@ internal sealed class PolicyState
         where target is { Group: null or "", Kind: "Service" }
         select (new ObjectKey(policy.Metadata.Namespace ?? "", target.Name), target.SectionName);
 
-    /// <summary>The TLS settings, or null if the policy has no usable CA certificate.</summary>
+    /// <summary>The TLS settings, or null if the policy is over budget or has no usable CA certificate.</summary>
     public BackendTlsSettings? Settings { get; }
 
     /// <summary>An older policy that has the same target and takes precedence, or null if there is none.</summary>
@@ -96,8 +107,8 @@ internal sealed class PolicyState
                 $"The older BackendTLSPolicy {older} has the same target and takes precedence.");
         }
 
-        if (Settings is not null)
-            return null;
+        if (Settings is not null || budgetError is not null)
+            return budgetError;
         return new RoutingError(
             RoutingReason.NoValidCACertificate,
             $"BackendTLSPolicy {Key} has no valid CA certificate, so requests to its targets fail.",

@@ -7,6 +7,9 @@ namespace Clarion.Routing.Matching;
 internal sealed class HostTable<T>
     where T : class
 {
+    /// <summary>The maximum length of a hostname (RFC 1035, section 2.3.4).</summary>
+    private const int MaxHostnameLength = 253;
+
     private readonly Dictionary<string, T>.AlternateLookup<ReadOnlySpan<char>> exact;
 
     /// <summary>The wildcard entries, keyed by the text after the asterisk.</summary>
@@ -55,7 +58,8 @@ internal sealed class HostTable<T>
     {
         if (position < 0)
         {
-            position = 0;
+            // Longer suffixes cannot match. Hashing them all would take quadratic time for a host with many dots.
+            position = Math.Max(host.Length - MaxHostnameLength, 0);
             if (exact.TryGetValue(host, out var wildcardValue))
                 return wildcardValue;
         }

@@ -11,6 +11,9 @@ public interface IRoutableRequest
 
     string Method { get; }
 
+    /// <summary>The length of the query, which determines the cost of <see cref="GetQueryParameter"/>.</summary>
+    int QueryLength => 0;
+
     /// <summary>Whether the request is a gRPC call.</summary>
     bool IsGrpc { get; }
 

@@ -22,6 +22,7 @@ internal sealed class PathTable
     /// </summary>
     private readonly Dictionary<string, Candidate[]>.AlternateLookup<ReadOnlySpan<char>> prefixes;
 
+    private readonly int maxPrefixLength;
     private readonly HttpRule[] rules;
 
     /// <param name="rules">The rules, oldest route first.</param>
@@ -33,41 +34,53 @@ internal sealed class PathTable
         regexCandidates =
         [
             .. SortByPrecedence(candidates.Where(candidate => candidate.IsRegex))
-                .OrderByDescending(candidate => candidate.Path.Length),
+                .OrderByDescending(candidate => candidate.RegexPrecedence),
         ];
         prefixes = BuildLookup(
             candidates.Where(candidate => !candidate.IsExact && !candidate.IsRegex), path => path.TrimEnd('/'));
+        maxPrefixLength = prefixes.Dictionary.Keys.Select(prefix => prefix.Length).DefaultIfEmpty().Max();
     }
 
     /// <summary>Returns whether the table was built from the given rules.</summary>
     public bool HasSameRules(IEnumerable<HttpRule> otherRules) => rules.SequenceEqual(otherRules);
 
-    /// <summary>Returns the rule that matches a request, or null if there is none.</summary>
-    public HttpRule? Find(IRoutableRequest request)
+    /// <summary>Returns the rule that matches a request, or null if there is none or the meter is exhausted.</summary>
+    public HttpRule? Find(IRoutableRequest request, MatchMeter? meter)
     {
         var path = request.Path;
-        if (exact.TryGetValue(path, out var candidates) && FindFirstMatch(candidates, request) is { } exactRule)
+        if (exact.TryGetValue(path, out var candidates)
+            && FindFirstMatch(candidates, request, path, meter) is { } exactRule)
             return exactRule;
-        if (FindFirstMatch(regexCandidates, request) is { } regexRule)
+        if (FindFirstMatch(regexCandidates, request, path, meter) is { } regexRule)
             return regexRule;
-        while (true)
+
+        // Longer prefixes cannot match. Hashing them all would take quadratic time for a path with many segments.
+        var end = path.Length <= maxPrefixLength ? path.Length : path[..(maxPrefixLength + 1)].LastIndexOf('/');
+        for (; end >= 0; end = path[..end].LastIndexOf('/'))
         {
-            if (prefixes.TryGetValue(path, out candidates) && FindFirstMatch(candidates, request) is { } prefixRule)
+            if (prefixes.TryGetValue(path[..end], out candidates)
+                && FindFirstMatch(candidates, request, path, meter) is { } prefixRule)
                 return prefixRule;
-            if (path.LastIndexOf('/') is not (>= 0 and var end))
-                return null;
-            path = path[..end];
         }
+
+        return null;
     }
 
     private static Candidate[] CreateCandidates(HttpRule rule) =>
         [.. rule.Matches.Select(match => new Candidate(rule, match))];
 
-    private static HttpRule? FindFirstMatch(Candidate[] candidates, IRoutableRequest request)
+    private static HttpRule? FindFirstMatch(
+        Candidate[] candidates, IRoutableRequest request, ReadOnlySpan<char> path, MatchMeter? meter)
     {
         foreach (var candidate in candidates)
         {
-            if (candidate.Matches(request))
+            // Once a candidate is undecided, no later candidate may win.
+            if (meter?.IsExhausted == true)
+                return null;
+            var isMatch = candidate.Matches(request, path, meter);
+            if (meter?.TrySpend(1) == false)
+                meter.ExhaustingRoute = candidate.Rule.Route;
+            else if (isMatch)
                 return candidate.Rule;
         }
 
@@ -100,31 +113,38 @@ internal sealed class PathTable
 
         public bool IsExact => Match.Path?.Type == "Exact";
 
-        public bool IsRegex => Match.Path?.Type == StringMatcher.RegularExpression;
+        public bool IsRegex { get; } = Match.Path?.Type is StringMatcher.RegularExpression or StringMatcher.StartsWith;
 
-        public bool Matches(IRoutableRequest request)
+        /// <summary>The rank among expressions. A guard's prefix stands in for an expression of any length.</summary>
+        public int RegexPrecedence => Match.Path?.Type == StringMatcher.StartsWith ? int.MaxValue : Path.Length;
+
+        public bool Matches(IRoutableRequest request, ReadOnlySpan<char> requestPath, MatchMeter? meter)
         {
             if (Match.Method is { } method && method != request.Method)
                 return false;
             if (Rule.IsGrpc && !request.IsGrpc)
                 return false;
-            if (LastSegment is { } lastSegment
-                && !request.Path[(request.Path.LastIndexOf('/') + 1)..].SequenceEqual(lastSegment))
+            if (LastSegment is { } lastSegment && !EndsWithSegment(requestPath, lastSegment))
                 return false;
             foreach (var (name, value) in headers)
             {
-                if (request.GetHeader(name) is not { } actual || !value.Matches(actual))
+                if (!value.MatchesField(request.GetHeader(name), meter))
                     return false;
             }
 
             foreach (var (name, value) in parameters)
             {
-                if (request.GetQueryParameter(name) is not { } actual || !value.Matches(actual))
+                if (meter?.TrySpend(request.QueryLength) == false)
+                    return false;
+                if (!value.MatchesField(request.GetQueryParameter(name), meter))
                     return false;
             }
 
-            return !IsRegex || path.Matches(request.Path);
+            return !IsRegex || path.Matches(requestPath, meter);
         }
+
+        private static bool EndsWithSegment(ReadOnlySpan<char> requestPath, string segment) =>
+            requestPath.EndsWith(segment, StringComparison.Ordinal) && requestPath[..^segment.Length].EndsWith('/');
 
         private static (string Name, StringMatcher Value)[] CreateMatchers(IReadOnlyList<HttpValueMatch>? matches) =>
             [.. (matches ?? []).Select(match => (match.Name, new StringMatcher(match.Type, match.Value)))];

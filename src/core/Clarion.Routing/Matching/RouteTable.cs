@@ -31,8 +31,9 @@ public sealed class RouteTable
         return listeners.FindNext(host, ref position)?.Listener;
     }
 
-    /// <returns>The matching rule, or null if there is none.</returns>
-    public HttpRule? Find(IRoutableRequest request)
+    /// <param name="meter">The limit for the work, or null for no limit.</param>
+    /// <returns>The matching rule, or null if there is none or the meter is exhausted.</returns>
+    public HttpRule? Find(IRoutableRequest request, MatchMeter? meter = null)
     {
         ArgumentNullException.ThrowIfNull(request);
         var position = -1;
@@ -41,7 +42,7 @@ public sealed class RouteTable
         position = -1;
         while (hosts.FindNext(request.Host, ref position) is { } paths)
         {
-            if (paths.Find(request) is { } rule)
+            if (paths.Find(request, meter) is { } rule)
                 return rule;
         }
 

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using System.Text.RegularExpressions;
+using Clarion.Routing.Matching.Patterns;
 
 namespace Clarion.Routing.Matching;
 
@@ -9,42 +9,42 @@ internal readonly struct StringMatcher(string? type, string value)
 {
     public const string RegularExpression = "RegularExpression";
 
-    private const int MaxPatternLength = 1_024;
-
     /// <summary>
-    /// Caches each compiled expression for as long as its pattern string is alive, because compiling takes about a
-    /// millisecond.
+    /// An internal match type for every value that starts with the given text. It stands in for an expression that is
+    /// not compiled because its route is over budget.
     /// </summary>
-    private static readonly ConditionalWeakTable<string, Regex> RegexCache = [];
+    public const string StartsWith = "StartsWith";
 
-    private readonly Regex? expression =
-        type == RegularExpression ? RegexCache.GetValue(value, Re2.CompileAnchored) : null;
+    /// <summary>The number of characters that a step covers when a value is copied or compared.</summary>
+    private const int CharactersPerStep = 8;
+
+    /// <summary>Caches each compiled expression for as long as its pattern string is alive.</summary>
+    private static readonly ConditionalWeakTable<string, Pattern> PatternCache = [];
+
+    private readonly Pattern? expression = type == RegularExpression ? PatternCache.GetValue(value, Compile) : null;
+    private readonly bool isPrefix = type == StartsWith;
 
     /// <summary>
     /// Returns why a regular expression is unusable, as a clause such as "is invalid: ...", or null if it is usable.
+    /// The expression is not compiled.
     /// </summary>
-    public static string? ValidatePattern(string pattern)
+    public static string? ValidatePattern(string pattern) => PatternParser.Parse(pattern).Error;
+
+    /// <summary>Matches the value of a header or query parameter, and charges the meter for looking it up.</summary>
+    public bool MatchesField(string? actual, MatchMeter? meter) => actual is not null
+        && meter?.TrySpend(1 + (actual.Length / CharactersPerStep)) != false
+        && Matches(actual, meter);
+
+    public bool Matches(ReadOnlySpan<char> actual, MatchMeter? meter)
     {
-        if (pattern.Length > MaxPatternLength)
-            return $"is longer than {MaxPatternLength} characters";
-        try
-        {
-            RegexCache.GetValue(pattern, Re2.CompileAnchored);
-            return null;
-        }
-        catch (RegexParseException exception)
-        {
-            return $"is invalid: {exception.Error}";
-        }
-        catch (ArgumentException exception)
-        {
-            return $"is invalid: {exception.Message}";
-        }
-        catch (NotSupportedException)
-        {
-            return "uses lookaround or backreferences, or has too many repetitions";
-        }
+        if (expression is not null)
+            return expression.Matches(actual, meter);
+        return isPrefix ? actual.StartsWith(value, StringComparison.Ordinal) : actual.SequenceEqual(value);
     }
 
-    public bool Matches(ReadOnlySpan<char> actual) => expression?.IsMatch(actual) ?? actual.SequenceEqual(value);
+    private static Pattern Compile(string text)
+    {
+        var (pattern, error) = PatternParser.Parse(text);
+        return new Pattern(pattern ?? throw new ArgumentException($"The regular expression {text} {error}."));
+    }
 }

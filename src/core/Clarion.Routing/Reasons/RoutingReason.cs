@@ -31,6 +31,7 @@ public enum RoutingReason
     ParentNotAccepted,
     Conflicted,
     AnnotationIgnored,
+    BudgetExceeded,
 }
 
 /// <summary>
@@ -71,6 +72,9 @@ public static class RoutingReasons
 
     private static (string Sentence, string Remedy) GetGatewayText(RoutingReason reason) => reason switch
     {
+        RoutingReason.BudgetExceeded => (
+            "The object is not served because it does not fit into a budget of its namespace.",
+            "Delete or shrink objects in the namespace, or ask the cluster operator to raise the budget."),
         RoutingReason.UnsupportedProtocol => (
             "The protocol of a listener or backend is not supported as configured.",
             "Use HTTP, HTTPS with tls.mode Terminate, TLS, TCP or UDP, and a BackendTLSPolicy for a TLS backend."),

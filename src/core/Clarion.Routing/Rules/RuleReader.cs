@@ -42,15 +42,25 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     /// <summary>The allowed client ranges, or null if the route has no valid restriction.</summary>
     private IReadOnlyList<Prefix>? AllowedSources => sourceRanges.Ranges?.Count > 0 ? sourceRanges.Ranges : null;
 
-    public RouteRules Read(IReadOnlyList<GrpcRouteRule> rules) => Read([.. rules.Select(rule => new HttpRouteRule
+    /// <summary>Returns the rules of an HTTPRoute, or those of a GRPCRoute in the same form. Otherwise empty.</summary>
+    public static IReadOnlyList<HttpRouteRule> GetHttpRules(IRoute route) => route switch
+    {
+        HttpRoute http => http.Spec.Rules,
+        GrpcRoute grpc => [.. grpc.Spec.Rules.Select(ToHttpRule)],
+        _ => [],
+    };
+
+    public RouteRules Read() => route is StreamRoute stream ? Read(stream.Spec.Rules) : Read(GetHttpRules(route));
+
+    private static HttpRouteRule ToHttpRule(GrpcRouteRule rule) => new()
     {
         Matches = [.. rule.Matches.Select(match => ConvertedGrpcMatches.GetValue(match, ToHttpMatch))],
         Filters = rule.Filters,
         BackendRefs = rule.BackendRefs,
         SessionPersistence = rule.SessionPersistence,
-    })]);
+    };
 
-    public RouteRules Read(IReadOnlyList<HttpRouteRule> rules)
+    private RouteRules Read(IReadOnlyList<HttpRouteRule> rules)
     {
         var translated = new List<HttpRule>();
         var hasUnsupportedAuthMatch = false;
@@ -111,7 +121,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     };
 
     /// <summary>Reads the first rule of a TLSRoute, TCPRoute or UDPRoute. Further rules are ignored.</summary>
-    public RouteRules Read(IReadOnlyList<StreamRouteRule> rules)
+    private RouteRules Read(IReadOnlyList<StreamRouteRule> rules)
     {
         if (sourceRanges.Error is not null)
             ruleErrors.Add(sourceRanges.Error);

@@ -58,12 +58,13 @@ internal static class RuleValidator
     }
 
     /// <summary>Returns the first invalid or unsupported value in a match, or null if the match is valid.</summary>
-    public static RuleViolation? Validate(HttpRouteMatch match) => (match.Headers ?? [])
+    public static RuleViolation? Validate(HttpRouteMatch match) =>
+        GetValueMatches(match).Select(ValidateValueMatch).OfType<RuleViolation>().FirstOrDefault();
+
+    /// <summary>Returns the conditions of a match on headers, query parameters and the path.</summary>
+    public static IEnumerable<HttpValueMatch> GetValueMatches(HttpRouteMatch match) => (match.Headers ?? [])
         .Concat(match.QueryParams ?? [])
-        .Append(new HttpValueMatch("path", match.Path?.Value ?? "/", match.Path?.Type))
-        .Select(ValidateValueMatch)
-        .OfType<RuleViolation>()
-        .FirstOrDefault();
+        .Append(new HttpValueMatch("path", match.Path?.Value ?? "/", match.Path?.Type));
 
     /// <summary>Returns the first invalid or unsupported value in a filter, or null if the filter is valid.</summary>
     public static RuleViolation? Validate(HttpRouteFilter filter)

@@ -15,6 +15,8 @@ internal sealed class RoutableRequest(HttpRequest request) : IRoutableRequest
 
     public string Method => request.Method;
 
+    public int QueryLength => Target.Length - Path.Length;
+
     public bool IsGrpc => request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
 
     public string? GetHeader(string name)

@@ -1,0 +1,21 @@
+using Clarion.Routing.Reasons;
+
+namespace Clarion.Routing.Budgets;
+
+/// <summary>An amount that an object needs from a budget of its namespace.</summary>
+/// <param name="SharedName">
+/// The name of what is paid for, if all objects that use it pay for it once. Otherwise null.
+/// </param>
+/// <param name="Scope">The part of the namespace that has the limit to itself, such as a hostname, or null.</param>
+internal readonly record struct Charge(Budget Budget, long Amount, string? SharedName = null, string? Scope = null);
+
+/// <summary>Everything that an object needs from the budgets of its namespace.</summary>
+/// <param name="GuardBytes">
+/// The size of the configuration that blocks the object's protected traffic if the object is rejected, or 0 if the
+/// object has no access control.
+/// </param>
+internal sealed record BudgetClaim(IReadOnlyList<Charge> Charges, long GuardBytes = 0);
+
+/// <summary>The verdict for an object that is over budget.</summary>
+/// <param name="HasGuard">Whether the object's protected traffic is blocked by a guard.</param>
+internal sealed record BudgetRejection(RoutingError Error, bool HasGuard);

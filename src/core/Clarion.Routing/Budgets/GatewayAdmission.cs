@@ -1,0 +1,120 @@
+using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
+using Clarion.Routing.Attachment;
+using Clarion.Routing.Reasons;
+
+namespace Clarion.Routing.Budgets;
+
+/// <summary>
+/// Decides which Gateways and ListenerSets fit into the budgets of their namespaces, oldest first. It removes the
+/// listeners of the others, so that no later step allocates a port or parses a certificate for them.
+/// </summary>
+public sealed class GatewayAdmission
+{
+    /// <summary>The limit for the guard listeners of one namespace's rejected ListenerSets.</summary>
+    private const int MaxGuardListeners = 1_000;
+
+    private readonly GatewayObjects objects;
+    private readonly Dictionary<ObjectKey, Gateway> gateways;
+    private readonly Dictionary<(string Kind, ObjectKey Key), RoutingError> errors = [];
+    private readonly Dictionary<string, int> guardCounts = new(StringComparer.Ordinal);
+
+    private GatewayAdmission(GatewayObjects objects)
+    {
+        this.objects = objects;
+        gateways = Translator.GetManagedGateways(objects).ToDictionary(gateway => gateway.Metadata.Key);
+    }
+
+    /// <summary>Returns the objects as they are to be translated. A second call changes nothing.</summary>
+    public static GatewayObjects Apply(GatewayObjects objects)
+    {
+        ArgumentNullException.ThrowIfNull(objects);
+        if (objects.BudgetErrors is not null)
+            return objects;
+
+        var admission = new GatewayAdmission(objects);
+        admission.FindErrors();
+        List<ListenerSet> sets =
+        [
+            .. objects.ListenerSets.OrderBy(set => set.Metadata.CreationTimestamp).ThenBy(set => set.Metadata.Key)
+                .Select(admission.Reduce),
+        ];
+        return objects with
+        {
+            Gateways = [.. objects.Gateways.Select(admission.Reduce)],
+            ListenerSets = sets,
+            ListenerSetsByParent = sets.ToLookup(ListenerSetAttachment.GetParentKey),
+            BudgetErrors = admission.errors,
+        };
+    }
+
+    private void FindErrors()
+    {
+        var indexed = objects with
+        {
+            ListenerSetsByParent = objects.ListenerSets.ToLookup(ListenerSetAttachment.GetParentKey),
+        };
+        var candidates =
+            from gateway in gateways.Values
+            from set in ListenerSetAttachment.GetListenerSets(gateway, indexed)
+                .Where(entry => entry.IsAllowed).Select(entry => (ListenerSet?)entry.Set).Prepend(null)
+            let metadata = set?.Metadata ?? gateway.Metadata
+            orderby metadata.CreationTimestamp, set is not null, metadata.Key
+            group (gateway, set, metadata.Key) by metadata.Key.Namespace;
+        var cost = new GatewayCost(objects);
+        foreach (var ns in candidates)
+        {
+            var account = new BudgetAccount(ns.Key, objects.Budgets);
+            foreach (var (gateway, set, key) in ns)
+            {
+                var kind = set is null ? "Gateway" : "ListenerSet";
+                if (account.TryAdd(kind, cost.GetCharges(gateway, set)) is { } error)
+                    errors.Add((kind, key), error);
+            }
+        }
+    }
+
+    private Gateway Reduce(Gateway gateway)
+    {
+        if (!errors.ContainsKey(("Gateway", gateway.Metadata.Key)))
+            return gateway;
+        return gateway with
+        {
+            Metadata = gateway.Metadata with { Annotations = null },
+            Spec = gateway.Spec with { Listeners = [], Tls = null },
+        };
+    }
+
+    private ListenerSet Reduce(ListenerSet set)
+    {
+        if (ListenerSetAttachment.GetParentKey(set) is not { } parent)
+            return set;
+        if (errors.ContainsKey(("Gateway", parent)))
+            return set with { Spec = set.Spec with { Listeners = [] } };
+        if (errors.ContainsKey(("ListenerSet", set.Metadata.Key)))
+            return set with { Spec = set.Spec with { Listeners = CreateGuards(set, gateways[parent]) } };
+        return set;
+    }
+
+    /// <summary>
+    /// Replaces each listener that has access filters with one that serves nothing. Otherwise its requests would reach
+    /// a less specific listener on the same port of the Gateway.
+    /// </summary>
+    private List<Listener> CreateGuards(ListenerSet set, Gateway gateway)
+    {
+        var ns = set.Metadata.Key.Namespace;
+        var guards = set.Spec.Listeners
+            .Where(listener => listener.Filters?.Requests?.Count > 0
+                && gateway.Spec.Listeners.Any(other => other.Port == listener.Port))
+            .Take(MaxGuardListeners - guardCounts.GetValueOrDefault(ns))
+            .Select(listener => listener with
+            {
+                Tls = null,
+                Filters = null,
+                AllowedRoutes = new AllowedRoutes(new RouteNamespaces("None")),
+            })
+            .ToList();
+        guardCounts[ns] = guardCounts.GetValueOrDefault(ns) + guards.Count;
+        return guards;
+    }
+}

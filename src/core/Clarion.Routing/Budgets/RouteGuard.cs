@@ -1,0 +1,90 @@
+using Clarion.Api;
+using Clarion.Api.Gateways;
+using Clarion.Api.Vocabulary;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Matching.Patterns;
+using Clarion.Routing.Rules;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Routing.Budgets;
+
+/// <summary>
+/// Creates the guard of a route that is over budget: rules without backends that take the place of its rules with
+/// access controls. Without them, the protected requests would fall through to a less specific, unprotected rule.
+/// </summary>
+/// <remarks>
+/// A guard must be cheap, so an expensive condition is replaced by a comparison with its literal prefix. The guard then
+/// matches every request that the rule matches, with at least the same precedence, and possibly other requests.
+/// </remarks>
+internal static class RouteGuard
+{
+    /// <summary>The length of the longest header value, query value or expression that is kept as it is.</summary>
+    private const int MaxValueLength = 256;
+
+    /// <summary>The number of instructions of the largest expression that is kept as it is.</summary>
+    private const int MaxPatternSize = 100;
+
+    /// <summary>The bytes that are charged for an expression that is kept.</summary>
+    private const int PatternBytes = 2_048;
+
+    public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route) =>
+    [
+        .. from rule in RuleReader.GetHttpRules(route).Index()
+           where HasAccessAnnotation(route) || HasAccessFilter(rule.Item)
+           let matches = rule.Item.Matches.DefaultIfEmpty(new HttpRouteMatch())
+               .Where(match => RuleValidator.Validate(match) is null).Select(Simplify)
+           select new HttpRule(route.Metadata.Key.ToString(), [], [.. matches], [], [])
+           {
+               IsGrpc = route is GrpcRoute,
+               Index = rule.Index,
+           },
+    ];
+
+    public static IReadOnlyList<StreamRule> CreateStreamRules(IRoute route) =>
+        route is StreamRoute && HasAccessAnnotation(route)
+            ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
+            : [];
+
+    /// <summary>Returns the size of a route's guard in bytes, or 0 if the route needs none.</summary>
+    /// <param name="ruleBytes">The size of a rule without its matches.</param>
+    public static long Measure(IRoute route, long ruleBytes) =>
+        (CreateStreamRules(route).Count * ruleBytes)
+        + CreateHttpRules(route).Sum(rule => ruleBytes + rule.Matches.Sum(Measure));
+
+    private static long Measure(HttpRouteMatch match) => ConfigSize.Measure(match, ApiJson.Default.HttpRouteMatch)
+        + (RuleValidator.GetValueMatches(match).Count(value => value.Type == StringMatcher.RegularExpression)
+            * PatternBytes);
+
+    private static bool HasAccessAnnotation(IRoute route) => route.Metadata.Annotations is { } annotations
+        && (annotations.ContainsKey(Annotations.SourceRanges) || annotations.ContainsKey(Annotations.ExternalAuth));
+
+    /// <summary>An extension counts as an access control, because its purpose is unknown.</summary>
+    private static bool HasAccessFilter(HttpRouteRule rule) => rule.Filters
+        .Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? []))
+        .Any(filter => filter.Type is "ExternalAuth" or "ExtensionRef");
+
+    private static HttpRouteMatch Simplify(HttpRouteMatch match)
+    {
+        var path = match.Path;
+        if (path?.Type == StringMatcher.RegularExpression)
+        {
+            var simplified = Simplify(new HttpValueMatch("path", path.Value ?? "/", path.Type));
+            path = new HttpPathMatch(simplified.Type, simplified.Value);
+        }
+
+        return new HttpRouteMatch(
+            path, match.Headers?.Select(Simplify).ToList(), match.QueryParams?.Select(Simplify).ToList(), match.Method);
+    }
+
+    private static HttpValueMatch Simplify(HttpValueMatch match)
+    {
+        var pattern = match.Type == StringMatcher.RegularExpression ? PatternParser.Parse(match.Value).Pattern : null;
+        if (match.Value.Length <= MaxValueLength && pattern is not { Size: > MaxPatternSize })
+            return match;
+
+        // Half of a surrogate pair cannot be serialized.
+        var prefix = (pattern?.Prefix ?? match.Value).Take(MaxValueLength)
+            .TakeWhile(character => !char.IsSurrogate(character));
+        return new HttpValueMatch(match.Name, string.Concat(prefix), StringMatcher.StartsWith);
+    }
+}

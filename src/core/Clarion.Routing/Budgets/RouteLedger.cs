@@ -1,0 +1,117 @@
+using Clarion.Api.Meta;
+using Clarion.Routing.Reasons;
+
+namespace Clarion.Routing.Budgets;
+
+/// <summary>
+/// Decides which routes fit into the budgets of their namespaces. Routes are admitted oldest first, and a route that
+/// does not fit uses nothing. The verdicts depend only on the current claims, so all replicas agree.
+/// </summary>
+/// <remarks>
+/// While a namespace is within its budgets, a change takes constant time. Otherwise <see cref="Settle"/> goes through
+/// the claims of that namespace.
+/// </remarks>
+internal sealed class RouteLedger(NamespaceBudgets budgets)
+{
+    /// <summary>The limit for the guards of one namespace's rejected routes, in bytes.</summary>
+    private const long MaxGuardBytes = 8 * 1024 * 1024;
+
+    private readonly Dictionary<string, NamespaceEntry> namespaces = new(StringComparer.Ordinal);
+    private readonly HashSet<string> changedNamespaces = new(StringComparer.Ordinal);
+
+    public NamespaceBudgets Budgets => budgets;
+
+    /// <summary>Adds or replaces the claim of a route.</summary>
+    public void Set(RouteId id, ObjectMeta metadata, BudgetClaim claim)
+    {
+        Remove(id);
+        var ns = id.Key.Namespace;
+        if (!namespaces.TryGetValue(ns, out var entry))
+        {
+            entry = new NamespaceEntry(new BudgetAccount(ns, budgets));
+            namespaces.Add(ns, entry);
+        }
+
+        entry.Claims.Add(id, (metadata.CreationTimestamp, claim));
+        entry.Requested.Add(claim.Charges);
+        changedNamespaces.Add(ns);
+    }
+
+    /// <summary>Removes the claim of a route, if it has one.</summary>
+    public void Remove(RouteId id)
+    {
+        if (!namespaces.TryGetValue(id.Key.Namespace, out var entry) || !entry.Claims.Remove(id, out var removed))
+            return;
+        entry.Requested.Remove(removed.Claim.Charges);
+        changedNamespaces.Add(id.Key.Namespace);
+    }
+
+    /// <summary>Updates the verdicts after claims have changed.</summary>
+    /// <returns>The routes for which the result of <see cref="FindRejection"/> has changed.</returns>
+    public IReadOnlyCollection<RouteId> Settle()
+    {
+        var changedRoutes = new HashSet<RouteId>();
+        foreach (var ns in changedNamespaces)
+        {
+            var entry = namespaces[ns];
+            var before = entry.Rejections;
+            var after = entry.Requested.IsExceeded ? FindRejections(ns, entry) : [];
+            changedRoutes.UnionWith(before.Keys.Concat(after.Keys)
+                .Where(id => before.GetValueOrDefault(id) != after.GetValueOrDefault(id)));
+            entry.Rejections = after;
+            if (entry.Claims.Count == 0)
+                namespaces.Remove(ns);
+        }
+
+        changedNamespaces.Clear();
+        return changedRoutes;
+    }
+
+    /// <summary>Returns the verdict of the last <see cref="Settle"/>, or null if the route is not rejected.</summary>
+    public BudgetRejection? FindRejection(RouteId id) =>
+        namespaces.GetValueOrDefault(id.Key.Namespace)?.Rejections.GetValueOrDefault(id);
+
+    private Dictionary<RouteId, BudgetRejection> FindRejections(string ns, NamespaceEntry entry)
+    {
+        var account = new BudgetAccount(ns, budgets);
+        var rejections = new Dictionary<RouteId, BudgetRejection>();
+        var guardBytes = 0L;
+        RouteId? unguarded = null;
+        foreach (var (id, (_, claim)) in entry.Claims.OrderBy(route => route.Value.Created)
+            .ThenBy(route => route.Key.Key).ThenBy(route => route.Key.Kind, StringComparer.Ordinal))
+        {
+            if (account.TryAdd(id.Kind, claim.Charges) is not { } error)
+                continue;
+            var hasRoom = guardBytes + claim.GuardBytes <= MaxGuardBytes;
+            if (hasRoom)
+                guardBytes += claim.GuardBytes;
+            else
+                unguarded ??= id;
+            rejections.Add(id, new BudgetRejection(error, HasGuard: hasRoom && claim.GuardBytes > 0));
+        }
+
+        // Fail closed: without a guard, protected requests could reach the same backends through another route.
+        if (unguarded is { } cause)
+        {
+            var suspension = new BudgetRejection(CreateSuspensionError(ns, cause), HasGuard: false);
+            foreach (var id in entry.Claims.Keys)
+                rejections.TryAdd(id, suspension);
+        }
+
+        return rejections;
+    }
+
+    private static RoutingError CreateSuspensionError(string ns, RouteId cause) => new(
+        RoutingReason.BudgetExceeded,
+        $"No route in namespace {ns} is served, because the routes that are over budget have too many access controls "
+            + $"to enforce, starting with {cause.Kind} {cause.Key}.",
+        "Delete the routes that are over budget.");
+
+    /// <param name="Requested">The sum of all claims, including the rejected ones.</param>
+    private sealed record NamespaceEntry(BudgetAccount Requested)
+    {
+        public Dictionary<RouteId, (DateTimeOffset? Created, BudgetClaim Claim)> Claims { get; } = [];
+
+        public Dictionary<RouteId, BudgetRejection> Rejections { get; set; } = [];
+    }
+}

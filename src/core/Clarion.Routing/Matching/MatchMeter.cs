@@ -1,0 +1,32 @@
+namespace Clarion.Routing.Matching;
+
+/// <summary>
+/// Limits the work that rule matching does for one request. A step is one comparison or one instruction of a regular
+/// expression, and takes about 10 ns. An instance is not thread-safe.
+/// </summary>
+/// <param name="steps">The number of steps that matching may take.</param>
+public sealed class MatchMeter(long steps)
+{
+    /// <summary>The steps that are left. The value is negative once the limit has been exceeded.</summary>
+    public long RemainingSteps { get; private set; } = steps;
+
+    /// <summary>Whether matching stopped early. Its result is then meaningless and must not be used.</summary>
+    public bool IsExhausted => RemainingSteps < 0;
+
+    /// <summary>The NAMESPACE/NAME of the route whose match exceeded the limit, or null.</summary>
+    public string? ExhaustingRoute { get; internal set; }
+
+    /// <summary>Prepares the meter for another request.</summary>
+    public void Reset(long newSteps)
+    {
+        RemainingSteps = newSteps;
+        ExhaustingRoute = null;
+    }
+
+    /// <returns>False if the limit is exceeded.</returns>
+    internal bool TrySpend(long count)
+    {
+        RemainingSteps -= count;
+        return RemainingSteps >= 0;
+    }
+}

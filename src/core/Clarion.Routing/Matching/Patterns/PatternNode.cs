@@ -1,0 +1,38 @@
+namespace Clarion.Routing.Matching.Patterns;
+
+/// <summary>A node in the syntax tree of a regular expression.</summary>
+/// <param name="Size">The number of instructions that the node compiles to, with repetitions expanded.</param>
+internal abstract record PatternNode(long Size)
+{
+    /// <summary>Matches the empty string. It has an instruction, so that repeating it has a cost.</summary>
+    public static PatternNode Empty { get; } = new Assertion(AssertionKind.None);
+
+    /// <summary>Matches one character.</summary>
+    public sealed record Literal(char Value, bool IgnoresCase) : PatternNode(1);
+
+    /// <summary>Matches one character of a class.</summary>
+    public sealed record Class(CharacterClass Members) : PatternNode(1);
+
+    /// <summary>Matches a position without consuming a character.</summary>
+    public sealed record Assertion(AssertionKind Kind) : PatternNode(1);
+
+    public sealed record Sequence(IReadOnlyList<PatternNode> Items) : PatternNode(Items.Sum(item => item.Size));
+
+    public sealed record Alternation(IReadOnlyList<PatternNode> Choices)
+        : PatternNode(Choices.Sum(choice => choice.Size + 2) - 2);
+
+    /// <param name="Max">The maximum count, which is at least 1, or null if it is unlimited.</param>
+    public sealed record Repetition(PatternNode Item, int Min, int? Max)
+        : PatternNode(Max is { } max ? (Item.Size * max) + (max - Min) : (Item.Size * Math.Max(Min, 1)) + 2);
+}
+
+internal enum AssertionKind
+{
+    None,
+    TextStart,
+    TextEnd,
+    LineStart,
+    LineEnd,
+    WordBoundary,
+    NoWordBoundary,
+}

@@ -1,0 +1,240 @@
+using System.Globalization;
+
+namespace Clarion.Routing.Matching.Patterns;
+
+/// <summary>
+/// Parses a regular expression in RE2 syntax (https://github.com/google/re2/wiki/Syntax). Repetitions are not expanded,
+/// so the work depends only on the length of the pattern.
+/// </summary>
+internal sealed class PatternParser
+{
+    /// <summary>The maximum length of a pattern, in characters.</summary>
+    public const int MaxLength = 1_024;
+
+    /// <summary>The maximum number of instructions of one pattern.</summary>
+    public const int MaxSize = 5_000;
+
+    /// <summary>The maximum <c>n</c> in <c>x{n}</c>, as in RE2.</summary>
+    private const int MaxRepeatCount = 1_000;
+
+    /// <summary>The maximum nesting of groups, which bounds the recursion of the parser and the compiler.</summary>
+    private const int MaxDepth = 100;
+
+    private readonly PatternScanner scanner;
+    private Modes modes;
+    private int depth;
+
+    /// <summary>Whether the scanner is between <c>\Q</c> and <c>\E</c>, where every character is a literal.</summary>
+    private bool isQuoted;
+
+    private PatternParser(string pattern) => scanner = new PatternScanner(pattern);
+
+    [Flags]
+    private enum Modes
+    {
+        None = 0,
+        IgnoreCase = 1,
+        MultiLine = 2,
+        DotMatchesNewline = 4,
+        Ungreedy = 8,
+    }
+
+    private bool IgnoresCase => modes.HasFlag(Modes.IgnoreCase);
+
+    /// <returns>Either the pattern, or a clause such as "is invalid: ..." that explains why it is unusable.</returns>
+    public static (ParsedPattern? Pattern, string? Error) Parse(string pattern)
+    {
+        if (pattern.Length > MaxLength)
+            return (null, $"is longer than {MaxLength} characters");
+        var parser = new PatternParser(pattern);
+        var root = parser.ParseAlternation();
+        if (!parser.scanner.IsAtEnd)
+            parser.scanner.Fail("is invalid: unexpected )");
+        return parser.scanner.Error is { } error ? (null, error) : (ParsedPattern.Create(root), null);
+    }
+
+    private PatternNode ParseAlternation()
+    {
+        List<PatternNode> choices = [ParseSequence()];
+        while (scanner.TryRead("|"))
+            choices.Add(ParseSequence());
+        return CheckSize(choices.Count == 1 ? choices[0] : new PatternNode.Alternation(choices));
+    }
+
+    private PatternNode ParseSequence()
+    {
+        var items = new List<PatternNode>();
+        while (!scanner.IsAtEnd && (isQuoted || scanner.Rest is not ['|' or ')', ..]))
+        {
+            if (ParseAtom() is { } atom)
+                items.Add(isQuoted ? atom : ParseRepetition(atom));
+        }
+
+        return items.Count == 0 ? PatternNode.Empty : new PatternNode.Sequence(items);
+    }
+
+    /// <returns>The atom, or null if the text only changes a mode.</returns>
+    private PatternNode? ParseAtom()
+    {
+        if (isQuoted)
+        {
+            var literal = new PatternNode.Literal(scanner.ReadCharacter(), IgnoresCase);
+            isQuoted = !scanner.TryRead(@"\E");
+            return literal;
+        }
+
+        if (scanner.TryRead(@"\Q"))
+        {
+            isQuoted = !scanner.TryRead(@"\E");
+            return null;
+        }
+
+        if (ReadCounts() is not null)
+            scanner.Fail("is invalid: a repetition operator has nothing to repeat");
+        if (scanner.TryRead("("))
+            return ParseGroup();
+        if (scanner.TryRead("."))
+        {
+            return new PatternNode.Class(
+                modes.HasFlag(Modes.DotMatchesNewline) ? CharacterClass.Any : CharacterClass.AnyExceptNewline);
+        }
+
+        if (ReadAssertion() is { } kind)
+            return new PatternNode.Assertion(kind);
+        if (scanner.Rest is ['[' or '\\', ..] && scanner.ReadClass(IgnoresCase) is { } members)
+            return new PatternNode.Class(members);
+        return new PatternNode.Literal(scanner.ReadLiteral(), IgnoresCase);
+    }
+
+    private AssertionKind? ReadAssertion()
+    {
+        if (scanner.TryRead("^"))
+            return modes.HasFlag(Modes.MultiLine) ? AssertionKind.LineStart : AssertionKind.TextStart;
+        if (scanner.TryRead("$"))
+            return modes.HasFlag(Modes.MultiLine) ? AssertionKind.LineEnd : AssertionKind.TextEnd;
+        if (scanner.TryRead(@"\A"))
+            return AssertionKind.TextStart;
+        if (scanner.TryRead(@"\z"))
+            return AssertionKind.TextEnd;
+        if (scanner.TryRead(@"\b"))
+            return AssertionKind.WordBoundary;
+        return scanner.TryRead(@"\B") ? AssertionKind.NoWordBoundary : null;
+    }
+
+    /// <summary>Parses the text after an opening parenthesis. Returns null for <c>(?flags)</c>.</summary>
+    private PatternNode? ParseGroup()
+    {
+        var outerModes = modes;
+        if (scanner.Rest is ['?', '=' or '!', ..] or ['?', '<', '=' or '!', ..])
+        {
+            scanner.Fail("uses lookaround");
+        }
+        else if (scanner.TryRead("?P<") || scanner.TryRead("?<"))
+        {
+            var name = scanner.ReadUntil(">");
+            if (name.Length == 0 || !name.All(character => char.IsAsciiLetterOrDigit(character) || character == '_'))
+                scanner.Fail("is invalid: a group has an invalid name");
+        }
+        else if (scanner.TryRead("?"))
+        {
+            ReadModes();
+            if (scanner.ReadCharacter() == ')')
+                return null;
+        }
+
+        if (++depth > MaxDepth)
+            scanner.Fail($"has more than {MaxDepth} nested groups");
+        var content = ParseAlternation();
+        if (!scanner.TryRead(")"))
+            scanner.Fail("is invalid: missing )");
+        depth--;
+        modes = outerModes;
+        return content;
+    }
+
+    private void ReadModes()
+    {
+        var isClearing = false;
+        while (!scanner.IsAtEnd && scanner.Rest is not [':' or ')', ..])
+        {
+            var letter = scanner.ReadCharacter();
+            var index = "imsU".IndexOf(letter, StringComparison.Ordinal);
+            if (letter == '-' && !isClearing)
+                isClearing = true;
+            else if (index < 0)
+                scanner.Fail("is invalid: only the flags i, m, s and U can follow (?");
+            else if (isClearing)
+                modes &= ~(Modes)(1 << index);
+            else
+                modes |= (Modes)(1 << index);
+        }
+    }
+
+    private PatternNode ParseRepetition(PatternNode atom)
+    {
+        if (ReadCounts() is not var (min, max))
+            return atom;
+
+        // Greediness does not affect whether the whole value matches.
+        scanner.TryRead("?");
+        if (min > MaxRepeatCount || max > MaxRepeatCount || max < min)
+            scanner.Fail($"has a repetition count that is out of order or above {MaxRepeatCount}");
+        return max == 0 ? PatternNode.Empty : CheckSize(new PatternNode.Repetition(atom, min, max));
+    }
+
+    /// <summary>Reads a repetition operator. A brace that does not start one is a literal and is not read.</summary>
+    private (int Min, int? Max)? ReadCounts()
+    {
+        if (scanner.TryRead("*"))
+            return (0, null);
+        if (scanner.TryRead("+"))
+            return (1, null);
+        if (scanner.TryRead("?"))
+            return (0, 1);
+        if (scanner.Rest is not ['{', .. var tail] || tail.IndexOf('}') is not (> 0 and var length))
+            return null;
+
+        var comma = tail[..length].IndexOf(',');
+        var min = ParseCount(tail[..(comma < 0 ? length : comma)]);
+        var max = ParseCount(tail[(comma + 1)..length]);
+        if (min is null || (max is null && comma != length - 1))
+            return null;
+        scanner.Position += length + 2;
+        return (min.Value, max);
+    }
+
+    private static int? ParseCount(ReadOnlySpan<char> digits)
+    {
+        if (digits.IsEmpty || digits.ContainsAnyExceptInRange('0', '9'))
+            return null;
+        return int.TryParse(digits, CultureInfo.InvariantCulture, out var count) ? count : int.MaxValue;
+    }
+
+    private PatternNode CheckSize(PatternNode node)
+    {
+        if (node.Size <= MaxSize)
+            return node;
+        scanner.Fail($"has too many repetitions: it needs more than {MaxSize} instructions");
+        return PatternNode.Empty;
+    }
+}
+
+/// <summary>A valid regular expression that has not been compiled.</summary>
+/// <param name="Prefix">The literal text with which every matching value starts.</param>
+/// <param name="Rest">The expression for the text after the prefix.</param>
+internal sealed record ParsedPattern(string Prefix, PatternNode Rest)
+{
+    /// <summary>The number of instructions. Matching executes each at most once for each character.</summary>
+    public int Size => (int)Rest.Size + 1;
+
+    public static ParsedPattern Create(PatternNode root)
+    {
+        if (root is not PatternNode.Sequence sequence)
+            return new ParsedPattern("", root);
+        var items = sequence.Items.SkipWhile(item => item is PatternNode.Assertion { Kind: AssertionKind.TextStart })
+            .ToList();
+        var prefix = string.Concat(items.TakeWhile(item => item is PatternNode.Literal { IgnoresCase: false })
+            .Select(item => ((PatternNode.Literal)item).Value));
+        return new ParsedPattern(prefix, new PatternNode.Sequence(items[prefix.Length..]));
+    }
+}
