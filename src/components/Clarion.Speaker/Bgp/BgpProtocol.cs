@@ -44,6 +44,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     private readonly SnapshotTracker snapshot;
     private NodePlan? plan;
     private bool isStopping;
+    private bool havePasswordsChanged;
     private NodeRoutes routes = NodeRoutes.None;
 
     public BgpProtocol(
@@ -67,6 +68,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
             loopDetector = new RoutingLoopDetector();
         snapshot = new SnapshotTracker([informers.Services, informers.EndpointSlices, .. informers.Configuration.All]);
         signal = new LoopSignal(time);
+        informers.PeerPasswords.Changed += OnPasswordsChanged;
         statusReporter = new BgpStatusReporter(
             informers, events,
             new(client, StatusKinds.Bgp, informers.BgpStatuses, informers.Nodes, options, time, logger),
@@ -128,6 +130,12 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         statusReporter.Dispose();
     }
 
+    private void OnPasswordsChanged()
+    {
+        Volatile.Write(ref havePasswordsChanged, true);
+        signal.Set();
+    }
+
     private PeerStatus AddRoutingLoop(PeerStatus peer) =>
         peer.State == PeerState.Established && loopDetector?.Warning is { } warning
             ? peer with { Problems = peer.Problems.Add(new SessionProblem(BgpProblemKind.RoutingLoop, warning)) }
@@ -135,7 +143,6 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var secrets = informers.PeerPasswords.Subscribe(signal.Set);
         IDisposable? nodeLock = null;
         ClusterState? plannedState = null;
         try
@@ -152,8 +159,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
                     await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
                 }
 
-                while (secrets.TryTake(out _))
-                    hasChanged = true;
+                hasChanged |= Interlocked.Exchange(ref havePasswordsChanged, false);
                 var now = Instant.Now(time);
                 if (Volatile.Read(ref plan)?.Cluster is { } clusterState
                     && (!ReferenceEquals(clusterState, plannedState) || planner.NextDeadline <= now))

@@ -6,6 +6,7 @@ using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Lifecycle;
+using Clarion.Kubernetes.Client;
 using Clarion.Model.Hosts;
 using Clarion.Model.Peers;
 using Clarion.Model.Validation;
@@ -134,7 +135,7 @@ internal sealed class PeerSessionManager(
         if (peer.PasswordSecret is not { } name)
             return peer;
         informers.PeerPasswords.Store.TryGet(new Api.Meta.ObjectKey(options.Namespace, name), out var secret);
-        var text = secret?.Data?.GetValueOrDefault("password") is { } encoded
+        var text = secret?.Type == Secret.BasicAuth && secret.Data?.GetValueOrDefault("password") is { } encoded
             ? Encoding.UTF8.GetString(Convert.FromBase64String(encoded)) : "";
         var password = Password.IsValid(text)
             ? new Password(text) : sessions.GetValueOrDefault(peer.ConnectionKey)?.Loop.Desired.Peer.Password;
@@ -144,17 +145,30 @@ internal sealed class PeerSessionManager(
     private void ReportMissingPasswords(ImmutableArray<Peer> peers)
     {
         var previous = missingPasswordStatuses;
-        missingPasswordStatuses = !informers.PeerPasswords.IsSynced ? [] :
+        missingPasswordStatuses =
         [
-            .. peers.Select(peer => PeerStatus.Create(peer, PeerState.Idle) with
-            {
-                LastError = $"no valid password in Secret \"{peer.PasswordSecret}\"; create a {Secret.BasicAuth} "
-                    + "Secret with a \"password\" key of 1 to 80 bytes",
-            }),
+            .. from peer in peers
+               let error = DescribeMissingPassword(peer.PasswordSecret!)
+               where error is not null
+               select PeerStatus.Create(peer, PeerState.Idle) with { LastError = error },
         ];
         foreach (var status in missingPasswordStatuses.Where(
             status => !previous.Any(entry => entry.Peer == status.Peer)))
             Log.NoSession(logger, status.Peer, status.Address, status.LastError!);
+    }
+
+    /// <summary>Returns why a Secret yields no password, or null if the Secret has not been read yet.</summary>
+    private string? DescribeMissingPassword(string name)
+    {
+        var key = new Api.Meta.ObjectKey(options.Namespace, name);
+        var error = informers.PeerPasswords.FindReadError(key);
+        if (error?.Reason == ApiErrorReason.Forbidden)
+            return $"no permission to read Secret \"{name}\"; add it to the Helm value speaker.passwordSecrets";
+        var isUnread = error is null && !informers.PeerPasswords.Store.TryGet(key, out _);
+        if (isUnread && ClusterInformers.IsValidSecretName(name))
+            return null;
+        return $"no valid password in Secret \"{name}\"; create a {Secret.BasicAuth} Secret with a \"password\" key "
+            + "of 1 to 80 bytes";
     }
 
     private void ReportUnresolvedPeers(NodeRoutes routes)

@@ -19,6 +19,8 @@ internal sealed class ClusterInformers
 
     private const string ExclusionConfigMap = "metallb-excludel2";
 
+    private const int MaxSecretNameLength = 253;
+
     private readonly List<IInformer> all = [];
 
     public ClusterInformers(
@@ -51,7 +53,10 @@ internal sealed class ClusterInformers
             Kinds.Secret, ownNamespace with { FieldSelector = $"metadata.name={GossipSecrets.UserProvided}" });
         ManagedGossipSecret = AddInformer(
             Kinds.Secret, ownNamespace with { FieldSelector = $"metadata.name={GossipSecrets.ControllerManaged}" });
-        PeerPasswords = AddInformer(Kinds.Secret, ownNamespace with { FieldSelector = $"type={Secret.BasicAuth}" });
+        PeerPasswords = new ReferencePoller<BgpPeer, Secret>(
+            client, Kinds.Secret, Configuration.BgpPeers, peer => GetPasswordSecret(peer, options.Namespace), time,
+            logger);
+        all.Add(PeerPasswords);
         BgpStatuses = AddInformer(
             Kinds.ServiceBgpStatus, ownNamespace with { LabelSelector = $"{Labels.AnnouncingNode}={options.Node}" });
         ConfigurationStates = options.IsStableFlowsEnabled ? AddInformer(Kinds.ConfigurationState, ownNamespace) : null;
@@ -81,8 +86,8 @@ internal sealed class ClusterInformers
     /// <summary>The gossip key Secret that the controller manages.</summary>
     public Informer<Secret> ManagedGossipSecret { get; }
 
-    /// <summary>The Secrets that BGPPeers can reference for their passwords.</summary>
-    public Informer<Secret> PeerPasswords { get; }
+    /// <summary>The Secrets that BGPPeers reference for their passwords.</summary>
+    public ReferencePoller<BgpPeer, Secret> PeerPasswords { get; }
 
     public Informer<ServiceL2Status> Layer2Statuses { get; }
 
@@ -98,4 +103,15 @@ internal sealed class ClusterInformers
 
     /// <summary>The informers that must be synced before anything can be announced.</summary>
     public IReadOnlyList<IInformer> Required { get; }
+
+    /// <summary>Returns whether a name has the characters of a DNS subdomain (RFC 1123).</summary>
+    public static bool IsValidSecretName(string name) => name.Length is > 0 and <= MaxSecretNameLength
+        && char.IsAsciiLetterOrDigit(name[0])
+        && name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.');
+
+    /// <summary>
+    /// Returns the Secret that a peer references. A name that no Secret can have is never used in a request path.
+    /// </summary>
+    private static ObjectKey? GetPasswordSecret(BgpPeer peer, string ns) =>
+        peer.Spec.PasswordSecret?.Name is { } name && IsValidSecretName(name) ? new ObjectKey(ns, name) : null;
 }
