@@ -9,12 +9,17 @@ image:
   tag: ""
   # Image pull policy: `Always`, `IfNotPresent` or `Never`. If empty, the Kubernetes default applies.
   pullPolicy: ""
-# Secrets for pulling the image from a private registry, as a list of objects with a `name`.
+# Secrets for pulling the image from a private registry, as a list of objects with a `name`. With
+# `gateway.enabled`, they must also exist in `gateway.namespace`.
 imagePullSecrets: []
 
 # Handle only Services with this `spec.loadBalancerClass`. If empty, Clarion handles only Services without a class.
 # Cannot be combined with `gateway.enabled`.
 loadBalancerClass: ""
+
+# Set this if only one node accepts the controllers' pods. It omits the default PodDisruptionBudgets, which would block
+# `kubectl drain`. `deploy/install` sets it from the number of untainted nodes.
+singleNode: false
 
 # The controller, which allocates load balancer IPs.
 controller:
@@ -26,7 +31,7 @@ controller:
     enabled: false
   # Mark the pods of a node as not ready as soon as the speakers report the node dead, instead of waiting 40 to 50 s
   # for Kubernetes. Grants the controller `patch` on `pods/status`, runs at least two replicas on different nodes, and
-  # creates the PodDisruptionBudget if two nodes accept the pods.
+  # creates the PodDisruptionBudget unless `singleNode` is set.
   removeDeadEndpoints: false
   # Whether the admission webhook rejects invalid configuration when it is applied: `enabled` or `disabled`.
   webhookMode: enabled
@@ -74,6 +79,9 @@ speaker:
   memberlist:
     # UDP port for gossip between the speakers.
     mlBindPort: 7946
+  # Names of the Secrets that BGPPeers may reference in `passwordSecret`. With `*`, the speakers can read any Secret in
+  # their namespace whose name they know. With an empty list, they can read only the gossip keys.
+  passwordSecrets: ["*"]
   # Interfaces that are excluded from layer 2 announcements.
   excludeInterfaces:
     # Never announce on virtual interfaces such as the bridges and tunnels of pod networks.
@@ -130,12 +138,16 @@ speaker:
 gateway:
   # Install the gateway controller, the proxies and the GatewayClass `clarion`. Requires the Gateway API CRDs.
   enabled: false
+  # Namespace of the gateway controller and the proxies. It must differ from the release's namespace.
+  namespace: clarion-gateway
+  # Create `gateway.namespace` with the `restricted` Pod Security Standard, and delete it with the Gateway components.
+  createNamespace: true
   # Number of gateway controller replicas. All replicas serve the proxies, and the leader writes to the API server.
   replicas: 2
   # The gateway controller's PodDisruptionBudget.
   podDisruptionBudget:
     # Create a PodDisruptionBudget that allows the eviction of one gateway controller at a time. The budget is omitted
-    # if fewer than two nodes accept the pods.
+    # if `singleNode` is set.
     enabled: true
   # The gateway controller, which translates Gateway API resources into the proxies' configuration.
   controller:
@@ -184,7 +196,7 @@ networkpolicies:
   # Create NetworkPolicies that limit the controllers' egress to the API server's port and their ingress to the ports
   # that they serve.
   enabled: false
-  # Create a NetworkPolicy that denies all other traffic in the namespace.
+  # Create a NetworkPolicy that denies all other traffic in Clarion's namespaces.
   defaultDeny: false
   # Port of the API server, for the controllers' egress rule.
   apiPort: 6443

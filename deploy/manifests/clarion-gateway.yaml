@@ -1,10 +1,18 @@
 # Made from deploy/chart by `dotnet run --project deploy/generator`; edit that, not this.
 ---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: clarion-gateway
+  labels:
+    app: metallb
+    pod-security.kubernetes.io/enforce: restricted
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: gateway-controller
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
 spec:
@@ -19,7 +27,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: gateway-controller
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
 ---
@@ -28,10 +36,30 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: gateway-proxy
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
 automountServiceAccountToken: false
+---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gateway-authority
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gateway-proxy
+  namespace: clarion-gateway
+  labels:
+    app: metallb
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -86,10 +114,6 @@ rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gateways]
     verbs: [patch]
-  # For owner references to Gateways: blockOwnerDeletion would require permission to update the owner's finalizers.
-  - apiGroups: [gateway.networking.k8s.io]
-    resources: [gateways/finalizers]
-    verbs: [update]
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -110,13 +134,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: gateway-controller
-    namespace: metallb-system
+    namespace: clarion-gateway
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gateway-controller
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
 rules:
@@ -127,10 +151,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [clarion-gateway-authority, clarion-gateway-proxy]
-    verbs: [get]
-  - apiGroups: [""]
-    resources: [secrets]
-    verbs: [create]
+    verbs: [patch]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]
@@ -143,7 +164,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gateway-controller
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
 roleRef:
@@ -153,13 +174,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: gateway-controller
-    namespace: metallb-system
+    namespace: clarion-gateway
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: gateway-controller
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
 spec:
@@ -173,7 +194,7 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: gateway-proxy
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
     component: gateway-proxy
@@ -259,11 +280,16 @@ spec:
             - name: snapshot
               mountPath: /run/clarion
       volumes:
-        # The gateway controller creates this Secret.
+        # The gateway controller fills this Secret. Because the keys are listed, the kubelet retries the mount until
+        # they exist. Otherwise it would mount the empty Secret and refresh it only a minute later.
         - name: credentials
           secret:
             secretName: clarion-gateway-proxy
             defaultMode: 0440
+            items:
+              - {key: ca.crt, path: ca.crt}
+              - {key: tls.crt, path: tls.crt}
+              - {key: tls.key, path: tls.key}
         # The snapshot contains private keys, so it is kept in memory like a Secret volume.
         - name: snapshot
           emptyDir:
@@ -273,7 +299,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: gateway-controller
-  namespace: metallb-system
+  namespace: clarion-gateway
   labels:
     app: metallb
     component: gateway-controller

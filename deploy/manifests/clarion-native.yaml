@@ -37,6 +37,26 @@ metadata:
     app: metallb
 automountServiceAccountToken: false
 ---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gossip
+  namespace: metallb-system
+  labels:
+    app: metallb
+---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-webhook
+  namespace: metallb-system
+  labels:
+    app: metallb
+---
 # The speakers never announce on these interfaces, which are mostly bridges and tunnels of pod networks.
 apiVersion: v1
 kind: ConfigMap
@@ -2257,14 +2277,11 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [clarion-gossip]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, patch]
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [clarion-webhook]
     verbs: [get, list, watch, patch]
-  - apiGroups: [""]
-    resources: [secrets]
-    verbs: [create]
   # RBAC cannot restrict "create" by resourceNames.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2290,10 +2307,15 @@ rules:
     resources: [configmaps]
     resourceNames: [config, metallb-excludel2]
     verbs: [get, list, watch]
-  # Read the gossip encryption keys and the passwords that BGPPeers reference.
+  # Read the gossip encryption keys.
   - apiGroups: [""]
     resources: [secrets]
+    resourceNames: [clarion-gossip, memberlist]
     verbs: [get, list, watch]
+  # Read the passwords that BGPPeers reference.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get]
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, communities, bfdprofiles]
     verbs: [get, list, watch]

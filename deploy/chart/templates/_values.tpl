@@ -9,3 +9,8 @@ boolean or a number, and leaves all other names unquoted.
 {{- range splitList "." (index . 1) }}{{ $value = index ($value | default dict) . }}{{ end }}
 {{- toJson $value }}
 {{- end }}
+
+{{/* Returns the namespaces that contain Clarion's pods, separated by commas. Takes the root context. */}}
+{{- define "clarion.namespaces" -}}
+{{ .Release.Namespace }}{{ if .Values.gateway.enabled }},{{ .Values.gateway.namespace }}{{ end }}
+{{- end }}

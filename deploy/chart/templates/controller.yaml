@@ -1,5 +1,9 @@
 {{- $hasWebhook := eq .Values.controller.webhookMode "enabled" }}
 {{- $removesDeadEndpoints := .Values.controller.removeDeadEndpoints }}
+{{ include "clarion.emptySecret" (list "clarion-gossip" .Release.Namespace) }}
+{{- if $hasWebhook }}
+{{ include "clarion.emptySecret" (list "clarion-webhook" .Release.Namespace) }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -93,16 +97,13 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [clarion-gossip]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, patch]
   {{- if $hasWebhook }}
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [clarion-webhook]
     verbs: [get, list, watch, patch]
   {{- end }}
-  - apiGroups: [""]
-    resources: [secrets]
-    verbs: [create]
   # RBAC cannot restrict "create" by resourceNames.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -195,6 +196,9 @@ spec:
             - --webhook-mode={{ .Values.controller.webhookMode }}
             {{- if $removesDeadEndpoints }}
             - --remove-dead-endpoints
+            {{- if .Values.gateway.enabled }}
+            - --gateway-namespace={{ .Values.gateway.namespace }}
+            {{- end }}
             {{- end }}
             {{- include "clarion.options" (list . .Values.controller) | nindent 12 }}
           env:
@@ -242,8 +246,8 @@ spec:
         {{- with .Values.controller.extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-{{- /* If fewer than two nodes accept the pods, a budget for two replicas would block kubectl drain forever. */}}
-{{- $needsBudget := and $removesDeadEndpoints (not (include "clarion.hasTooFewNodes" .Values.controller)) }}
+{{- /* On a single node, a budget for two replicas would block kubectl drain forever. */}}
+{{- $needsBudget := and $removesDeadEndpoints (not .Values.singleNode) }}
 {{- if or .Values.controller.podDisruptionBudget.enabled $needsBudget }}
 ---
 apiVersion: policy/v1

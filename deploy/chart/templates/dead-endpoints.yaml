@@ -7,7 +7,7 @@ metadata:
   labels:
     app: metallb
 rules:
-  # Mark the pods of a dead node as not ready. The controller neither lists nor watches pods outside its namespace.
+  # Mark the pods of a dead node as not ready. The controller lists no pods outside Clarion's namespaces.
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [get, patch]
@@ -59,4 +59,35 @@ subjects:
   - kind: ServiceAccount
     name: controller
     namespace: {{ toYaml .Release.Namespace }}
+{{- if .Values.gateway.enabled }}
+---
+# Find the proxies of a dead node.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: dead-endpoints
+  namespace: {{ toYaml .Values.gateway.namespace }}
+  labels:
+    app: metallb
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: dead-endpoints
+  namespace: {{ toYaml .Values.gateway.namespace }}
+  labels:
+    app: metallb
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: dead-endpoints
+subjects:
+  - kind: ServiceAccount
+    name: controller
+    namespace: {{ toYaml .Release.Namespace }}
+{{- end }}
 {{- end }}

@@ -2,12 +2,28 @@
 {{- if .Values.loadBalancerClass }}
 {{- fail "gateway.enabled cannot be combined with loadBalancerClass: the Services of Gateways have no class, so they would get no load balancer IP. Remove one of the two values." }}
 {{- end }}
+{{- if eq .Values.gateway.namespace .Release.Namespace }}
+{{- fail (printf "gateway.namespace %q is the release's namespace, where the speakers could read the Gateway's credentials. Choose another namespace." .Release.Namespace) }}
+{{- end }}
+{{- $namespace := toYaml .Values.gateway.namespace }}
+{{- if .Values.gateway.createNamespace }}
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: {{ $namespace }}
+  labels:
+    app: metallb
+    pod-security.kubernetes.io/enforce: restricted
+{{- end }}
+{{ include "clarion.emptySecret" (list "clarion-gateway-authority" .Values.gateway.namespace) }}
+{{ include "clarion.emptySecret" (list "clarion-gateway-proxy" .Values.gateway.namespace) }}
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: gateway-controller
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
 ---
@@ -16,7 +32,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: gateway-proxy
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
 automountServiceAccountToken: false
@@ -74,10 +90,6 @@ rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gateways]
     verbs: [patch]
-  # For owner references to Gateways: blockOwnerDeletion would require permission to update the owner's finalizers.
-  - apiGroups: [gateway.networking.k8s.io]
-    resources: [gateways/finalizers]
-    verbs: [update]
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -98,13 +110,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: gateway-controller
-    namespace: {{ toYaml .Release.Namespace }}
+    namespace: {{ $namespace }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gateway-controller
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
 rules:
@@ -115,10 +127,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [clarion-gateway-authority, clarion-gateway-proxy]
-    verbs: [get]
-  - apiGroups: [""]
-    resources: [secrets]
-    verbs: [create]
+    verbs: [patch]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]
@@ -131,7 +140,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gateway-controller
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
 roleRef:
@@ -141,13 +150,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: gateway-controller
-    namespace: {{ toYaml .Release.Namespace }}
+    namespace: {{ $namespace }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: gateway-controller
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
 spec:
@@ -161,7 +170,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: gateway-controller
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
     component: gateway-controller
@@ -240,14 +249,14 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-{{- /* If fewer than two nodes accept the pods, the budget would block kubectl drain forever. NOTES.txt reports this. */}}
-{{- if and .Values.gateway.podDisruptionBudget.enabled (not (include "clarion.hasTooFewNodes" .Values.gateway.controller)) }}
+{{- /* On a single node, the budget would block kubectl drain forever. NOTES.txt reports this. */}}
+{{- if and .Values.gateway.podDisruptionBudget.enabled (not .Values.singleNode) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: gateway-controller
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
 spec:
@@ -263,7 +272,7 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: gateway-proxy
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     app: metallb
     component: gateway-proxy
@@ -326,11 +335,16 @@ spec:
             - name: snapshot
               mountPath: /run/clarion
       volumes:
-        # The gateway controller creates this Secret.
+        # The gateway controller fills this Secret. Because the keys are listed, the kubelet retries the mount until
+        # they exist. Otherwise it would mount the empty Secret and refresh it only a minute later.
         - name: credentials
           secret:
             secretName: clarion-gateway-proxy
             defaultMode: 0440
+            items:
+              - {key: ca.crt, path: ca.crt}
+              - {key: tls.crt, path: tls.crt}
+              - {key: tls.key, path: tls.key}
         # The snapshot contains private keys, so it is kept in memory like a Secret volume.
         - name: snapshot
           emptyDir:

@@ -17,6 +17,8 @@ metadata:
   {{- end }}
 spec:
   jobLabel: {{ $monitor.jobLabel }}
+  namespaceSelector:
+    matchNames: {{ include "clarion.namespaces" $ | splitList "," | toJson }}
   selector:
     matchExpressions:
       - key: component
@@ -98,13 +100,14 @@ subjects:
     name: metrics-scraper
     namespace: {{ toYaml .Release.Namespace }}
 {{- if and .Values.prometheus.rbacPrometheus .Values.prometheus.serviceAccount }}
+{{- range $namespace := include "clarion.namespaces" . | splitList "," }}
 ---
 # Allows Prometheus to discover the pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: prometheus
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ toYaml $namespace }}
   labels:
     app: metallb
 rules:
@@ -116,7 +119,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: prometheus
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ toYaml $namespace }}
   labels:
     app: metallb
 roleRef:
@@ -125,8 +128,9 @@ roleRef:
   name: prometheus
 subjects:
   - kind: ServiceAccount
-    name: {{ .Values.prometheus.serviceAccount }}
-    namespace: {{ required "prometheus.serviceAccount requires prometheus.namespace. Set it to the namespace of that service account." .Values.prometheus.namespace | toYaml }}
+    name: {{ $.Values.prometheus.serviceAccount }}
+    namespace: {{ required "prometheus.serviceAccount requires prometheus.namespace. Set it to the namespace of that service account." $.Values.prometheus.namespace | toYaml }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.prometheus.prometheusRule }}

@@ -1,12 +1,13 @@
 {{- /* The speakers use the host network, to which network policies do not apply. */}}
-{{- if .Values.networkpolicies.enabled }}
+{{- range $namespace := include "clarion.namespaces" . | splitList "," }}
+{{- if $.Values.networkpolicies.enabled }}
 ---
 # The controllers and the test pod connect only to the API server.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: controllers
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ toYaml $namespace }}
   labels:
     app: metallb
 spec:
@@ -20,18 +21,19 @@ spec:
     - ports:
         # Health checks, metrics, and the webhook or the gateway controller's endpoint for proxies.
         - port: 17472
-        - port: {{ .Values.prometheus.metricsPort }}
+        - port: {{ $.Values.prometheus.metricsPort }}
         - port: 9443
   egress:
     - ports:
-        - port: {{ .Values.networkpolicies.apiPort }}
+        - port: {{ $.Values.networkpolicies.apiPort }}
+{{- if ne $namespace $.Release.Namespace }}
 ---
 # The proxies accept connections from any client and connect to any backend.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: gateway-proxy
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ toYaml $namespace }}
   labels:
     app: metallb
 spec:
@@ -43,16 +45,18 @@ spec:
   ingress: [{}]
   egress: [{}]
 {{- end }}
-{{- if .Values.networkpolicies.defaultDeny }}
+{{- end }}
+{{- if $.Values.networkpolicies.defaultDeny }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: default-deny
-  namespace: {{ toYaml .Release.Namespace }}
+  namespace: {{ toYaml $namespace }}
   labels:
     app: metallb
 spec:
   podSelector: {}
   policyTypes: [Ingress, Egress]
+{{- end }}
 {{- end }}

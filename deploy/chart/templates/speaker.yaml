@@ -73,10 +73,20 @@ rules:
     resources: [configmaps]
     resourceNames: [config, metallb-excludel2]
     verbs: [get, list, watch]
-  # Read the gossip encryption keys and the passwords that BGPPeers reference.
+  # Read the gossip encryption keys.
   - apiGroups: [""]
     resources: [secrets]
+    resourceNames: [clarion-gossip, memberlist]
     verbs: [get, list, watch]
+  {{- with .Values.speaker.passwordSecrets }}
+  # Read the passwords that BGPPeers reference.
+  - apiGroups: [""]
+    resources: [secrets]
+    {{- if not (has "*" .) }}
+    resourceNames: {{ toJson . }}
+    {{- end }}
+    verbs: [get]
+  {{- end }}
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, communities, bfdprofiles]
     verbs: [get, list, watch]

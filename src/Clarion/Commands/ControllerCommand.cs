@@ -28,6 +28,14 @@ internal sealed class ControllerCommand : ComponentCommand
         + "permissions that the Helm value controller.removeDeadEndpoints adds.",
         false, OptionParsers.ParseFlag);
 
+    private readonly Setting<string> gatewayNamespace = new(
+        "--gateway-namespace", null,
+        "Namespace of the Gateway proxies, for --remove-dead-endpoints. Default: the value of --namespace.",
+        "", OptionParsers.ParseText)
+    {
+        HelpName = "NAMESPACE",
+    };
+
     public ControllerCommand()
         : base(
             "controller",
@@ -45,6 +53,7 @@ internal sealed class ControllerCommand : ComponentCommand
         Add(webhookMode);
         Add(webhookPort);
         Add(removeDeadEndpoints);
+        Add(gatewayNamespace);
     }
 
     protected override HostedComponent CreateComponent(
@@ -58,6 +67,7 @@ internal sealed class ControllerCommand : ComponentCommand
             OrphanGrace = parsed.GetValue(OrphanGrace),
             WebhookPort = parsed.GetValue(webhookMode) == "enabled" ? parsed.GetValue(webhookPort) : null,
             ShouldRemoveDeadEndpoints = parsed.GetValue(removeDeadEndpoints),
+            GatewayNamespace = parsed.GetValue(gatewayNamespace) is { Length: > 0 } ns ? ns : null,
         };
         var component = new ControllerComponent(options, client, TimeProvider.System, loggers);
         return new HostedComponent(

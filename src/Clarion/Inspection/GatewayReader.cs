@@ -1,7 +1,6 @@
 using Clarion.Api;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Selectors;
 using Clarion.Routing;
@@ -55,8 +54,7 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
         var namespaces = ListAsync(Kinds.Namespace);
         var services = ListAsync(Kinds.Service);
         var slices = ListAsync(Kinds.EndpointSlice);
-        var pods = session.ListAsync(
-            Kinds.Pod, new ListQuery(session.Namespace, Labels.GatewayPodSelector), cancellationToken);
+        var pods = GatewayNamespace.ListPodsAsync(session, cancellationToken);
         var labelsByNamespace = (await namespaces).ToDictionary(
             item => item.Metadata.Name, item => LabelSet.From(item.Metadata.Labels));
         var servicesByKey = (await services).ToDictionary(item => item.Metadata.Key);
@@ -82,9 +80,7 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
             FindCaCertificates = _ => "",
             FindProxyPort = (_, port) => port,
         };
-        var componentPods = (await pods).TryGet(out var list, out _)
-            ? list.Items.Select(pod => new ComponentPod(pod))
-            : null;
+        var componentPods = (await pods)?.Select(pod => new ComponentPod(pod));
         return GatewayView.Create(objects, componentPods, readErrors) with { MissingKinds = missingKinds };
     }
 

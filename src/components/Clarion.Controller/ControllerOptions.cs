@@ -30,6 +30,12 @@ public sealed record ControllerOptions(string Pod, string Namespace)
     public bool ShouldRemoveDeadEndpoints { get; init; }
 
     /// <summary>
+    /// Gets the namespace of the Gateway proxies (<c>--gateway-namespace</c>), or null to look for them in
+    /// <see cref="Namespace"/>.
+    /// </summary>
+    public string? GatewayNamespace { get; init; }
+
+    /// <summary>
     /// Gets how long a Service must be Down before the controller reports it. The delay covers short gaps, such
     /// as while the Service's first pods start or a speaker is rescheduled. There is no command-line option for it.
     /// </summary>

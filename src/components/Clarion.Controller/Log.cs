@@ -44,10 +44,8 @@ internal static partial class Log
     [LoggerMessage(1210, LogLevel.Warning, "{Service}: {Conflict}")]
     public static partial void CompetingControllerDetected(ILogger logger, ServiceName service, string conflict);
 
-    [LoggerMessage(1211, LogLevel.Warning,
-        "Cannot create Secret {Namespace}/{Name} for the speakers' gossip encryption key, retrying: {Error}")]
-    public static partial void GossipSecretCreationFailed(
-        ILogger logger, string @namespace, string name, string error);
+    [LoggerMessage(1211, LogLevel.Warning, "Cannot store the speakers' gossip encryption key, retrying: {Error}")]
+    public static partial void GossipKeyStoreFailed(ILogger logger, string error);
 
     [LoggerMessage(1212, LogLevel.Information, "Stored a new certificate for the webhook in Secret {Namespace}/{Name}")]
     public static partial void WebhookCertificateIssued(ILogger logger, string @namespace, string name);

@@ -31,8 +31,11 @@ internal static partial class Log
     [LoggerMessage(1511, LogLevel.Warning, "Cannot write {Kind} {Name}, retrying: {Error}")]
     public static partial void WriteFailed(ILogger logger, string kind, string name, string error);
 
-    [LoggerMessage(1512, LogLevel.Warning, "Cannot read or create Secret {Name}, retrying: {Error}")]
-    public static partial void CredentialSecretFailed(ILogger logger, string name, string error);
+    [LoggerMessage(1512, LogLevel.Warning, "Cannot update the certificates for the proxies, retrying: {Error}")]
+    public static partial void CredentialUpdateFailed(ILogger logger, string error);
+
+    [LoggerMessage(1540, LogLevel.Information, "Stored new certificates in Secret {Namespace}/{Name}")]
+    public static partial void CredentialsStored(ILogger logger, string @namespace, string name);
 
     [LoggerMessage(1513, LogLevel.Warning, "Cannot listen for proxies on port {Port}, retrying: {Error}")]
     public static partial void SnapshotServerListenFailed(ILogger logger, int port, string error);

@@ -23,6 +23,7 @@ public sealed class ChartTests
     [InlineData("speaker.tolerateMasters=true", "at '/speaker': additional properties 'tolerateMasters' not allowed")]
     [InlineData("controller.image.repository=mirror/controller", "controller.image.repository", "set image.repository")]
     [InlineData("speaker.enabled=false", "speaker.enabled", "set speaker.nodeSelector")]
+    [InlineData("gateway.enabled=true,gateway.namespace=metallb-system", "Choose another namespace.")]
     public void Chart_rejects_an_unsupported_value_and_names_it(string value, params string[] expectedFragments)
     {
         SkipIfHelmIsMissing();
@@ -75,6 +76,38 @@ public sealed class ChartTests
         Assert.Equal(
             ["- --webhook-mode=disabled"],
             GetTrimmedLines(manifest).Where(line => line.Contains("webhook", StringComparison.OrdinalIgnoreCase)));
+    }
+
+    [Fact]
+    public void Single_node_value_omits_the_default_disruption_budgets()
+    {
+        SkipIfHelmIsMissing();
+        var manifest = Helm.RenderTemplate(
+            Repository.Root, "--set=singleNode=true,gateway.enabled=true,controller.removeDeadEndpoints=true");
+        Assert.DoesNotContain("kind: PodDisruptionBudget", GetTrimmedLines(manifest));
+    }
+
+    [Fact]
+    public void Gateway_namespace_value_moves_every_object_of_the_Gateway_components()
+    {
+        SkipIfHelmIsMissing();
+        var manifest = Helm.RenderTemplate(
+            Repository.Root, "--set=gateway.enabled=true,gateway.namespace=edge", "--show-only=templates/gateway.yaml");
+        Assert.Equal(
+            ["namespace: edge"],
+            GetTrimmedLines(manifest).Where(line => line.StartsWith("namespace:", StringComparison.Ordinal))
+                .Distinct());
+    }
+
+    /// <summary>GitOps tools render the chart without a cluster, and again for every comparison.</summary>
+    [Fact]
+    public void Chart_reads_nothing_from_the_cluster_and_generates_no_keys()
+    {
+        foreach (var file in Directory.EnumerateFiles(Repository.GetPath("deploy/chart/templates")))
+        {
+            Assert.DoesNotMatch(
+                @"\b(lookup|uuidv4|rand[A-Z]\w*|gen(CA|PrivateKey|SelfSigned|Signed)\w*)\b", File.ReadAllText(file));
+        }
     }
 
     internal static void SkipIfHelmIsMissing() =>

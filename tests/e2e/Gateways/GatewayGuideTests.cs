@@ -24,6 +24,8 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
 
     private readonly string certificateFolder = Directory.CreateTempSubdirectory("clarion-certificate-").FullName;
 
+    private Installation GatewayComponents => new(Cluster, "clarion-gateway");
+
     protected override void SkipIfToolsAreMissing() =>
         Assert.SkipUnless(File.Exists(CrdsPath), TestTools.GatewayApiSkipReason);
 
@@ -74,7 +76,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
         }
 
         await RunShell("kubectl rollout status -n company-a deploy/v1 deploy/v2 --timeout=90s");
-        await RunShell("kubectl rollout status -n metallb-system daemonset/gateway-proxy --timeout=90s");
+        await RunShell("kubectl rollout status -n clarion-gateway daemonset/gateway-proxy --timeout=90s");
         var addressA = await WaitForGatewayAddress("company-a");
         var addressB = await WaitForGatewayAddress("company-b");
         Assert.NotEqual(addressA, addressB);
@@ -107,14 +109,16 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     private async Task PowerOffLeaderNode(string address)
     {
         const string GetLeaderCommand =
-            "kubectl get lease -n metallb-system clarion-gateway -o jsonpath={.spec.holderIdentity}";
-        await RunShell("kubectl rollout status -n metallb-system deploy/gateway-controller --timeout=60s");
+            "kubectl get lease -n clarion-gateway clarion-gateway -o jsonpath={.spec.holderIdentity}";
+        await RunShell("kubectl rollout status -n clarion-gateway deploy/gateway-controller --timeout=60s");
         var leaderName = await RunShell(GetLeaderCommand);
-        var pods = await Clarion.GetPodsAsync(Cancellation);
+        var pods = await GatewayComponents.GetPodsAsync(Cancellation);
         var leader = pods.Single(pod => pod.Name == leaderName);
         var standby = Assert.Single(pods, pod => pod.Component == "gateway-controller" && pod.Name != leaderName);
         Assert.NotEqual(leader.Node, standby.Node);
         var node = Cluster.Nodes.Single(candidate => candidate.Name == leader.Node);
+        var speaker = await Clarion.GetSpeakerAsync(node, Cancellation);
+        var proxy = pods.Single(pod => pod.Node == node.Name && pod.Component == "gateway-proxy");
         await LabCluster.PowerOffAsync(node, Cancellation);
         try
         {
@@ -134,8 +138,8 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
             await LabCluster.BootAsync(node, CancellationToken.None);
         }
 
-        foreach (var pod in pods.Where(pod => pod.Node == node.Name && pod.Component is ("speaker" or "gateway-proxy")))
-            await Clarion.WaitForRestartAsync(pod, timeoutSeconds: 90, Cancellation);
+        await Clarion.WaitForRestartAsync(speaker, timeoutSeconds: 90, Cancellation);
+        await GatewayComponents.WaitForRestartAsync(proxy, timeoutSeconds: 90, Cancellation);
     }
 
     /// <summary>Waits until 20 new connections in a row to the cluster IP are all served by restarted pods.</summary>
@@ -156,10 +160,10 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     /// <summary>Replaces all proxies while some clients reuse their connections and others open new ones.</summary>
     private async Task RestartUnderLoad(string address)
     {
-        var restart = RunShell("old=$(kubectl get pod -n metallb-system -l component=gateway-proxy -o name) "
-            + "&& kubectl rollout restart -n metallb-system daemonset/gateway-proxy "
-            + "&& kubectl rollout status -n metallb-system daemonset/gateway-proxy "
-            + "&& until [ -z \"$(kubectl get -n metallb-system --ignore-not-found $old)\" ]; do sleep 1; done");
+        var restart = RunShell("old=$(kubectl get pod -n clarion-gateway -l component=gateway-proxy -o name) "
+            + "&& kubectl rollout restart -n clarion-gateway daemonset/gateway-proxy "
+            + "&& kubectl rollout status -n clarion-gateway daemonset/gateway-proxy "
+            + "&& until [ -z \"$(kubectl get -n clarion-gateway --ignore-not-found $old)\" ]; do sleep 1; done");
         await Task.WhenAll(restart, SendRequests("http", "keep-alive"), SendRequests("http", "close"),
             SendRequests("https", "keep-alive"));
 
@@ -181,19 +185,20 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     /// </summary>
     private async Task AssertProxiesServeWithoutController(string address)
     {
-        await RunShell("kubectl scale -n metallb-system deploy/gateway-controller --replicas=0");
-        await RunShell("kubectl wait --for=delete pod -n metallb-system -l component=gateway-controller --timeout=60s");
-        var proxies = (await Clarion.GetPodsAsync(Cancellation)).Where(pod => pod.Component == "gateway-proxy")
-            .ToList();
+        await RunShell("kubectl scale -n clarion-gateway deploy/gateway-controller --replicas=0");
+        await RunShell(
+            "kubectl wait --for=delete pod -n clarion-gateway -l component=gateway-controller --timeout=60s");
+        var proxies = (await GatewayComponents.GetPodsAsync(Cancellation))
+            .Where(pod => pod.Component == "gateway-proxy").ToList();
         foreach (var pod in proxies)
         {
             Assert.Equal("credentials snapshot", await RunShell(
-                $"kubectl get pod -n metallb-system {pod.Name} -o jsonpath={{.spec.volumes[*].name}}"));
+                $"kubectl get pod -n clarion-gateway {pod.Name} -o jsonpath={{.spec.volumes[*].name}}"));
             await LabCluster.KillContainerAsync(pod.ContainerId, Cancellation);
         }
 
         foreach (var pod in proxies)
-            await Clarion.WaitForRestartAsync(pod, timeoutSeconds: 60, Cancellation);
+            await GatewayComponents.WaitForRestartAsync(pod, timeoutSeconds: 60, Cancellation);
         await WaitForStatus(200, "www.company-a.example", address);
     }
 

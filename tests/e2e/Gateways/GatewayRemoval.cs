@@ -5,5 +5,6 @@ namespace Clarion.Tests.E2E.Gateways;
 /// <summary>The commands from docs/guides/gateway-install.md that uninstall the Gateway components.</summary>
 internal static class GatewayRemoval
 {
-    public static string Commands { get; } = Guide.FindBlock("lease/clarion-gateway", "guides/gateway-install.md");
+    public static string Commands { get; } =
+        Guide.FindBlock("kubectl delete -f deploy/manifests/clarion-gateway.yaml", "guides/gateway-install.md");
 }

@@ -75,7 +75,7 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task Expiring_or_deleted_certificate_is_replaced_and_served_by_both_controllers()
+    public async Task Expiring_or_erased_certificate_is_replaced_and_served_by_both_controllers()
     {
         var now = TimeProvider.System.GetUtcNow();
         var expiringSecret = new Secret
@@ -90,10 +90,29 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
             WebhookCertificate.Read(expiringSecret, Host)!.ServingCertificate.ExportCertificatePem(),
             Encoding.UTF8.GetString(Convert.FromBase64String(renewed.CaBundle)), StringComparison.Ordinal);
 
-        await pair.Server.SendAsync(HttpMethod.Delete, SecretPath, null, Cancellation);
+        await RunShellAsync(
+            "kubectl delete secret -n metallb-system clarion-webhook\n"
+            + "kubectl create secret generic -n metallb-system clarion-webhook");
         Assert.NotEqual(
             renewed.ServingCertificate.Thumbprint, (await WaitForNewCertificateAsync()).ServingCertificate.Thumbprint);
         await WaitForWebhookAsync(pair.WebhookPorts.Last());
+    }
+
+    [Fact]
+    public async Task Controllers_fill_the_empty_gossip_Secret_and_explain_how_to_restore_a_deleted_one()
+    {
+        const string WaitForKey =
+            "kubectl wait -n metallb-system secret/clarion-gossip --for=jsonpath={.data.secretkey} --timeout=80s";
+        const string Fix = "kubectl create secret generic -n metallb-system clarion-gossip";
+        await RunShellAsync(WaitForKey);
+
+        await RunShellAsync("kubectl delete secret -n metallb-system clarion-gossip");
+        await Eventually.WaitUntilAsync(
+            "a controller logs the fix", ControllerPair.WaitTimeout,
+            _ => RunShellAsync($"cat '{pair.Server.Folder}'/controller-*.log"),
+            log => log.Contains(Fix, StringComparison.Ordinal), Cancellation);
+
+        await RunShellAsync($"{Fix}\n{WaitForKey}");
     }
 
     [Fact]

@@ -51,6 +51,9 @@ public sealed class InstallCommandTests : IDisposable
         var ns = JsonNode.Parse(await RunAsync("kubectl get namespace balancer -o json"))!;
         Assert.Equal("privileged", (string?)ns["metadata"]!["labels"]!["pod-security.kubernetes.io/enforce"]);
 
+        Assert.Contains(
+            "singleNode: true", await RunAsync("helm get values -n balancer clarion"), StringComparison.Ordinal);
+
         await SampleImage.BuildAsync("/usr/bin/false", archive, Cancellation);
         await RunAsync(installCommand);
         Assert.NotEqual(firstImage, await AssertWorkloadsUseArchiveAsync(archive));

@@ -13,7 +13,7 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
         "role.rbac.authorization.k8s.io/controller", "role.rbac.authorization.k8s.io/pod-lister",
         "rolebinding.rbac.authorization.k8s.io/controller",
         "rolebinding.rbac.authorization.k8s.io/pod-lister", "configmap/metallb-excludel2", "deployment.apps/controller",
-        "daemonset.apps/speaker", "service/metallb-webhook-service",
+        "daemonset.apps/speaker", "service/metallb-webhook-service", "secret/clarion-gossip", "secret/clarion-webhook",
     ];
 
     [Theory]

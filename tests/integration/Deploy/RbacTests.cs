@@ -53,7 +53,7 @@ public sealed class RbacTests(InstalledCrdsFixture fixture)
     [InlineData("speaker", "create", "", "serviceaccounts/token", "metallb-system", false)]
     [InlineData("clarion-viewer", "get", "", "pods", "metallb-system", false)]
     [InlineData("controller", "create", "", "serviceaccounts/token", "metallb-system", false)]
-    [InlineData("speaker", "list", "", "secrets", "metallb-system", true)]
+    [InlineData("speaker", "list", "", "secrets", "metallb-system", false)]
     [InlineData("speaker", "watch", "", "configmaps:metallb-excludel2", "metallb-system", true)]
     [InlineData("speaker", "watch", "", "configmaps:config", "metallb-system", true)]
     [InlineData("speaker", "watch", "", "configmaps", "metallb-system", false)]

@@ -119,15 +119,18 @@ public sealed class DistributionTests : IDisposable
     private async Task<int> ListenAsync(SnapshotSource source)
     {
         var port = FreePorts.Take(1)[0];
+        var credentials = new ServerCredentials(TimeProvider.System);
+        credentials.Update(authority, [authority]);
         _ = new SnapshotServer(source, port, TimeProvider.System, NullLogger.Instance).RunAsync(
-            authority, Cancellation);
+            credentials, Cancellation);
         await Task.Yield();
         return port;
     }
 
     private void WriteCredentials(X509Certificate2 signer)
     {
-        using var certificate = ProxyTrust.IssueCertificate(signer);
+        using var certificate =
+            ProxyTrust.IssueCertificate(signer, CertificateUsage.Client, TimeProvider.System.GetUtcNow());
         void Save(string name, string text) => File.WriteAllText(Path.Combine(folder.FullName, name), text);
         Save(ProxyTrust.CaFile, authority.ExportCertificatePem());
         Save(ProxyTrust.CertificateFile, certificate.ExportCertificatePem());

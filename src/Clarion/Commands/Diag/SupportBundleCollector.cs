@@ -42,11 +42,11 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
         new BundleResource("discovery.k8s.io", "v1", "endpointslices") { IncludesAllNamespaces = true },
         new BundleResource("", "v1", "nodes") { IncludesAllNamespaces = true },
         new BundleResource("", "v1", "namespaces") { IncludesAllNamespaces = true },
-        new BundleResource("coordination.k8s.io", "v1", "leases"),
-        new BundleResource("", "v1", "pods") { IncludesOnlyClarion = true },
-        new BundleResource("apps", "v1", "deployments") { IncludesOnlyClarion = true },
-        new BundleResource("apps", "v1", "daemonsets") { IncludesOnlyClarion = true },
-        new BundleResource("", "v1", "events"),
+        new BundleResource("coordination.k8s.io", "v1", "leases") { IncludesGatewayNamespace = true },
+        new BundleResource("", "v1", "pods") { IncludesOnlyClarion = true, IncludesGatewayNamespace = true },
+        new BundleResource("apps", "v1", "deployments") { IncludesOnlyClarion = true, IncludesGatewayNamespace = true },
+        new BundleResource("apps", "v1", "daemonsets") { IncludesOnlyClarion = true, IncludesGatewayNamespace = true },
+        new BundleResource("", "v1", "events") { IncludesGatewayNamespace = true },
         new BundleResource("", "v1", "events")
         {
             FileName = "events-of-services", IncludesAllNamespaces = true,
@@ -67,17 +67,21 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
     public async Task CollectAsync(RootCommand root, CancellationToken cancellationToken)
     {
         await CollectConfigMapsAsync(cancellationToken);
+        var gatewayPods = await GatewayNamespace.ListPodsAsync(session, cancellationToken);
+        var gatewayNamespace = gatewayPods is [var gatewayPod, ..] ? gatewayPod.Metadata.Namespace : null;
         JsonArray pods = [];
         foreach (var resource in Resources)
         {
             session.Progress.Report($"reading {resource.Plural}");
             var ns = resource.IncludesAllNamespaces ? null : session.Namespace;
-            var result = await session.Client.Raw.ListAsync(
-                resource.Group, resource.Version, resource.Plural, ns, resource.FieldSelector, cancellationToken);
-            if (GetRedactedItems(resource.FileName, result) is not { } items)
+            if (await ListAsync(resource, ns, cancellationToken) is not { } items)
                 continue;
-            if (resource.IncludesOnlyClarion)
-                items.RemoveAll(item => item?["metadata"]?["labels"]?["app"]?.ToString() != "metallb");
+            if (resource.IncludesGatewayNamespace && gatewayNamespace is not null && gatewayNamespace != ns)
+            {
+                foreach (var item in await ListAsync(resource, gatewayNamespace, cancellationToken) ?? [])
+                    items.Add(item?.DeepClone());
+            }
+
             if (resource.Plural == "pods")
                 pods = items;
             Add($"objects/{resource.FileName}.yaml", YamlText.Write(items));
@@ -94,6 +98,16 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
 
     /// <summary>Records that an item could not be collected.</summary>
     public void RecordMissing(string itemName, string error) => missingItems.Add($"{itemName}: {error}");
+
+    private async Task<JsonArray?> ListAsync(BundleResource resource, string? ns, CancellationToken cancellationToken)
+    {
+        var result = await session.Client.Raw.ListAsync(
+            resource.Group, resource.Version, resource.Plural, ns, resource.FieldSelector, cancellationToken);
+        var items = GetRedactedItems(resource.FileName, result);
+        if (resource.IncludesOnlyClarion)
+            items?.RemoveAll(item => item?["metadata"]?["labels"]?["app"]?.ToString() != "metallb");
+        return items;
+    }
 
     private async Task CollectConfigMapsAsync(CancellationToken cancellationToken)
     {
@@ -127,25 +141,25 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
     private async Task CollectPodLogsAsync(JsonObject pod, CancellationToken cancellationToken)
     {
         var name = (string)pod["metadata"]!["name"]!;
+        var key = new Api.Meta.ObjectKey((string?)pod["metadata"]!["namespace"] ?? session.Namespace, name);
         var restartedContainers = pod.GetObject("status").GetArray("containerStatuses").EnumerateObjects()
             .Where(status => status.GetInt64("restartCount") > 0).Select(status => status.GetString("name"))
             .ToHashSet();
         session.Progress.Report($"reading the log of {name}");
         foreach (var container in pod["spec"]!["containers"]!.AsArray().Select(item => (string)item!["name"]!))
         {
-            await CollectContainerLogAsync(name, container, isPreviousInstance: false, cancellationToken);
+            await CollectContainerLogAsync(key, container, isPreviousInstance: false, cancellationToken);
             if (restartedContainers.Contains(container))
-                await CollectContainerLogAsync(name, container, isPreviousInstance: true, cancellationToken);
+                await CollectContainerLogAsync(key, container, isPreviousInstance: true, cancellationToken);
         }
     }
 
     private async Task CollectContainerLogAsync(
-        string pod, string container, bool isPreviousInstance, CancellationToken cancellationToken)
+        Api.Meta.ObjectKey pod, string container, bool isPreviousInstance, CancellationToken cancellationToken)
     {
         var result = await session.Client.Raw.GetLogAsync(
-            new Api.Meta.ObjectKey(session.Namespace, pod), container, isPreviousInstance, MaxLogLines,
-            cancellationToken);
-        var name = $"logs/{pod}.{container}{(isPreviousInstance ? ".before" : "")}.log";
+            pod, container, isPreviousInstance, MaxLogLines, cancellationToken);
+        var name = $"logs/{pod.Name}.{container}{(isPreviousInstance ? ".before" : "")}.log";
         if (result.TryGet(out var text, out var error))
             Add(name, text);
         else
@@ -209,6 +223,9 @@ internal sealed record BundleResource(string Group, string Version, string Plura
 
     /// <summary>Gets whether to list objects in all namespaces rather than only in Clarion's namespace.</summary>
     public bool IncludesAllNamespaces { get; init; }
+
+    /// <summary>Gets whether to list the objects in the namespace of the Gateway components too.</summary>
+    public bool IncludesGatewayNamespace { get; init; }
 
     /// <summary>
     /// Gets whether to keep only objects with the label <c>app=metallb</c>. Other applications can share Clarion's

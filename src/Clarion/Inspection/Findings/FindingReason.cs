@@ -79,10 +79,10 @@ internal static class FindingReasons
         FindingReason.GatewayPodsDown => (
             "The gateway controller or the proxy has no Ready pods. Gateways need the controller to apply changes and "
                 + "the proxies to serve traffic.",
-            "Apply deploy/manifests/clarion-gateway.yaml, or run kubectl -n metallb-system describe pods."),
+            "Apply deploy/manifests/clarion-gateway.yaml, or run kubectl -n clarion-gateway describe pods."),
         FindingReason.GatewayOutdated => (
             "The gateway controller has not processed the current generation of the Gateway.",
-            "Wait a few seconds. If this persists, run kubectl -n metallb-system logs deploy/gateway-controller."),
+            "Wait a few seconds. If this persists, run kubectl -n clarion-gateway logs deploy/gateway-controller."),
         FindingReason.ParentNotFound => (
             "The route refers to a Gateway that does not exist.",
             "Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route."),

@@ -21,14 +21,14 @@ internal sealed class GatewayInformers
     private readonly Informer<GrpcRoute> grpcRoutes;
     private readonly Informer<StreamRoute>[] streamRoutes;
 
-    public GatewayInformers(KubernetesClient client, string ownNamespace, TimeProvider time, ILogger logger)
+    public GatewayInformers(KubernetesClient client, string proxyNamespace, TimeProvider time, ILogger logger)
     {
         Informer<T> CreateOptionalInformer<T>(ObjectKind<T> kind)
             where T : class, IObject => new(client, kind, InformerScope.All, time, logger) { IsOptional = true };
 
         this.time = time;
         Proxies = new Informer<Pod>(
-            client, Kinds.Pod, new InformerScope(ownNamespace, Labels.GatewayProxyPodSelector), time, logger);
+            client, Kinds.Pod, new InformerScope(proxyNamespace, Labels.GatewayProxyPodSelector), time, logger);
         classes = CreateOptionalInformer(Kinds.GatewayClass);
         gateways = CreateOptionalInformer(Kinds.Gateway);
         listenerSets = CreateOptionalInformer(Kinds.ListenerSet);

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Clarion.Api;
 using Clarion.Api.Core;
+using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
@@ -10,9 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Controller.Gossip;
 
 /// <summary>
-/// Creates the Secret with the speakers' gossip encryption key if it is missing. MetalLB's tutorials have users create
-/// a similar Secret, possibly after applying the manifest. This Secret has a different name so that the two do not
-/// collide.
+/// Stores a gossip encryption key for the speakers in the Secret <c>clarion-gossip</c> if the Secret has none.
+/// MetalLB's tutorials have users create a similar Secret, possibly after applying the manifest. This Secret has a
+/// different name so that the two do not collide.
 /// </summary>
 internal sealed class GossipSecretReconciler(
     Informer<Secret> secrets, KubernetesClient client, string ns, TimeProvider time, ILogger logger)
@@ -32,6 +32,7 @@ internal sealed class GossipSecretReconciler(
         using var changes = secrets.Subscribe(loopSignal.Set);
         Volatile.Write(ref signal, loopSignal);
         var failures = 0;
+        var wasMissing = false;
         var nextAttempt = Instant.Now(time);
         while (true)
         {
@@ -40,13 +41,19 @@ internal sealed class GossipSecretReconciler(
                 // Discard the changes. Only the current content of the store matters.
             }
 
-            if (changes.IsSynced && secrets.Store.Count == 0 && Instant.Now(time) >= nextAttempt)
+            var isSynced = changes.IsSynced;
+            var secret = secrets.Store.Objects.FirstOrDefault();
+            var hasKey = secret?.Data?.Values.Any(value => value.Length > 0) == true;
+            // A Secret that the user has just restored is filled without waiting for the backoff.
+            var isDue = Instant.Now(time) >= nextAttempt || (wasMissing && secret is not null);
+            if (isSynced && !hasKey && isDue)
             {
-                var isCreated = await TryCreateAsync(cancellationToken);
-                if (isCreated)
+                wasMissing = secret is null;
+                var isStored = await TryStoreKeyAsync(secret, cancellationToken);
+                if (isStored)
                     failures = 0;
                 nextAttempt = Instant.Now(time) + Backoff.GetDelay(failures);
-                if (!isCreated)
+                if (!isStored)
                     failures++;
             }
 
@@ -54,21 +61,16 @@ internal sealed class GossipSecretReconciler(
         }
     }
 
-    private async Task<bool> TryCreateAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryStoreKeyAsync(Secret? secret, CancellationToken cancellationToken)
     {
         var key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeyLengthBytes));
-        var result = await client.CreateAsync(
-            Kinds.Secret,
-            new Secret()
-            {
-                Metadata = new Api.Meta.ObjectMeta() { Name = GossipSecrets.ControllerManaged, Namespace = ns },
-                Data = new Dictionary<string, string> { [GossipSecrets.PrimaryKeyEntry] = key },
-            },
-            cancellationToken);
-        // Another controller may have created the Secret first.
-        var exists = result.IsSuccess || result.Error?.Reason == ApiErrorReason.AlreadyExists;
-        if (!exists)
-            Log.GossipSecretCreationFailed(logger, ns, GossipSecrets.ControllerManaged, result.Error!.Message);
-        return exists;
+        var result = await client.FillSecretAsync(
+            new ObjectKey(ns, GossipSecrets.ControllerManaged), secret,
+            new Dictionary<string, string> { [GossipSecrets.PrimaryKeyEntry] = key }, cancellationToken);
+        // Another controller may have stored a key first.
+        if (result.Error is null or { Reason: ApiErrorReason.AlreadyExists or ApiErrorReason.Conflict })
+            return true;
+        Log.GossipKeyStoreFailed(logger, result.Error.Message);
+        return false;
     }
 }

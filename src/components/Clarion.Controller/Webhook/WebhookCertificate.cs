@@ -16,6 +16,9 @@ internal sealed record WebhookCertificate(X509Certificate2 ServingCertificate, s
     private const string PrivateKeyEntry = "tls.key";
     private const string CaBundleEntry = "ca.crt";
 
+    /// <summary>The extended key usage id-kp-serverAuth (RFC 5280, section 4.2.1.12).</summary>
+    private const string ServerAuthenticationOid = "1.3.6.1.5.5.7.3.1";
+
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(365);
     private static readonly TimeSpan RenewBefore = Lifetime / 3;
 
@@ -55,6 +58,8 @@ internal sealed record WebhookCertificate(X509Certificate2 ServingCertificate, s
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(host);
         request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension([new Oid(ServerAuthenticationOid)], critical: false));
         using var certificate = request.CreateSelfSigned(now - Backdating, now + Lifetime);
         var pem = certificate.ExportCertificatePem();
         return new Dictionary<string, string>()

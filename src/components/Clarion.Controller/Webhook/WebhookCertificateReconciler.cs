@@ -101,22 +101,9 @@ internal sealed class WebhookCertificateReconciler(
 
     private async Task<ApiError?> RenewAsync(CancellationToken cancellationToken)
     {
-        var version = stored.Secret?.Metadata.ResourceVersion;
-        var renewed = new Secret
-        {
-            Metadata = new Api.Meta.ObjectMeta
-            {
-                Name = WebhookNames.Secret,
-                Namespace = ns,
-                ResourceVersion = version,
-            },
-            Data = WebhookCertificate.Issue(host, stored.Certificate, time.GetUtcNow()),
-        };
-        var result = await (version is null
-            ? client.CreateAsync(Kinds.Secret, renewed, cancellationToken)
-            : client.PatchAsync(
-                Kinds.Secret, renewed.Metadata.Key,
-                Patch.Merge(JsonSerializer.SerializeToNode(renewed, Kinds.Secret.Json)!), cancellationToken));
+        var result = await client.FillSecretAsync(
+            new Api.Meta.ObjectKey(ns, WebhookNames.Secret), stored.Secret,
+            WebhookCertificate.Issue(host, stored.Certificate, time.GetUtcNow()), cancellationToken);
         if (result.IsSuccess)
             Log.WebhookCertificateIssued(logger, ns, WebhookNames.Secret);
         return result.Error;

@@ -19,11 +19,12 @@ public sealed class GatewayController : IDisposable
     private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly GatewayInformers informers;
+    private readonly ProxyCredentialProvisioner credentials;
     private readonly TranslationLoop translation;
     private readonly HostedLoop[] loops;
 
     /// <param name="podName">The pod's name, which is its identity in the leader election Lease.</param>
-    /// <param name="clarionNamespace">The namespace in which Clarion is installed.</param>
+    /// <param name="clarionNamespace">The namespace of the gateway controllers and the proxies.</param>
     /// <param name="port">The TCP port on which proxies connect, from 1 to 65535.</param>
     public GatewayController(
         string podName, string clarionNamespace, int port, KubernetesClient client, TimeProvider time,
@@ -34,7 +35,7 @@ public sealed class GatewayController : IDisposable
         var kubernetesLogger = loggerFactory.CreateLogger("Clarion.Kubernetes");
         informers = new GatewayInformers(client, clarionNamespace, time, kubernetesLogger);
         var source = new SnapshotSource();
-        var credentials = new ProxyCredentialProvisioner(client, clarionNamespace, time, logger);
+        credentials = new ProxyCredentialProvisioner(client, clarionNamespace, time, logger);
         translation = new TranslationLoop(informers, source, credentials, time, logger);
         var elector = new LeaderElector(
             client,
@@ -55,11 +56,8 @@ public sealed class GatewayController : IDisposable
             {
                 LastIteration = () => writer.LastIteration,
             },
-            new HostedLoop("proxies", async token =>
-            {
-                using var ca = await credentials.GetOrCreateCaAsync(token);
-                await server.RunAsync(ca, token);
-            }),
+            new HostedLoop("credentials", credentials.RunAsync),
+            new HostedLoop("proxies", token => server.RunAsync(credentials.Server, token)),
         ];
         ComponentMetrics.AddTo(Meter, [.. informers.All]);
     }
@@ -76,8 +74,11 @@ public sealed class GatewayController : IDisposable
     /// <summary>
     /// The reason why the controller is not ready, or null if it is ready. Readiness does not depend on leadership.
     /// </summary>
-    public string? NotReadyReason => translation.Current is not null ? null : "waiting for the initial sync of "
-        + string.Join(", ", informers.Unsynced.Select(informer => informer.Resource));
+    public string? NotReadyReason => translation.Current is not null
+        ? null
+        : credentials.NotReadyReason
+            ?? "waiting for the initial sync of "
+            + string.Join(", ", informers.Unsynced.Select(informer => informer.Resource));
 
     /// <summary>
     /// A description of a stuck loop for the liveness probe, or null if all loops are making progress.

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api;
 using Clarion.Api.Core;
@@ -11,84 +10,96 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Gateway.Controller;
 
 /// <summary>
-/// Creates the two Secrets for mutual TLS between controllers and proxies. One holds the CA and is read only by
-/// controllers. The other holds the proxies' credentials and is mounted into the proxy pods.
+/// Fills and rotates the two Secrets for mutual TLS between controllers and proxies. One holds the CAs and is read only
+/// by controllers. The other holds the proxies' credentials and is mounted into the proxy pods. Every replica runs the
+/// provisioner. Each write has a resourceVersion precondition, so one replica wins and the others use its result.
 /// </summary>
 internal sealed class ProxyCredentialProvisioner(
-    KubernetesClient client, string clarionNamespace, TimeProvider time, ILogger logger)
+    KubernetesClient client, string gatewayNamespace, TimeProvider time, ILogger logger)
 {
-    private const string CaSecretName = "clarion-gateway-authority";
+    public const string AuthoritySecretName = "clarion-gateway-authority";
 
-    private const string ProxySecretName = "clarion-gateway-proxy";
+    public const string ProxySecretName = "clarion-gateway-proxy";
 
-    /// <summary>
-    /// Returns the CA certificate with its private key. Creates the CA and proxy Secrets if they do not exist.
-    /// </summary>
-    /// <exception cref="IOException">The API server is unavailable or rejects a request.</exception>
-    public async Task<X509Certificate2> GetOrCreateCaAsync(CancellationToken cancellationToken)
+    /// <summary>How often the Secrets are read. This is shorter than the time that a kubelet takes to notice.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(15);
+
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+
+    private byte[]? signingKey;
+    private string? lastError;
+
+    public ServerCredentials Server { get; } = new(time);
+
+    /// <summary>The reason why the credentials have never been loaded, or null once they are.</summary>
+    public string? NotReadyReason =>
+        Server.Loaded.IsCompleted ? null : Volatile.Read(ref lastError) ?? $"waiting for Secret {AuthoritySecretName}";
+
+    /// <summary>Keeps the credentials up to date until canceled.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var newCa = ProxyTrust.CreateCa(time.GetUtcNow());
-        var caSecret =
-            await GetOrCreateSecretAsync(CaSecretName, () => CreateSecretData(newCa, newCa), cancellationToken);
-        var ca = X509Certificate2.CreateFromPem(
-            ReadSecretValue(caSecret, ProxyTrust.CertificateFile), ReadSecretValue(caSecret, ProxyTrust.KeyFile));
-        await GetOrCreateSecretAsync(
-            ProxySecretName,
-            () =>
-            {
-                using var certificate = ProxyTrust.IssueCertificate(ca);
-                return CreateSecretData(ca, certificate);
-            },
-            cancellationToken);
-        return ca;
+        var failures = 0;
+        while (true)
+        {
+            var error = await ReconcileAsync(cancellationToken);
+            var hasLostRace = error?.Reason is ApiErrorReason.Conflict or ApiErrorReason.AlreadyExists;
+            if (error is not null && !hasLostRace && error.Message != lastError)
+                Log.CredentialUpdateFailed(logger, error.Message);
+            Volatile.Write(ref lastError, error?.Message);
+            failures = error is null ? 0 : failures + 1;
+            await Task.Delay(error is null ? CheckInterval : Backoff.GetDelay(failures - 1), time, cancellationToken);
+        }
     }
 
-    /// <summary>Returns a function that signs a string with HMAC-SHA256, keyed with the CA's private key.</summary>
-    /// <exception cref="IOException">The API server is unavailable or rejects a request.</exception>
+    /// <summary>Waits for the credentials, and returns a function that signs a string with HMAC-SHA256.</summary>
     public async Task<Func<string, string>> CreateSignerAsync(CancellationToken cancellationToken)
     {
-        using var ca = await GetOrCreateCaAsync(cancellationToken);
-        using var privateKey = ca.GetECDsaPrivateKey()!;
-        var key = privateKey.ExportPkcs8PrivateKey();
+        await Server.Loaded.WaitAsync(cancellationToken);
+        var key = signingKey!;
         return text => Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text)));
     }
 
-    private async Task<Secret> GetOrCreateSecretAsync(
-        string name, Func<Dictionary<string, string>> createData, CancellationToken cancellationToken)
+    /// <summary>Updates both Secrets and <see cref="Server"/> once.</summary>
+    /// <returns>The error of the first request that failed, or null.</returns>
+    internal async Task<ApiError?> ReconcileAsync(CancellationToken cancellationToken)
     {
-        var key = new ObjectKey(clarionNamespace, name);
-        var result = await client.GetAsync(Kinds.Secret, key, cancellationToken);
-        if (result.Error is { Reason: ApiErrorReason.NotFound })
-        {
-            var createResult = await client.CreateAsync(
-                Kinds.Secret,
-                new Secret()
-                {
-                    Metadata = new ObjectMeta() { Name = name, Namespace = clarionNamespace },
-                    Data = createData(),
-                },
-                cancellationToken);
-            // Another replica may have created the Secret first.
-            result = createResult.Error is { Reason: ApiErrorReason.AlreadyExists }
-                ? await client.GetAsync(Kinds.Secret, key, cancellationToken) : createResult;
-        }
+        // Read the proxies' Secret first. If another replica replaces the CAs and that Secret after this read, the
+        // precondition keeps this replica from restoring the old CAs in it.
+        var (proxySecret, proxyError) = await ReadAsync(ProxySecretName, cancellationToken);
+        if (proxyError is not null)
+            return proxyError;
+        var (authoritySecret, error) = await ReadAsync(AuthoritySecretName, cancellationToken);
+        if (error is not null)
+            return error;
 
-        if (result.TryGet(out var secret, out var error))
-            return secret;
-        Log.CredentialSecretFailed(logger, name, error.Message);
-        throw new IOException(error.Message);
+        var authority = ProxyAuthority.Renew(authoritySecret, signingKey, time.GetUtcNow());
+        error = await WriteAsync(AuthoritySecretName, authoritySecret, authority.GetAuthorityData(), cancellationToken);
+        if (error is not null)
+            return error;
+
+        signingKey ??= authority.SigningKey;
+        Server.Update(authority.Issuer, authority.TrustedCas);
+        return await WriteAsync(ProxySecretName, proxySecret, authority.GetProxyData(proxySecret), cancellationToken);
     }
 
-    private static Dictionary<string, string> CreateSecretData(X509Certificate2 ca, X509Certificate2 certificate) =>
-        new()
-        {
-            [ProxyTrust.CaFile] = EncodeBase64(ca.ExportCertificatePem()),
-            [ProxyTrust.CertificateFile] = EncodeBase64(certificate.ExportCertificatePem()),
-            [ProxyTrust.KeyFile] = EncodeBase64(certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()),
-        };
+    /// <summary>Reads a Secret. A missing Secret is not an error.</summary>
+    private async Task<(Secret? Secret, ApiError? Error)> ReadAsync(string name, CancellationToken cancellationToken)
+    {
+        var result = await client.GetAsync(Kinds.Secret, new ObjectKey(gatewayNamespace, name), cancellationToken);
+        if (result.TryGet(out var secret, out var error))
+            return (secret, null);
+        return (null, error.Reason == ApiErrorReason.NotFound ? null : error);
+    }
 
-    private static string EncodeBase64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
-
-    private static string ReadSecretValue(Secret secret, string key) =>
-        Encoding.ASCII.GetString(Convert.FromBase64String(secret.Data?.GetValueOrDefault(key) ?? ""));
+    private async Task<ApiError?> WriteAsync(
+        string name, Secret? secret, Dictionary<string, string> data, CancellationToken cancellationToken)
+    {
+        if (data.All(entry => secret?.Data?.GetValueOrDefault(entry.Key) == entry.Value))
+            return null;
+        var result =
+            await client.FillSecretAsync(new ObjectKey(gatewayNamespace, name), secret, data, cancellationToken);
+        if (result.IsSuccess)
+            Log.CredentialsStored(logger, gatewayNamespace, name);
+        return result.Error;
+    }
 }

@@ -2,8 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Hosting.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -37,9 +35,9 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
 
     /// <summary>Accepts connections until canceled.</summary>
     /// <exception cref="SocketException">The port cannot be bound.</exception>
-    public async Task RunAsync(X509Certificate2 ca, CancellationToken cancellationToken)
+    public async Task RunAsync(ServerCredentials credentials, CancellationToken cancellationToken)
     {
-        using var serverCertificate = ProxyTrust.IssueCertificate(ca);
+        await credentials.Loaded.WaitAsync(cancellationToken);
         using var socket = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
         socket.DualMode = true;
         try
@@ -53,21 +51,11 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
         }
 
         socket.Listen();
-        var options = new SslServerAuthenticationOptions
-        {
-            ServerCertificate = serverCertificate,
-            ClientCertificateRequired = true,
-            CertificateChainPolicy = TrustedCas.CreateChainPolicy((string?)null),
-            EnabledSslProtocols = SslProtocols.Tls13,
-            ApplicationProtocols = [SnapshotMessages.AlpnProtocol],
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => ProxyTrust.IsIssuedBy(certificate, ca),
-        };
         while (true)
-            _ = ServeAsync(await socket.AcceptAsync(cancellationToken), options, cancellationToken);
+            _ = ServeAsync(await socket.AcceptAsync(cancellationToken), credentials, cancellationToken);
     }
 
-    private async Task ServeAsync(
-        Socket proxy, SslServerAuthenticationOptions options, CancellationToken cancellationToken)
+    private async Task ServeAsync(Socket proxy, ServerCredentials credentials, CancellationToken cancellationToken)
     {
         try
         {
@@ -76,7 +64,8 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(HandshakeTimeout);
             using (handshakes.Add(proxy.RemoteEndPoint, timeout.Cancel))
-                await stream.AuthenticateAsServerAsync(options, timeout.Token);
+                await stream.AuthenticateAsServerAsync(credentials.CreateOptions(), timeout.Token);
+            await using var verification = credentials.CloseWhenUntrusted(stream, timeout.Cancel);
             var proxyVersion = await SnapshotMessages.ReadAsync(
                 stream, SnapshotJson.Default.String, SnapshotMessages.MaxVersionBytes, timeout.Token);
             await StreamChangesAsync(stream, proxyVersion, timeout);

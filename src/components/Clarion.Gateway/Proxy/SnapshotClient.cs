@@ -36,7 +36,7 @@ internal static class SnapshotClient
             await socket.ConnectAsync(controller, timeoutSource.Token);
             await using var stream = new SslStream(new NetworkStream(socket));
             await stream.AuthenticateAsClientAsync(
-                ProxyTrust.CreateClientOptions(credentialsDirectory), timeoutSource.Token);
+                ProxyTrust.CreateClientOptions(credentialsDirectory, TimeProvider.System), timeoutSource.Token);
             await stream.WriteAsync(SnapshotMessages.Encode(currentVersion), timeoutSource.Token);
             while (true)
             {
