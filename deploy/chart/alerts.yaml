@@ -117,6 +117,13 @@ stableFlowsInactive:
   annotations:
     description: "Stable flows are not in effect for {{ $value }} Services that request them (reason: {{ $labels.reason }}). Run `clarion warnings` for details."
     runbook_url: RUNBOOK#stable-flows-are-not-in-effect
+proxyStale:
+  alert: ClarionProxyStale
+  expr: max by (proxy, cause) (clarion_gateway_proxy_stale) == 1
+  for: 1m
+  annotations:
+    description: "Gateway proxy {{ $labels.proxy }} does not serve the current configuration (cause: {{ $labels.cause }}). Run `clarion warnings` for details."
+    runbook_url: RUNBOOK#gateway-proxy-is-stale
 routeFailing:
   alert: ClarionRouteFailing
   expr: sum by (route) (rate(clarion_gateway_requests_total{code="5xx"}[5m])) / sum by (route) (rate(clarion_gateway_requests_total[5m])) > 0.05

@@ -304,6 +304,8 @@ prometheus:
     addressHealthUnknown: *warning
     # Alert `ClarionStableFlowsInactive`: a Service requests stable flows, but they are not in effect on every node.
     stableFlowsInactive: *warning
+    # Alert `ClarionProxyStale`: a ready Gateway proxy does not serve the current configuration.
+    proxyStale: *warning
     # Alert `ClarionRouteFailing`: more than 5% of the requests to a Gateway route fail with a 5xx status.
     routeFailing: *warning
     # Additional Prometheus alerting rules to include in the PrometheusRule.

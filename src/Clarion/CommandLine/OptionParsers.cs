@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.CommandLine;
@@ -30,6 +31,30 @@ internal static class OptionParsers
         if (!isInteger || value < min || value > max)
             throw new FormatException($"Use an integer from {min} to {max}.");
         return value;
+    };
+
+    /// <summary>
+    /// Returns a parser for a host name or IP address with an optional port. An IPv6 address needs brackets if a port
+    /// follows it (RFC 3986, section 3.2.2).
+    /// </summary>
+    public static Func<string, DnsEndPoint> CreateEndpointParser(int defaultPort) => text =>
+    {
+        var host = text;
+        var port = defaultPort;
+        var colon = text.LastIndexOf(':');
+        var isBareIPv6 = !text.StartsWith('[') && Uri.CheckHostName(text) == UriHostNameType.IPv6;
+        if (colon > text.LastIndexOf(']') && !isBareIPv6)
+        {
+            host = text[..colon];
+            if (!ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+                || value == 0)
+                throw new FormatException("Use a port from 1 to 65535.");
+            port = value;
+        }
+
+        if (Uri.CheckHostName(host) == UriHostNameType.Unknown)
+            throw new FormatException("Use a host and a port, such as example.com:9443 or [fd00::1]:9443.");
+        return new DnsEndPoint(host.Trim('[', ']'), port);
     };
 
     /// <summary>Parses a Go duration such as 500ms or 1m30s, from 0 to one year.</summary>

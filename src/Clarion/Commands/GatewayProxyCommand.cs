@@ -13,10 +13,13 @@ namespace Clarion.Commands;
 /// </summary>
 internal sealed class GatewayProxyCommand : DocumentedCommand
 {
-    private readonly Setting<string> controller = new(
+    private const int DefaultControllerPort = 9443;
+
+    private readonly Setting<DnsEndPoint> controller = new(
         "--controller", null,
         "Address of the gateway controller. Default: gateway-controller:9443.",
-        "gateway-controller:9443", OptionParsers.ParseText)
+        new DnsEndPoint("gateway-controller", DefaultControllerPort),
+        OptionParsers.CreateEndpointParser(DefaultControllerPort))
     {
         HelpName = "HOST:PORT",
     };
@@ -80,7 +83,7 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         using var loggers = Logging.Create(parsed.GetRequiredValue(logLevel));
         var logger = loggers.CreateLogger("Clarion");
         Log.Starting(logger, Name, Logging.Version);
-        var controllerEndpoint = ParseControllerAddress(parsed.GetRequiredValue(controller));
+        var controllerEndpoint = parsed.GetRequiredValue(controller);
         // Run socket continuations inline to avoid a thread pool hop per request. This is safe because the proxy's
         // continuations never block.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
@@ -104,13 +107,5 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         await healthTask;
         Log.Stopped(logger, Name);
         return ExitCode.Success;
-    }
-
-    /// <summary>Parses HOST:PORT. Any other text is treated as a host name with the default port.</summary>
-    private static DnsEndPoint ParseControllerAddress(string address)
-    {
-        if (address.Split(':') is [var host, var portText] && int.TryParse(portText, out var port))
-            return new DnsEndPoint(host, port);
-        return new DnsEndPoint(address, 9443);
     }
 }

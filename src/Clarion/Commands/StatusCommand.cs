@@ -133,6 +133,8 @@ internal static class StatusCommand
         var withProblems = view.Gateways.Count(gateway => GatewayFindings.FindForGateway(view, gateway).Any());
         var text = $"{total} total{(withProblems > 0 ? $", {withProblems} with problems" : "")}"
             + (proxies is null ? "" : $", {proxies.Count(pod => pod.IsReady)} of {proxies.Count} proxies ready");
+        if (view.Gateways.Any(GatewayFindings.HasStaleProxy))
+            text += ", at least one proxy is stale";
         return new Cell(text, new JsonObject { ["total"] = total, ["withProblems"] = withProblems })
         {
             Tone = withProblems > 0 ? Tone.Bad : Tone.Plain,

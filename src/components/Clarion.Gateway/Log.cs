@@ -13,9 +13,6 @@ internal static partial class Log
         + "configuration and retries")]
     public static partial void ControllerUnreachable(ILogger logger, string address, string error);
 
-    [LoggerMessage(1502, LogLevel.Warning, "Cannot listen on port {Port}, retrying: {Error}")]
-    public static partial void ListenFailed(ILogger logger, int port, string error);
-
     [LoggerMessage(1503, LogLevel.Warning,
         "Cannot use snapshot file {File}: {Error}. After a restart, the proxy must wait for a gateway controller")]
     public static partial void SnapshotFileFailed(ILogger logger, string file, string error);
@@ -39,4 +36,23 @@ internal static partial class Log
 
     [LoggerMessage(1513, LogLevel.Warning, "Cannot listen for proxies on port {Port}, retrying: {Error}")]
     public static partial void SnapshotServerListenFailed(ILogger logger, int port, string error);
+
+    [LoggerMessage(1520, LogLevel.Warning, "Cannot apply a part of the configuration of Gateway {Gateway}: {Error}")]
+    public static partial void PartNotApplied(ILogger logger, string gateway, string error);
+
+    [LoggerMessage(1521, LogLevel.Warning, "Proxy {Pod} reports an error: {Error}")]
+    public static partial void ProxyReportedError(ILogger logger, string pod, string error);
+
+    [LoggerMessage(1522, LogLevel.Warning, "Lost the connection to proxy {Pod}: {Error}")]
+    public static partial void ProxyConnectionLost(ILogger logger, string pod, string error);
+
+    [LoggerMessage(1523, LogLevel.Warning, "Rejected a connection from {Address} to the port for proxies: {Error}")]
+    public static partial void ProxyHandshakeFailed(ILogger logger, string address, string error);
+
+    [LoggerMessage(1524, LogLevel.Warning, "A proxy is stale: {Detail}")]
+    public static partial void ProxyStale(ILogger logger, string detail);
+
+    [LoggerMessage(1525, LogLevel.Warning,
+        "Logged {Count} different errors within {Minutes} minutes. Further errors in this interval are not logged")]
+    public static partial void ErrorsSuppressed(ILogger logger, int count, double minutes);
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Clarion.Controller;
+using Clarion.Gateway.Controller;
 using Clarion.Gateway.Proxy;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
@@ -28,10 +29,12 @@ public sealed partial class MetricDocumentTests
         using var speaker = SpeakerFactory.Create(
             new SpeakerOptions(new Primitives.NodeName("n"), "a", "b") { IsStableFlowsEnabled = true }, client,
             TimeProvider.System, NullLoggerFactory.Instance);
+        using var gateway = new GatewayController("a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
         using var proxy = new GatewayProxy(
             new("a", 1), "", null, false, TimeProvider.System, NullLogger.Instance);
 
-        GeneratedPage.AssertIsCurrent(Page, MetricPage.Render(controller.Meter, speaker.Meter, proxy.Meter));
+        GeneratedPage.AssertIsCurrent(
+            Page, MetricPage.Render(controller.Meter, speaker.Meter, gateway.Meter, proxy.Meter));
     }
 
     [Fact]

@@ -12,6 +12,7 @@ internal static class MetricPage
         ("clarion_address_health", ["ip", "service", "state", "reason"]),
         ("clarion_dead_nodes", ["reason"]),
         ("clarion_gateway_connection_errors_total", ["reason"]),
+        ("clarion_gateway_proxy_stale", ["proxy", "cause"]),
         ("clarion_gateway_requests_total", ["route", "code"]),
         ("clarion_gossip_dropped_datagrams_total", ["reason"]),
         ("clarion_layer2_address_conflicts", ["ip"]),
@@ -29,7 +30,7 @@ internal static class MetricPage
         ("metallb_speaker_announced", ["service", "protocol", "node", "ip"]),
     ];
 
-    public static string Render(Meter controllerMeter, Meter speakerMeter, Meter proxyMeter)
+    public static string Render(Meter controllerMeter, Meter speakerMeter, Meter gatewayMeter, Meter proxyMeter)
     {
         var controller = GetMetrics(controllerMeter);
         var speaker = GetMetrics(speakerMeter);
@@ -42,6 +43,7 @@ internal static class MetricPage
         AppendSection(page, "Controller and speaker", inControllerAndSpeaker.Except(inAllComponents));
         AppendSection(page, "Controller", controller.Except(inControllerAndSpeaker));
         AppendSection(page, "Speaker", speaker.Except(inControllerAndSpeaker));
+        AppendSection(page, "Gateway controller", GetMetrics(gatewayMeter).Except(inControllerAndSpeaker));
         AppendSection(page, "Gateway proxy", proxy.Except(inAllComponents));
         return page.ToString();
     }

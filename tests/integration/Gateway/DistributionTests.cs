@@ -1,73 +1,65 @@
-using System.Security.Cryptography.X509Certificates;
+using System.Collections.Concurrent;
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Clarion.Api.Gateways;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
+using Clarion.Routing.Proxies;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Gateway;
 
-/// <summary>Tests how routing snapshots are distributed from the gateway controller to the proxies.</summary>
-public sealed class DistributionTests : IDisposable
+/// <summary>Tests how routing snapshots are distributed from the gateway controllers to the proxies.</summary>
+public sealed class DistributionTests : IAsyncDisposable
 {
-    private readonly X509Certificate2 authority = ProxyTrust.CreateCa(TimeProvider.System.GetUtcNow());
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-trust-");
+    private readonly DistributionRig rig = new();
+
+    /// <summary>The changes that the client has received.</summary>
+    private readonly ConcurrentQueue<SnapshotChange> changes = [];
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    public void Dispose()
+    public ValueTask DisposeAsync() => rig.DisposeAsync();
+
+    [Fact]
+    public async Task Proxy_receives_and_acknowledges_every_version()
     {
-        authority.Dispose();
-        folder.Delete(recursive: true);
+        var leader = rig.StartReplica(isLeader: true);
+        StartClient(rig.CreateConnector(leader.Port));
+        PartitionedSnapshot? snapshot = null;
+        for (var port = 1; port <= 3; port++)
+        {
+            snapshot = CreateSnapshot(port, snapshot);
+            await PublishAndWaitAsync(leader, snapshot);
+        }
+
+        Assert.Equal([true, false, false], changes.Select(change => change.From is null));
     }
 
     [Fact]
-    public async Task Proxy_receives_every_snapshot_and_an_untrusted_client_receives_none()
+    public async Task Untrusted_client_receives_nothing_and_is_logged()
     {
-        var source = new SnapshotSource();
-        var port = await ListenAsync(source);
-        source.Publish(CreateSnapshot(1));
-        WriteCredentials(authority);
-        var cache = new SnapshotCache(null, NullLogger.Instance);
-        var received = new List<(int, bool)>();
-        await FollowAsync(port, cache, change =>
-        {
-            var receivedPort = cache.Apply(change!).Ports[0].Port;
-            received.Add((receivedPort, change!.From is null));
-            source.Publish(CreateSnapshot(receivedPort));
-            source.Publish(CreateSnapshot(receivedPort + 1, CreateSnapshot(receivedPort)));
-            return received.Count == 3;
-        });
-        Assert.Equal([(1, true), (2, false), (3, false)], received);
-
-        // A controller that has the proxy's snapshot sends no change. A controller with a different snapshot sends it
-        // in full.
-        var sameSource = new SnapshotSource();
-        var differentSource = new SnapshotSource();
-        sameSource.Publish(CreateSnapshot(3));
-        differentSource.Publish(CreateSnapshot(4));
-        await FollowAsync(await ListenAsync(sameSource), cache, change => change is null);
-        await FollowAsync(await ListenAsync(differentSource), cache, change => cache.Apply(change!).Ports[0].Port == 4);
-
+        var leader = rig.StartReplica(isLeader: true);
         using var untrustedAuthority = ProxyTrust.CreateCa(TimeProvider.System.GetUtcNow());
-        WriteCredentials(untrustedAuthority);
-        await Assert.ThrowsAnyAsync<Exception>(() => SnapshotClient.ReceiveAsync(
-            new("127.0.0.1", port), folder.FullName, "",
-            _ => throw new InvalidOperationException("An untrusted client received a snapshot."),
-            Cancellation));
+        rig.WriteCredentials(untrustedAuthority);
+        var failure = await Record.ExceptionAsync(() => rig.CreateConnector(leader.Port).ConnectAsync(Cancellation));
+        Assert.True(failure is IOException or AuthenticationException, $"{failure}");
+        await WaitForAsync("a warning", () => HasWarning("Rejected a connection"));
     }
 
     [Fact]
     public async Task Server_closes_stalled_handshakes_to_make_room_for_a_proxy()
     {
-        var source = new SnapshotSource();
-        var port = await ListenAsync(source);
-        source.Publish(CreateSnapshot(1));
-        WriteCredentials(authority);
+        var leader = rig.StartReplica(isLeader: true);
         using var silent = new SilentConnections();
-        await silent.OpenAsync(port, SnapshotServer.MaxConcurrentHandshakes, Cancellation);
-        await FollowAsync(port, new SnapshotCache(null, NullLogger.Instance), change => change is not null);
+        await silent.OpenAsync(leader.Port, SnapshotServer.MaxConcurrentHandshakes, Cancellation);
+        await using var stream = (await rig.CreateConnector(leader.Port).ConnectAsync(Cancellation)).Stream;
 
         // Without a handshake limit, all silent connections would be closed together when the timeout expires.
         await Eventually.WaitUntilAsync(
@@ -77,17 +69,173 @@ public sealed class DistributionTests : IDisposable
     }
 
     [Fact]
+    public async Task Proxy_moves_to_the_leader_without_receiving_its_snapshot_again()
+    {
+        var replica = rig.StartReplica(isLeader: false);
+        var snapshot = CreateSnapshot(1);
+        replica.Source.Publish(snapshot);
+        StartClient(rig.CreateConnector(replica.Port));
+        await WaitForAsync("a snapshot from the follower", () => !changes.IsEmpty);
+        Assert.Null(replica.Received);
+
+        replica.Registry.IsLeader = true;
+        await PublishAndWaitAsync(replica, snapshot);
+        await PublishAndWaitAsync(replica, CreateSnapshot(2, snapshot));
+        Assert.Equal([true, false], changes.Select(change => change.From is null));
+    }
+
+    [Fact]
+    public async Task Former_leader_disconnects_its_proxies()
+    {
+        var leader = rig.StartReplica(isLeader: true);
+        await using var stream = await ConnectAndReportAsync(leader);
+        leader.Registry.IsLeader = false;
+        leader.Source.Publish(CreateSnapshot(1));
+        await stream.CopyToAsync(Stream.Null, Cancellation).WaitAsync(TimeSpan.FromSeconds(30), Cancellation);
+        Assert.False(HasWarning("sent no data"));
+    }
+
+    [Fact]
+    public async Task Controller_closes_the_half_open_connection_of_a_silent_proxy()
+    {
+        var time = new ManualTime();
+        var leader = rig.StartReplica(isLeader: true, time);
+        await using var stream = await ConnectAndReportAsync(leader);
+        await time.WaitForTimerAsync(due => due == SnapshotMessages.ReadTimeout, Cancellation);
+        time.Advance(SnapshotMessages.ReadTimeout);
+        await WaitForAsync("the disconnection", () => leader.Received is { IsConnected: false });
+        Assert.True(HasWarning("Lost the connection to proxy silent: The peer sent no data for 15s."));
+    }
+
+    [Fact]
+    public async Task Proxy_reconnects_without_DNS_after_its_controller_goes_silent()
+    {
+        var time = new ManualTime();
+        var leader = rig.StartReplica(isLeader: true);
+        await using var network = TcpProxy.Start(leader.Port);
+        var lookupCount = 0;
+        var connector = new ControllerConnector(new("controller", network.Port), rig.Folder, TimeProvider.System)
+        {
+            Resolve = (_, _) => Interlocked.Increment(ref lookupCount) == 1
+                ? Task.FromResult<IPAddress[]>([IPAddress.Loopback])
+                : new TaskCompletionSource<IPAddress[]>().Task,
+        };
+        StartClient(connector, time);
+        await PublishAndWaitAsync(leader, CreateSnapshot(1));
+
+        network.Freeze();
+        leader.Source.Publish(CreateSnapshot(2));
+        await WaitForAsync("the second snapshot", () =>
+        {
+            if (Volatile.Read(ref lookupCount) == 1)
+                time.Advance(SnapshotMessages.HeartbeatInterval);
+            return changes.Count == 2;
+        });
+        Assert.True(HasWarning("The peer sent no data for 15s."));
+    }
+
+    [Fact]
+    public async Task Rejection_reaches_the_leader_and_each_distinct_error_is_logged_once()
+    {
+        var leader = rig.StartReplica(isLeader: true);
+        leader.Source.Publish(CreateSnapshot(1));
+        var client = new SnapshotClient(rig.CreateConnector(leader.Port), "p", TimeProvider.System, rig.Logs);
+        var errors = new Queue<string>(["first", "first"]);
+        rig.Run(token => client.RunAsync(
+            _ =>
+            {
+                client.Reject(new InvalidOperationException(errors.TryDequeue(out var error) ? error : "second"));
+                return Task.FromResult(false);
+            },
+            token));
+        await WaitForAsync("the rejection", () => leader.Received?.Report is { Version: "", Rejection: "second" });
+        Assert.Equal(
+            ["Proxy p reports an error: first", "Proxy p reports an error: second"],
+            rig.Logs.Warnings.Where(line => line.StartsWith("Proxy p", StringComparison.Ordinal)));
+        Assert.Equal(2, rig.Logs.Warnings.Count(line => line.StartsWith("Cannot apply", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Error_log_is_bounded_and_resumes_in_the_next_interval()
+    {
+        var time = new ManualTime();
+        var throttle = new ErrorThrottle(time, rig.Logs);
+        Assert.Equal(
+            ErrorThrottle.MaxErrorsPerInterval, Enumerable.Range(0, 10_000).Count(i => throttle.ShouldLog($"{i}")));
+        Assert.Single(rig.Logs.Warnings);
+        time.Advance(ErrorThrottle.Interval);
+        Assert.True(throttle.ShouldLog("0"));
+    }
+
+    [Fact]
+    public async Task Proxy_reports_the_parts_that_it_cannot_apply_and_serves_the_others()
+    {
+        var ports = FreePorts.Take(2);
+        using var occupied = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        occupied.Bind(new IPEndPoint(IPAddress.IPv6Any, ports[1]));
+        occupied.Listen();
+        var good = new HttpRule("a/good", [""], [new HttpRouteMatch()], [], [new WeightedBackend("none", 1, [])]);
+        var bad = new HttpRule("b/bad", [""], [new HttpRouteMatch(new("RegularExpression", "("))], [], []);
+        var leader = rig.StartReplica(isLeader: true);
+        leader.Source.Publish(PartitionedSnapshot.Create(RoutingSnapshot.Empty with
+        {
+            Ports =
+            [
+                new GatewayPort("a/front", 80, ports[0], [new GatewayListener("http", "", [good])]),
+                new GatewayPort("b/front", 443, ports[1], [new GatewayListener("https", "", [bad], ["b/tls"])]),
+            ],
+            Certificates = new Dictionary<string, TlsCertificate> { ["b/tls"] = new("invalid", "invalid") },
+        }));
+        rig.Run(async token =>
+        {
+            using var proxy = new GatewayProxy(
+                new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, false, TimeProvider.System, rig.Logs);
+            await proxy.RunAsync(token);
+        });
+
+        await WaitForAsync("the acknowledgment", () => leader.Received?.Report.Version == leader.Source.Version.Name);
+        var errors = leader.Received!.Report.Errors;
+        Assert.All(errors, error => Assert.Equal("b/front", error.Gateway));
+        Assert.Collection(
+            errors,
+            error => Assert.StartsWith("Cannot load certificate b/tls: ", error.Message, StringComparison.Ordinal),
+            error => Assert.StartsWith($"Cannot listen on port {ports[1]}", error.Message, StringComparison.Ordinal),
+            error => Assert.Contains("regular expression \"(\"", error.Message, StringComparison.Ordinal));
+        using var http = new HttpClient();
+        using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{ports[0]}/"), Cancellation);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Message_is_not_processed_on_the_thread_that_completes_the_read()
+    {
+        var pipe = new Pipe(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
+        var receiveTask = ReceiveAsync();
+        var socketThread = new Thread(() =>
+            _ = pipe.Writer.WriteAsync(SnapshotMessages.Encode(CreateSnapshot(1).FullUpdate), Cancellation).AsTask());
+        socketThread.Start();
+        Assert.NotSame(socketThread, await receiveTask);
+
+        async Task<Thread> ReceiveAsync()
+        {
+            await SnapshotMessages.ReceiveAsync(
+                pipe.Reader.AsStream(), SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes,
+                TimeProvider.System, Cancellation);
+            return Thread.CurrentThread;
+        }
+    }
+
+    [Fact]
     public async Task Restarted_proxy_restores_the_last_snapshot()
     {
-        var file = Path.Combine(folder.FullName, "snapshot");
+        var file = Path.Combine(rig.Folder, "snapshot");
         var first = new SnapshotCache(file, NullLogger.Instance);
         var lastSnapshot = CreateSnapshot(1);
         first.Apply(lastSnapshot.FullUpdate);
         for (var port = 2; port < 20; port++)
         {
-            var next = CreateSnapshot(port, lastSnapshot);
-            first.Apply(next.Delta);
-            lastSnapshot = next;
+            lastSnapshot = CreateSnapshot(port, lastSnapshot);
+            first.Apply(lastSnapshot.Delta);
             await AssertRestoredAsync(port);
         }
 
@@ -107,33 +255,42 @@ public sealed class DistributionTests : IDisposable
         (previous ?? PartitionedSnapshot.Empty).ReplaceAll(SnapshotPart.Split(
             RoutingSnapshot.Empty with { Ports = [new GatewayPort("a/front", port, 20_000, [])] }));
 
-    /// <param name="onChange">Handles a change and returns <c>true</c> to stop following.</param>
-    private async Task FollowAsync(int port, SnapshotCache cache, Func<SnapshotChange?, bool> onChange)
+    private static Task<bool> WaitForAsync(string description, Func<bool> isDone) => Eventually.WaitUntilAsync(
+        description, TimeSpan.FromMinutes(1), _ => Task.FromResult(isDone()), Cancellation);
+
+    private static Task<bool> PublishAndWaitAsync(DistributionRig.Replica leader, PartitionedSnapshot snapshot)
     {
-        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => SnapshotClient.ReceiveAsync(
-            new("127.0.0.1", port), folder.FullName, cache.Version,
-            change => onChange(change) ? stopSource.CancelAsync() : Task.CompletedTask, stopSource.Token));
+        leader.Source.Publish(snapshot);
+        return WaitForAsync("the acknowledgment", () => leader.Received?.Report.Version == snapshot.Version);
     }
 
-    private async Task<int> ListenAsync(SnapshotSource source)
+    private bool HasWarning(string text) =>
+        rig.Logs.Warnings.Any(line => line.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>Starts a client that acknowledges every change.</summary>
+    private void StartClient(ControllerConnector connector, TimeProvider? time = null)
     {
-        var port = FreePorts.Take(1)[0];
-        var credentials = new ServerCredentials(TimeProvider.System);
-        credentials.Update(authority, [authority]);
-        _ = new SnapshotServer(source, port, TimeProvider.System, NullLogger.Instance).RunAsync(
-            credentials, Cancellation);
-        await Task.Yield();
-        return port;
+        var client = new SnapshotClient(connector, "proxy", time ?? TimeProvider.System, rig.Logs);
+        rig.Run(token => client.RunAsync(OnMessageAsync, token));
+
+        Task<bool> OnMessageAsync(SnapshotChange? change)
+        {
+            if (change is not null)
+            {
+                changes.Enqueue(change);
+                client.Acknowledge(change.To, []);
+            }
+
+            return Task.FromResult(true);
+        }
     }
 
-    private void WriteCredentials(X509Certificate2 signer)
+    /// <summary>Opens a connection that sends one report and nothing else.</summary>
+    private async Task<Stream> ConnectAndReportAsync(DistributionRig.Replica leader)
     {
-        using var certificate =
-            ProxyTrust.IssueCertificate(signer, CertificateUsage.Client, TimeProvider.System.GetUtcNow());
-        void Save(string name, string text) => File.WriteAllText(Path.Combine(folder.FullName, name), text);
-        Save(ProxyTrust.CaFile, authority.ExportCertificatePem());
-        Save(ProxyTrust.CertificateFile, certificate.ExportCertificatePem());
-        Save(ProxyTrust.KeyFile, certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        var stream = (await rig.CreateConnector(leader.Port).ConnectAsync(Cancellation)).Stream;
+        await stream.WriteAsync(SnapshotMessages.Encode(new ProxyReport("silent", "", [])), Cancellation);
+        await WaitForAsync("the report", () => leader.Received is { IsConnected: true });
+        return stream;
     }
 }

@@ -41,6 +41,7 @@ tests:
       - {series: 'clarion_address_health{ip="192.0.2.9", service="a/s9", state="Unknown", reason="FactsMissing"}', values: _x10 1x20}
       - {series: 'clarion_services_stable_flows_inactive{pod="controller-1", reason="NoCarrier"}', values: 1x30}
       - {series: 'clarion_services_stable_flows_inactive{pod="controller-1", reason="PathBlocked"}', values: _x10 1x20}
+      - {series: 'clarion_gateway_proxy_stale{proxy="proxy-1", cause="NotConnected"}', values: _x10 1x20}
       - {series: 'clarion_gateway_requests_total{route="a/r", code="2xx"}', values: 0+100x30}
       - {series: 'clarion_gateway_requests_total{route="a/r", code="5xx"}', values: 0+1x9 100+100x20}
     promql_expr_test:
@@ -68,6 +69,7 @@ tests:
           - {value: 1, labels: '{alertname="ClarionAddressDegraded", ip="192.0.2.8"}'}
           - {value: 1, labels: '{alertname="ClarionAddressHealthUnknown", ip="192.0.2.9"}'}
           - {value: 1, labels: '{alertname="ClarionStableFlowsInactive", pod="controller-1"}'}
+          - {value: 1, labels: '{alertname="ClarionProxyStale"}'}
           - {value: 1, labels: '{alertname="ClarionRouteFailing"}'}
     alert_rule_test:
       - alertname: MetalLBBGPSessionDown

@@ -1,3 +1,4 @@
+using System.Net;
 using Clarion.CommandLine;
 using Clarion.Commands;
 
@@ -21,6 +22,30 @@ public sealed class CommandLineTests
         Assert.Equal(
             [$"Invalid value \"{value}\" for {option}. {fix}"],
             UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse($"speaker --node-name n1 {option}={value}")));
+
+    [Theory]
+    [InlineData("controller", "controller", 9443)]
+    [InlineData("controller.example.:1", "controller.example.", 1)]
+    [InlineData("192.0.2.1:65535", "192.0.2.1", 65535)]
+    [InlineData("[fd00::1]:80", "fd00::1", 80)]
+    [InlineData("[fd00::1]", "fd00::1", 9443)]
+    [InlineData("fd00::1", "fd00::1", 9443)]
+    public void Controller_address_can_be_a_name_or_an_IP_of_either_family(string text, string host, int port) =>
+        Assert.Equal(new DnsEndPoint(host, port), OptionParsers.CreateEndpointParser(9443)(text));
+
+    [Theory]
+    [InlineData("controller:http")]
+    [InlineData("controller:0")]
+    [InlineData("controller:65536")]
+    [InlineData("controller:")]
+    [InlineData(":9443")]
+    [InlineData("[fd00::1]:x")]
+    [InlineData("[fd00::1")]
+    [InlineData("https://controller:9443")]
+    public void Invalid_controller_address_is_a_usage_error(string text) => Assert.StartsWith(
+        $"Invalid value \"{text}\" for --controller. Use a ",
+        UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse($"gateway-proxy --controller={text}")).Single(),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("stauts", "Unknown command \"stauts\". Did you mean \"status\"?")]

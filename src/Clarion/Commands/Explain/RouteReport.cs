@@ -16,7 +16,12 @@ internal static class RouteReport
 
     public static CommandOutcome Create(DryRun dryRun, GatewayView view, string kind, IRoute route)
     {
-        Finding[] findings = [.. GatewayFindings.CheckPods(view), .. GatewayFindings.FindForRoute(view, kind, route)];
+        Finding[] findings =
+        [
+            .. GatewayFindings.CheckPods(view),
+            .. GatewayFindings.FindStaleProxies(view, route),
+            .. GatewayFindings.FindForRoute(view, kind, route),
+        ];
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("route",

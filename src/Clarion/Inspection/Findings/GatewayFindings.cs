@@ -55,6 +55,19 @@ internal static class GatewayFindings
         ];
     }
 
+    /// <summary>Returns whether the gateway controller reports a stale proxy in the Gateway's status.</summary>
+    public static bool HasStaleProxy(Api.Gateways.Gateway gateway) =>
+        gateway.Status.Conditions?.Any(condition => condition.Reason == nameof(RoutingReason.ProxyStale)) == true;
+
+    /// <summary>Finds the stale proxies that affect a route through its Gateways.</summary>
+    public static IEnumerable<Finding> FindStaleProxies(GatewayView view, IRoute route) =>
+        from gateway in route.ParentRefs.Select(parent => view.FindParent(route, parent))
+            .OfType<Api.Gateways.Gateway>().Distinct()
+        from condition in gateway.Status.Conditions ?? []
+        where condition.Reason == nameof(RoutingReason.ProxyStale)
+        from finding in FromCondition($"Gateway/{gateway.Metadata.Key}", condition)
+        select finding;
+
     public static IEnumerable<Finding> FindForRoute(GatewayView view, string kind, IRoute route)
     {
         var subject = $"{kind}/{route.Metadata.Key}";

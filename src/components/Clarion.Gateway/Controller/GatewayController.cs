@@ -41,8 +41,10 @@ public sealed class GatewayController : IDisposable
             client,
             new LeaderElectionOptions(new Api.Meta.ObjectKey(clarionNamespace, LeaseNames.GatewayController), podName),
             time, kubernetesLogger);
-        var writer = new GatewayWriter(client, elector, informers, translation, time, logger);
-        var server = new SnapshotServer(source, port, time, logger);
+        var registry = new ProxyRegistry(time, logger);
+        var monitor = new ProxyMonitor(informers, clarionNamespace, source, registry, time, logger);
+        var writer = new GatewayWriter(client, elector, informers, translation, monitor, time, logger);
+        var server = new SnapshotServer(source, registry, port, time, logger);
         loops =
         [
             .. informers.All.Select(informer => new HostedLoop(informer.Resource, informer.RunAsync)
@@ -60,6 +62,7 @@ public sealed class GatewayController : IDisposable
             new HostedLoop("proxies", token => server.RunAsync(credentials.Server, token)),
         ];
         ComponentMetrics.AddTo(Meter, [.. informers.All]);
+        monitor.AddMetrics(Meter);
     }
 
     /// <summary>The limits of each namespace.</summary>

@@ -3,6 +3,7 @@ using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.LeaderElection;
 using Clarion.Routing;
+using Clarion.Routing.Proxies;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;
@@ -16,6 +17,7 @@ internal sealed class GatewayWriter(
     LeaderElector elector,
     GatewayInformers informers,
     TranslationLoop translation,
+    ProxyMonitor proxies,
     TimeProvider time,
     ILogger logger)
 {
@@ -60,11 +62,12 @@ internal sealed class GatewayWriter(
         {
             await Supervisor.RunTogetherAsync(
                 cancellationToken,
+                proxies.RunAsync,
                 token =>
                     RunWriteLoopAsync(
                         exposureSignal, desired => exposure.GetWrites(desired, translation.Slices), token),
-                token =>
-                    RunWriteLoopAsync(statusSignal, desired => statuses.GetWrites(desired, time.GetUtcNow()), token));
+                token => RunWriteLoopAsync(
+                    statusSignal, desired => statuses.GetWrites(desired, proxies.Health, time.GetUtcNow()), token));
         }
         finally
         {
@@ -79,11 +82,15 @@ internal sealed class GatewayWriter(
     {
         using var changes = informers.WatchStatuses(signal.Set);
         TranslationResult? lastWrittenResult = null;
+        ProxyHealth? lastHealth = null;
         Instant? retryAt = null;
         var failures = 0;
         while (true)
         {
             var hasStatusChanged = changes.ConsumeChanges();
+            var health = proxies.Health;
+            hasStatusChanged |= !ReferenceEquals(health, lastHealth);
+            lastHealth = health;
             if (translation.LeaderResult is { } current
                 && (hasStatusChanged || !ReferenceEquals(current, lastWrittenResult) || retryAt <= Instant.Now(time)))
             {

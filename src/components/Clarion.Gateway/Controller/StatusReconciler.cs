@@ -9,6 +9,7 @@ using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Routing;
+using Clarion.Routing.Proxies;
 
 namespace Clarion.Gateway.Controller;
 
@@ -43,9 +44,9 @@ internal sealed class StatusReconciler(KubernetesClient client, GatewayInformers
     /// </summary>
     private readonly ConditionalWeakTable<IRoute, RouteParentStatus[]> writtenStatuses = [];
 
-    public IEnumerable<ApiWrite> GetWrites(TranslationResult desired, DateTimeOffset now) =>
+    public IEnumerable<ApiWrite> GetWrites(TranslationResult desired, ProxyHealth proxies, DateTimeOffset now) =>
         desired.Classes.SelectMany(entry => GetClassWrites(entry, now))
-            .Concat(desired.Gateways.SelectMany(entry => GetGatewayWrites(entry.Key, entry.Value, now)))
+            .Concat(desired.Gateways.SelectMany(entry => GetGatewayWrites(entry.Key, entry.Value, proxies, now)))
             .Concat(GetRouteWrites(informers.HttpRoutes, desired, now))
             .Concat(GetRouteWrites(informers.GrpcRoutes, desired, now))
             .Concat(GetRouteWrites(informers.TlsRoutes, desired, now))
@@ -71,10 +72,11 @@ internal sealed class StatusReconciler(KubernetesClient client, GatewayInformers
             Kinds.GatewayClass, gatewayClass, gatewayClass.Status, desired, ApiJson.Default.GatewayClassStatus);
     }
 
-    private IEnumerable<ApiWrite> GetGatewayWrites(ObjectKey key, GatewayStatus desired, DateTimeOffset now) =>
+    private IEnumerable<ApiWrite> GetGatewayWrites(
+        ObjectKey key, GatewayStatus desired, ProxyHealth proxies, DateTimeOffset now) =>
         !informers.Gateways.Store.TryGet(key, out var gateway) ? [] : CreatePatchIfChanged(
-            Kinds.Gateway, gateway, gateway.Status, StatusMerger.Merge(gateway.Status, desired, now),
-            ApiJson.Default.GatewayStatus);
+            Kinds.Gateway, gateway, gateway.Status,
+            StatusMerger.Merge(gateway.Status, proxies.ApplyTo(gateway, desired), now), ApiJson.Default.GatewayStatus);
 
     private IEnumerable<ApiWrite> GetRouteWrites<T>(Informer<T> routes, TranslationResult desired, DateTimeOffset now)
         where T : class, IRoute

@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Clarion.Hosting.Http;
-using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Distribution;
@@ -12,7 +11,8 @@ namespace Clarion.Gateway.Distribution;
 /// Streams routing snapshots to the proxies over mutual TLS. A client without a certificate from the CA receives
 /// nothing.
 /// </summary>
-internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvider time, ILogger logger)
+internal sealed class SnapshotServer(
+    SnapshotSource source, ProxyRegistry registry, int port, TimeProvider time, ILogger logger)
 {
     /// <summary>
     /// The maximum number of concurrent TLS handshakes. Each handshake uses memory before the client is authenticated.
@@ -20,18 +20,13 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
     /// </summary>
     internal const int MaxConcurrentHandshakes = 256;
 
-    /// <summary>The timeout for the TLS handshake and the proxy's first message.</summary>
+    /// <summary>The timeout for the TLS handshake.</summary>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The timeout for writing one chunk. It is generous, to allow for slow links. After a timeout, the proxy
-    /// reconnects.
-    /// </summary>
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(60);
-
-    private const int ChunkBytes = 64 * 1024;
-
     private readonly ConnectionLimit handshakes = new(MaxConcurrentHandshakes);
+
+    /// <summary>Unauthenticated clients have a separate throttle, so they cannot hide the errors of proxies.</summary>
+    private readonly ErrorThrottle handshakeErrors = new(time, logger);
 
     /// <summary>Accepts connections until canceled.</summary>
     /// <exception cref="SocketException">The port cannot be bound.</exception>
@@ -57,6 +52,7 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
 
     private async Task ServeAsync(Socket proxy, ServerCredentials credentials, CancellationToken cancellationToken)
     {
+        var address = (proxy.RemoteEndPoint as IPEndPoint)?.Address;
         try
         {
             proxy.NoDelay = true;
@@ -66,50 +62,18 @@ internal sealed class SnapshotServer(SnapshotSource source, int port, TimeProvid
             using (handshakes.Add(proxy.RemoteEndPoint, timeout.Cancel))
                 await stream.AuthenticateAsServerAsync(credentials.CreateOptions(), timeout.Token);
             await using var verification = credentials.CloseWhenUntrusted(stream, timeout.Cancel);
-            var proxyVersion = await SnapshotMessages.ReadAsync(
-                stream, SnapshotJson.Default.String, SnapshotMessages.MaxVersionBytes, timeout.Token);
-            await StreamChangesAsync(stream, proxyVersion, timeout);
+            timeout.CancelAfter(Timeout.InfiniteTimeSpan);
+            await new ProxySession(stream, source, registry, time).RunAsync(timeout.Token);
         }
-        catch (Exception exception) when (exception is IOException or SocketException or AuthenticationException
-            or OperationCanceledException)
+        catch (Exception exception) when (exception is AuthenticationException or InvalidDataException)
         {
-            // A proxy reconnects by itself, and any other client can be ignored.
+            var error = exception.GetBaseException().Message;
+            if (handshakeErrors.ShouldLog($"{address} {error}"))
+                Log.ProxyHandshakeFailed(logger, $"{address}", error);
         }
-    }
-
-    /// <summary>Sends the full snapshot unless the proxy already has it, then streams deltas and heartbeats.</summary>
-    /// <param name="proxyVersion">The snapshot version that the proxy has, or null if it has none.</param>
-    /// <param name="timeout">Ends the stream on a write timeout or at shutdown.</param>
-    private async Task StreamChangesAsync(Stream proxy, string? proxyVersion, CancellationTokenSource timeout)
-    {
-        var version = source.Version;
-        byte[]? message = null;
-        if (version.Name != proxyVersion)
-            (message, version) = source.GetFullSnapshot();
-        Task? heartbeatTimer = null;
-        while (true)
+        catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException)
         {
-            ReadOnlyMemory<byte> remaining = message ?? SnapshotMessages.Heartbeat;
-            while (remaining.Length > 0)
-            {
-                var chunk = remaining[..Math.Min(remaining.Length, ChunkBytes)];
-                timeout.CancelAfter(WriteTimeout);
-                await proxy.WriteAsync(chunk, timeout.Token);
-                remaining = remaining[chunk.Length..];
-            }
-
-            message = null;
-            // Keep the heartbeat timer across changes, so that a busy cluster does not start a timer for each change.
-            heartbeatTimer ??= Task.Delay(SnapshotMessages.HeartbeatInterval, time, timeout.Token);
-            if (await Task.WhenAny(version.Next, heartbeatTimer) == heartbeatTimer)
-            {
-                heartbeatTimer = null;
-                continue;
-            }
-
-            (message, version) = await version.Next;
-            if (message is null && version.Name != proxyVersion)
-                (message, version) = source.GetFullSnapshot();
+            // The session logs its own failures. Before it starts, these are probes and proxies that seek the leader.
         }
     }
 }

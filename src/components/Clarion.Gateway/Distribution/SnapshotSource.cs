@@ -5,7 +5,7 @@ namespace Clarion.Gateway.Distribution;
 /// <summary>Holds the latest snapshot and publishes its changes to all proxy connections.</summary>
 internal sealed class SnapshotSource
 {
-    private State state = new(null);
+    private State state = new(null, 0);
 
     public SnapshotVersion Version => Volatile.Read(ref state).Version;
 
@@ -24,13 +24,13 @@ internal sealed class SnapshotSource
         if (previous.Name == snapshot.Version)
             return;
         var delta = snapshot.Delta.From == previous.Name ? SnapshotMessages.Encode(snapshot.Delta) : null;
-        Volatile.Write(ref state, new State(snapshot));
+        Volatile.Write(ref state, new State(snapshot, previous.Number + 1));
         previous.SetNext(delta, Version);
     }
 
-    private sealed class State(PartitionedSnapshot? snapshot)
+    private sealed class State(PartitionedSnapshot? snapshot, long number)
     {
-        public SnapshotVersion Version { get; } = new(snapshot?.Version ?? "");
+        public SnapshotVersion Version { get; } = new(snapshot?.Version ?? "", number);
 
         /// <summary>The encoded full snapshot, which is created when the first proxy needs it.</summary>
         public Lazy<byte[]>? FullMessage { get; } = snapshot is null

@@ -5,12 +5,15 @@ namespace Clarion.Gateway.Distribution;
 /// connection retains little memory.
 /// </summary>
 /// <param name="name">The version hash, or empty if there is no snapshot yet.</param>
-internal sealed class SnapshotVersion(string name)
+/// <param name="number">The position in the list.</param>
+internal sealed class SnapshotVersion(string name, long number)
 {
     private readonly TaskCompletionSource<(byte[]? Delta, SnapshotVersion Version)> next =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public string Name => name;
+
+    public long Number => number;
 
     /// <summary>
     /// Completes with the next version and the encoded delta to it. The delta is null if the next version was not derived

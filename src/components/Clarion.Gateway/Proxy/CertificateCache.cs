@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Routing.Snapshots;
 
@@ -11,7 +10,7 @@ namespace Clarion.Gateway.Proxy;
 /// </summary>
 internal sealed class CertificateCache
 {
-    private Dictionary<TlsCertificate, ServedCertificate?> parsed = [];
+    private Dictionary<TlsCertificate, (ServedCertificate? Certificate, string? Error)> parsed = [];
 
     /// <summary>
     /// Returns the snapshot's certificates by name, and evicts all other certificates from the cache. An unusable
@@ -22,10 +21,13 @@ internal sealed class CertificateCache
         parsed = snapshot.Certificates.Values.Distinct().ToDictionary(
             certificate => certificate,
             certificate => parsed.TryGetValue(certificate, out var cached) ? cached : Parse(certificate));
-        return snapshot.Certificates.ToDictionary(entry => entry.Key, entry => parsed[entry.Value]);
+        return snapshot.Certificates.ToDictionary(entry => entry.Key, entry => parsed[entry.Value].Certificate);
     }
 
-    private static ServedCertificate? Parse(TlsCertificate certificate)
+    /// <summary>Returns why a certificate of the last snapshot is unusable, or null if it is usable.</summary>
+    public string? FindError(TlsCertificate certificate) => parsed[certificate].Error;
+
+    private static (ServedCertificate? Certificate, string? Error) Parse(TlsCertificate certificate)
     {
         try
         {
@@ -33,14 +35,13 @@ internal sealed class CertificateCache
             chain.ImportFromPem(certificate.Chain);
             // The certificate is left to the garbage collector, because handshakes in progress may still use it.
             var leaf = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);
-            return new ServedCertificate(SslStreamCertificateContext.Create(leaf, chain, offline: true));
+            return (new ServedCertificate(SslStreamCertificateContext.Create(leaf, chain, offline: true)), null);
         }
         catch (Exception exception)
-            when (exception is CryptographicException or ArgumentException or NotSupportedException)
         {
             // The controller has already validated the certificate, so this happens only if the proxy's OpenSSL does
             // not support it.
-            return null;
+            return (null, exception.Message);
         }
     }
 }

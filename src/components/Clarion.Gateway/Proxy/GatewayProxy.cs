@@ -1,7 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Net;
-using System.Security.Authentication;
-using System.Security.Cryptography;
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
@@ -38,8 +36,6 @@ public sealed class GatewayProxy(
     /// </summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(5);
 
-    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
-
     private readonly RequestStatistics statistics = new();
     private readonly SnapshotCache cache = new(snapshotFile, logger);
     private bool hasSnapshot;
@@ -58,62 +54,50 @@ public sealed class GatewayProxy(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await using var server = new ProxyServer(logger, statistics, isAccessLogEnabled);
+        // The host name of a pod is the pod's name.
+        var client = new SnapshotClient(
+            new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);
         if (await cache.RestoreAsync(cancellationToken) is { } savedSnapshot)
-            await TryApplySnapshotAsync(server, savedSnapshot);
+            await TryApplyAsync(server, client, () => ActivateAsync(server, savedSnapshot));
         await Supervisor.RunAsync(
-            "snapshots", token => ReceiveSnapshotsAsync(server, token), time, logger, cancellationToken);
+            "snapshots", token => client.RunAsync(change => OnMessageAsync(server, client, change), token), time,
+            logger, cancellationToken);
         server.BeginDrain();
         await Task.Delay(ShutdownDelay, time, CancellationToken.None);
         using var drainSource = new CancellationTokenSource(DrainTimeout, time);
         await server.StopAsync(drainSource.Token);
     }
 
-    private async Task ReceiveSnapshotsAsync(ProxyServer server, CancellationToken cancellationToken)
-    {
-        for (var failures = 0; !cancellationToken.IsCancellationRequested;)
-        {
-            try
-            {
-                await SnapshotClient.ReceiveAsync(controller, credentialsDirectory, cache.Version, async change =>
-                {
-                    failures = 0;
-                    await (change is null
-                        ? server.ReconcilePortsAsync()
-                        : TryApplySnapshotAsync(server, cache.Apply(change)));
-                }, cancellationToken);
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception exception)
-                when (exception is IOException or AuthenticationException or CryptographicException)
-            {
-                if (failures++ == 0)
-                    Log.ControllerUnreachable(logger, $"{controller.Host}:{controller.Port}", exception.Message);
-                await Task.Delay(Backoff.GetDelay(failures), time, cancellationToken)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
+    /// <param name="change">The change, or null for a heartbeat, which retries the ports that failed to open.</param>
+    private Task<bool> OnMessageAsync(ProxyServer server, SnapshotClient client, SnapshotChange? change) =>
+        TryApplyAsync(
+            server, client,
+            change is null ? server.ReconcilePortsAsync : () => ActivateAsync(server, cache.Apply(change)));
 
     /// <summary>
-    /// Activates a snapshot. If that fails, the previous snapshot stays active and the cache is cleared, so that the
-    /// controller sends a full snapshot next.
+    /// Applies an update and reports the result. After a failure, the previous snapshot stays active and the cache is
+    /// cleared, so that the controller sends a full snapshot next.
     /// </summary>
-    private async Task TryApplySnapshotAsync(ProxyServer server, RoutingSnapshot snapshot)
+    private async Task<bool> TryApplyAsync(ProxyServer server, SnapshotClient client, Func<Task> apply)
     {
         try
         {
-            await server.ApplySnapshotAsync(snapshot);
+            await apply();
         }
         catch (Exception exception)
         {
+            client.Reject(exception);
             cache.Clear();
-            Log.SnapshotApplyFailed(logger, exception);
-            return;
+            return false;
         }
 
+        client.Acknowledge(cache.Version, [.. server.Errors, .. cache.Errors]);
+        return true;
+    }
+
+    private async Task ActivateAsync(ProxyServer server, RoutingSnapshot snapshot)
+    {
+        await server.ApplySnapshotAsync(snapshot);
         if (!hasSnapshot)
             Log.FirstSnapshotLoaded(logger, snapshot.Ports.Count);
         Volatile.Write(ref hasSnapshot, true);

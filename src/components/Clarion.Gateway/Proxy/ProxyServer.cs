@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Streams;
+using Clarion.Routing.Proxies;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -22,10 +23,10 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <summary>The session limit of a UDP port is the connection limit divided by this value.</summary>
     private const int ConnectionsPerUdpSession = 10;
 
-    private readonly ILogger logger;
     private readonly CertificateCache certificates = new();
     private readonly BackendCache backends = new();
     private readonly Dictionary<(int Port, bool IsUdp), IAsyncDisposable> listeners = [];
+    private readonly List<ProxyError> listenErrors = [];
     private readonly StreamProxy streams = new();
     private readonly RequestStatistics statistics;
     private readonly KestrelErrorListener errorListener;
@@ -46,7 +47,6 @@ internal sealed class ProxyServer : IAsyncDisposable
     public ProxyServer(
         ILogger logger, RequestStatistics statistics, bool isAccessLogEnabled = false, int? maxConnections = null)
     {
-        this.logger = logger;
         this.statistics = statistics;
         errorListener = new KestrelErrorListener(statistics.CountError);
         connections = new ClientConnections(maxConnections, statistics.CountError);
@@ -60,6 +60,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         dispatcher = new ConnectionDispatcher(
             GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, connections, statistics.CountError);
     }
+
+    /// <summary>The ports and certificates of the active snapshot that are not in effect.</summary>
+    public IEnumerable<ProxyError> Errors => currentSnapshot.Errors.Concat(listenErrors);
 
     /// <summary>Activates a snapshot for all new requests and connections.</summary>
     public async Task ApplySnapshotAsync(RoutingSnapshot snapshot)
@@ -77,6 +80,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <summary>Opens the snapshot's ports that are not open yet, and closes the ports that it no longer has.</summary>
     public async Task ReconcilePortsAsync()
     {
+        listenErrors.Clear();
         foreach (var port in currentSnapshot.ProxyPorts.Where(port => !listeners.ContainsKey(port)))
         {
             try
@@ -85,7 +89,10 @@ internal sealed class ProxyServer : IAsyncDisposable
             }
             catch (SocketException exception)
             {
-                Log.ListenFailed(logger, port.Port, exception.Message);
+                var gatewayPort = currentSnapshot.FindPort(port.Port, port.IsUdp)!.Value.Port;
+                listenErrors.Add(new ProxyError(
+                    gatewayPort.Gateway,
+                    $"Cannot listen on port {port.Port} for Gateway port {gatewayPort.Port}: {exception.Message}."));
             }
         }
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Proxies;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy;
@@ -11,7 +12,8 @@ namespace Clarion.Gateway.Proxy;
 /// </summary>
 internal sealed class ServedSnapshot
 {
-    private readonly Dictionary<(int Port, bool IsUdp), (GatewayPort Port, RouteTable Table)> ports;
+    private readonly Dictionary<(int Port, bool IsUdp), (GatewayPort Port, RouteTable Table)> ports = [];
+    private readonly List<ProxyError> errors = [];
     private readonly IReadOnlyDictionary<string, ServedCertificate?> certificates;
     private readonly IReadOnlyDictionary<string, EndpointPool> endpointPools;
     private readonly IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> upstreams;
@@ -27,15 +29,18 @@ internal sealed class ServedSnapshot
         ServedSnapshot? previous = null)
     {
         var pathTables = new PathTableCache();
-        ports = snapshot.Ports.ToDictionary(GetKey, port => (
-            port, new RouteTable(port, previous?.ports.GetValueOrDefault(GetKey(port)).Table, pathTables)));
+        foreach (var port in snapshot.Ports)
+            AddPort(port, previous, pathTables);
         this.certificates = certificates.Update(snapshot);
+        if (this.certificates.Values.Contains(null))
+            errors.AddRange(GetCertificateErrors(snapshot, certificates));
         endpointPools = backends.UpdateEndpointPools(snapshot);
         upstreams = backends.UpdateUpstreams(snapshot, this.certificates);
         cleartextUpstream = backends.CleartextUpstream;
-
-        static (int Port, bool IsUdp) GetKey(GatewayPort port) => (port.ProxyPort, port.Protocol == PortProtocol.Udp);
     }
+
+    /// <summary>The ports and certificates that are not in effect.</summary>
+    public IReadOnlyList<ProxyError> Errors => errors;
 
     public IEnumerable<(int Port, bool IsUdp)> ProxyPorts => ports.Keys;
 
@@ -63,4 +68,29 @@ internal sealed class ServedSnapshot
     /// <summary>Returns the client that connects from a Gateway port to a backend's endpoints.</summary>
     public Upstream GetUpstream(string backend, GatewayPort port) =>
         upstreams.GetValueOrDefault((backend, port.BackendClientCertificate)) ?? cleartextUpstream;
+
+    private static IEnumerable<ProxyError> GetCertificateErrors(RoutingSnapshot snapshot, CertificateCache cache) => (
+        from port in snapshot.Ports
+        from name in port.Listeners.SelectMany(listener => listener.Certificates ?? [])
+            .Append(port.BackendClientCertificate).OfType<string>()
+        let error = snapshot.Certificates.TryGetValue(name, out var certificate) ? cache.FindError(certificate) : null
+        where error is not null
+        select new ProxyError(port.Gateway, $"Cannot load certificate {name}: {error.TrimEnd('.')}.")).Distinct();
+
+    /// <summary>Indexes a port. If that fails, the port is closed, because its old rules may allow too much.</summary>
+    private void AddPort(GatewayPort port, ServedSnapshot? previous, PathTableCache pathTables)
+    {
+        var key = (port.ProxyPort, port.Protocol == PortProtocol.Udp);
+        try
+        {
+            var (oldPort, oldTable) = previous?.ports.GetValueOrDefault(key) ?? default;
+            var table = ReferenceEquals(oldPort, port) ? oldTable : new RouteTable(port, oldTable, pathTables);
+            ports.Add(key, (port, table));
+        }
+        catch (Exception exception)
+        {
+            errors.Add(new ProxyError(
+                port.Gateway, $"Port {port.Port} is closed because of an error: {exception.Message.TrimEnd('.')}."));
+        }
+    }
 }

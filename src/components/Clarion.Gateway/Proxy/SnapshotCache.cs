@@ -1,5 +1,6 @@
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Lifecycle;
+using Clarion.Routing.Proxies;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -20,6 +21,9 @@ internal sealed class SnapshotCache(string? file, ILogger logger)
     /// <summary>The version of the cached snapshot, or an empty string if there is none.</summary>
     public string Version => assembler.Version;
 
+    /// <summary>The errors of the routes that are disabled in the snapshot.</summary>
+    public IEnumerable<ProxyError> Errors => assembler.Errors;
+
     /// <returns>The snapshot to serve until a controller responds, or null if none was saved.</returns>
     public async Task<RoutingSnapshot?> RestoreAsync(CancellationToken cancellationToken)
     {
@@ -35,7 +39,8 @@ internal sealed class SnapshotCache(string? file, ILogger logger)
                     cancellationToken) ?? throw new IOException("The snapshot file contains an empty message."));
             }
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception)
+            when (exception is IOException or InvalidDataException or UnauthorizedAccessException)
         {
             // A crash can leave the last message truncated. The messages before it remain valid.
             Log.SnapshotFileFailed(logger, file!, exception.Message);

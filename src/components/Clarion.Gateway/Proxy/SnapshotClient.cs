@@ -1,58 +1,175 @@
-using System.Net;
-using System.Net.Security;
-using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Threading.Channels;
 using Clarion.Gateway.Distribution;
+using Clarion.Hosting.Loops;
+using Clarion.Routing.Proxies;
 using Clarion.Routing.Snapshots;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Proxy;
 
-/// <summary>Receives the stream of snapshot changes from a gateway controller.</summary>
-internal static class SnapshotClient
+/// <summary>
+/// Receives snapshot changes from the gateway controllers and acknowledges them. Any replica can serve the proxy, but
+/// only the leader writes status. While it is connected to another replica, the client therefore keeps looking for the
+/// leader. <see cref="SnapshotMessages"/> describes the protocol.
+/// </summary>
+/// <param name="pod">The name of the proxy's pod.</param>
+internal sealed class SnapshotClient(ControllerConnector connector, string pod, TimeProvider time, ILogger logger)
 {
-    /// <summary>
-    /// The time without any data after which the controller is considered dead, even if TCP reports no error.
-    /// </summary>
-    private static readonly TimeSpan ReadTimeout = SnapshotMessages.HeartbeatInterval * 3;
+    /// <summary>The time between two attempts to reach the leader.</summary>
+    private static readonly TimeSpan LeaderSearchInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Receives changes from one controller. The method always ends with an exception.</summary>
-    /// <param name="credentialsDirectory">
-    /// The directory with the mutual TLS credentials. See <see cref="ProxyTrust.CreateClientOptions"/>.
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+
+    private readonly ErrorThrottle errors = new(time, logger);
+
+    /// <summary>Wakes the task that sends reports. A capacity of one coalesces several reports into the last.</summary>
+    private readonly Channel<bool> reportSignal = Channel.CreateBounded<bool>(
+        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    private volatile ProxyReport report = new(pod, "", []);
+    private int failureCount;
+
+    /// <summary>Reports that a version is in effect, except for the parts that the errors name.</summary>
+    public void Acknowledge(string version, IReadOnlyList<ProxyError> partErrors)
+    {
+        foreach (var error in partErrors.Where(error => errors.ShouldLog(error.Message)))
+            Log.PartNotApplied(logger, error.Gateway, error.Message);
+        SetReport(new ProxyReport(pod, version, partErrors));
+    }
+
+    /// <summary>Reports that a change could not be applied, and requests a complete snapshot.</summary>
+    public void Reject(Exception exception)
+    {
+        if (errors.ShouldLog(exception.Message))
+            Log.SnapshotApplyFailed(logger, exception);
+        SetReport(report with { Version = "", Rejection = exception.Message });
+    }
+
+    /// <summary>Receives changes until canceled, and reconnects after every failure.</summary>
+    /// <param name="onMessage">
+    /// Called on the thread pool for each change, and with null for each heartbeat. It calls <see cref="Acknowledge"/>
+    /// and returns true, or calls <see cref="Reject"/> and returns false.
     /// </param>
-    /// <param name="currentVersion">The snapshot version that the proxy already has, or an empty string.</param>
-    /// <param name="onChange">Called for each change, and with null for each heartbeat.</param>
-    /// <exception cref="IOException">The controller is unreachable, timed out or rejected this proxy.</exception>
-    public static async Task ReceiveAsync(
-        DnsEndPoint controller,
-        string credentialsDirectory,
-        string currentVersion,
-        Func<SnapshotChange?, Task> onChange,
+    public async Task RunAsync(Func<SnapshotChange?, Task<bool>> onMessage, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                var connection = await connector.ConnectAsync(cancellationToken);
+                while (connection is not null)
+                    connection = await FollowAsync(connection, onMessage, cancellationToken);
+            }
+            catch (Exception exception) when (IsConnectionFailure(exception))
+            {
+                LogConnectionFailure(exception);
+            }
+
+            await Task.Delay(Backoff.GetDelay(++failureCount), time, cancellationToken);
+        }
+    }
+
+    private static bool IsConnectionFailure(Exception exception) => exception
+        is IOException or InvalidDataException or AuthenticationException or CryptographicException;
+
+    /// <summary>Receives changes through one connection, and closes it.</summary>
+    /// <returns>A connection to the leader to continue with, or null after a rejected change.</returns>
+    private async Task<ControllerConnection?> FollowAsync(
+        ControllerConnection connection,
+        Func<SnapshotChange?, Task<bool>> onMessage,
         CancellationToken cancellationToken)
     {
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(ReadTimeout);
-        try
+        ControllerConnection? leader = null;
+        List<Func<CancellationToken, Task>> operations =
+        [
+            token => SendReportsAsync(connection.Stream, token),
+            token => ReceiveChangesAsync(connection.Stream, onMessage, token),
+        ];
+        if (!connection.IsLeader)
+            operations.Add(async token => leader = await FindLeaderAsync(token));
+        await using (connection.Stream)
         {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(controller, timeoutSource.Token);
-            await using var stream = new SslStream(new NetworkStream(socket));
-            await stream.AuthenticateAsClientAsync(
-                ProxyTrust.CreateClientOptions(credentialsDirectory, TimeProvider.System), timeoutSource.Token);
-            await stream.WriteAsync(SnapshotMessages.Encode(currentVersion), timeoutSource.Token);
-            while (true)
+            try
             {
-                timeoutSource.CancelAfter(ReadTimeout);
-                await onChange(await SnapshotMessages.ReadAsync(
-                    stream, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes, timeoutSource.Token,
-                    () => timeoutSource.CancelAfter(ReadTimeout)));
+                await Supervisor.RunTogetherAsync(cancellationToken, [.. operations]);
+            }
+            catch (Exception exception) when (exception is OperationCanceledException
+                || (leader is not null && IsConnectionFailure(exception)))
+            {
+                // The first operation that ends cancels the others.
             }
         }
-        catch (SocketException exception)
+
+        if (cancellationToken.IsCancellationRequested && leader is not null)
+            await leader.Stream.DisposeAsync();
+        cancellationToken.ThrowIfCancellationRequested();
+        return leader;
+    }
+
+    private async Task ReceiveChangesAsync(
+        Stream stream, Func<SnapshotChange?, Task<bool>> onMessage, CancellationToken cancellationToken)
+    {
+        try
         {
-            throw new IOException(exception.Message, exception);
+            while (await onMessage(await SnapshotMessages.ReceiveAsync(
+                stream, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes, time,
+                cancellationToken)))
+                failureCount = 0;
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (InvalidDataException exception)
         {
-            throw new IOException($"The controller sent no data for {ReadTimeout.TotalSeconds:0}s.");
+            // The next connection starts with this report.
+            SetReport(report with { Rejection = exception.Message });
+            throw;
         }
+    }
+
+    /// <summary>
+    /// Sends each new report, and repeats the last one as a heartbeat. This continues while a change is being applied,
+    /// so the controller can distinguish a stuck proxy from an unreachable one.
+    /// </summary>
+    private async Task SendReportsAsync(Stream stream, CancellationToken cancellationToken)
+    {
+        await using var heartbeat = time.CreateTimer(
+            _ => reportSignal.Writer.TryWrite(true), null, SnapshotMessages.HeartbeatInterval,
+            SnapshotMessages.HeartbeatInterval);
+        while (true)
+        {
+            await stream.WriteAsync(SnapshotMessages.Encode(report), cancellationToken);
+            await reportSignal.Reader.ReadAsync(cancellationToken);
+        }
+    }
+
+    private async Task<ControllerConnection> FindLeaderAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(LeaderSearchInterval, time, cancellationToken);
+            try
+            {
+                var connection = await connector.ConnectAsync(cancellationToken);
+                if (connection.IsLeader)
+                    return connection;
+                await connection.Stream.DisposeAsync();
+            }
+            catch (Exception exception) when (IsConnectionFailure(exception))
+            {
+                LogConnectionFailure(exception);
+            }
+        }
+    }
+
+    private void SetReport(ProxyReport next)
+    {
+        report = next.Truncate();
+        reportSignal.Writer.TryWrite(true);
+    }
+
+    private void LogConnectionFailure(Exception exception)
+    {
+        if (errors.ShouldLog(exception.Message))
+            Log.ControllerUnreachable(logger, connector.Address, exception.Message);
     }
 }

@@ -23,6 +23,7 @@ public enum RoutingReason
     AddressNotAssigned,
     AddressNotUsable,
     NoResources,
+    ProxyStale,
     InvalidCACertificateRef,
     InvalidCACertificateKind,
     NoValidCACertificate,
@@ -103,6 +104,9 @@ public static class RoutingReasons
         RoutingReason.AddressNotUsable => (
             "The requested address is not assigned to the Gateway.", "Run 'clarion explain gateway/NAME' to see why."),
         RoutingReason.NoResources => ("No proxy ports are left for the Gateway.", "Delete unused Gateways."),
+        RoutingReason.ProxyStale => (
+            "A proxy receives traffic, but does not serve the Gateway's current configuration.",
+            "Check the proxy's log, and delete the pod if it does not recover."),
         RoutingReason.NotAllowed => (
             "The Gateway does not allow ListenerSets from this namespace.",
             "Allow the namespace in the Gateway's allowedListeners."),

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Proxies;
 
 namespace Clarion.Routing.Snapshots;
 
@@ -295,7 +296,8 @@ public sealed record WeightedBackend(
     Converters = [typeof(PrefixConverter)])]
 [JsonSerializable(typeof(RoutingSnapshot))]
 [JsonSerializable(typeof(SnapshotChange))]
-[JsonSerializable(typeof(string))]
+[JsonSerializable(typeof(ControllerGreeting))]
+[JsonSerializable(typeof(ProxyReport))]
 public sealed partial class SnapshotJson : JsonSerializerContext;
 
 /// <summary>Serializes a <see cref="Prefix"/> as a string in CIDR notation.</summary>

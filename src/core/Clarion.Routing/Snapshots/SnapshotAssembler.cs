@@ -1,3 +1,5 @@
+using Clarion.Routing.Proxies;
+
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>
@@ -15,6 +17,7 @@ public sealed class SnapshotAssembler
     });
 
     private readonly Dictionary<PartKey, SnapshotPart> parts = [];
+    private readonly Dictionary<PartKey, string> routeErrors = [];
     private readonly Dictionary<ListenerId, ListenerRoutes> routesByListener = [];
     private readonly SortedDictionary<string, GatewayPort[]> portsByGateway = new(StringComparer.Ordinal);
     private readonly HashSet<string> changedGateways = new(StringComparer.Ordinal);
@@ -32,6 +35,12 @@ public sealed class SnapshotAssembler
 
     /// <summary>The current parts, as a change that applies to any version.</summary>
     public SnapshotChange FullUpdate => new(null, Version, [.. parts.Values], []);
+
+    /// <summary>The routes that are disabled because they cannot be compiled, once for each Gateway.</summary>
+    public IEnumerable<ProxyError> Errors =>
+        from entry in routeErrors.OrderBy(entry => entry.Key.Name, StringComparer.Ordinal)
+        from gateway in parts[entry.Key].Route!.Listeners.Select(listener => listener.Gateway).Distinct()
+        select new ProxyError(gateway, $"Route {entry.Key.Name} is disabled because its {entry.Value}.");
 
     /// <summary>Applies a change. Returns false and changes nothing if it is a delta from another version.</summary>
     public bool TryApply(SnapshotChange change)
@@ -82,6 +91,12 @@ public sealed class SnapshotAssembler
             backendTls[name] = part.BackendTls;
         if (part.Certificate is not null)
             certificates[name] = part.Certificate;
+        if (part.Route is not null && UnusableMatches.FindError(part.Route) is { } error)
+        {
+            routeErrors.Add(part.Key, error);
+            part = part with { Route = UnusableMatches.Disable(part.Route) };
+        }
+
         foreach (var listener in part.Route?.Listeners ?? [])
         {
             if (!routesByListener.TryGetValue(listener, out var routes))
@@ -107,6 +122,7 @@ public sealed class SnapshotAssembler
             backendTls.Remove(key.Name);
         if (part.Certificate is not null)
             certificates.Remove(key.Name);
+        routeErrors.Remove(key);
         foreach (var listener in part.Route?.Listeners ?? [])
         {
             var routes = routesByListener[listener];

@@ -38,6 +38,29 @@ public sealed class GatewayCommandTests
         Assert.Equal(1, listenersRun.ExitCode);
     }
 
+    [Theory]
+    [InlineData("status")]
+    [InlineData("warnings")]
+    [InlineData("explain gateway/front -n shop")]
+    [InlineData("explain httproute/all -n shop")]
+    public async Task Stale_proxy_is_shown_with_its_pod_and_cause(string command)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Add($"{{{ApiVersionField}, kind: GatewayClass, metadata: {{name: clarion}}, "
+            + "spec: {controllerName: clarion-lb.dev/gateway}}")
+            .Add($$$"""
+                {{{{ApiVersionField}}}, kind: Gateway, metadata: {name: front, namespace: shop},
+                 spec: {gatewayClassName: clarion, listeners: [{name: http, port: 80, protocol: HTTP}]},
+                 status: {conditions: [
+                   {type: Programmed, status: 'False', reason: ProxyStale, message: Proxy p-17 is unplugged.}]}}
+                """)
+            .Add(CreateRouteYaml("all", "path: {type: PathPrefix, value: /}"));
+
+        var run = await RecordedCli.RunAsync(api, command);
+        Assert.Matches(@"p-17\s+is\s+unplugged", run.Output);
+        Assert.Equal(1, run.ExitCode);
+    }
+
     private static string CreateRouteYaml(string name, string match) => $$$"""
         {{{{ApiVersionField}}}, kind: HTTPRoute, metadata: {name: {{{name}}}, namespace: shop},
          spec: {parentRefs: [{name: front}], hostnames: [www.example.com],

@@ -1,0 +1,47 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Reasons;
+
+namespace Clarion.Routing.Snapshots;
+
+/// <summary>
+/// Handles matches that the controller accepted but that this proxy cannot compile, which can happen while the two run
+/// different versions.
+/// </summary>
+internal static class UnusableMatches
+{
+    /// <summary>Returns why a route cannot be compiled, or null if all its matches are usable.</summary>
+    public static string? FindError(RoutePart route) =>
+        route.Rules.SelectMany(rule => rule.Matches).Select(FindError).FirstOrDefault(error => error is not null);
+
+    /// <summary>
+    /// Returns a route whose usable matches fail with 500. The route fails closed, because the requests of a missing
+    /// match could otherwise bypass that rule's access controls through another rule of the route.
+    /// </summary>
+    public static RoutePart Disable(RoutePart route) => route with
+    {
+        Rules =
+        [
+            .. route.Rules.Select(rule => new HttpRule(
+                rule.Route, rule.Hostnames, [.. rule.Matches.Where(match => FindError(match) is null)], [], [])
+            {
+                Index = rule.Index,
+                IsGrpc = rule.IsGrpc,
+            }),
+        ],
+    };
+
+    private static string? FindError(HttpRouteMatch match)
+    {
+        var errors =
+            from value in (match.Headers ?? []).Concat(match.QueryParams ?? [])
+                .Select(value => (value.Type, Pattern: (string?)value.Value))
+                .Append((match.Path?.Type, Pattern: match.Path?.Value))
+            where value.Type == StringMatcher.RegularExpression
+            let pattern = value.Pattern ?? "/"
+            let error = StringMatcher.ValidatePattern(pattern)
+            where error is not null
+            select $"regular expression {RoutingError.Quote(pattern)} {error}";
+        return errors.FirstOrDefault();
+    }
+}
