@@ -1,0 +1,39 @@
+using System.Text.RegularExpressions;
+
+namespace Clarion.Tests.Architecture.Documents;
+
+/// <summary>Checks that the claims of the threat model name tests, and that those tests exist.</summary>
+public sealed partial class ThreatModelTests
+{
+    private const string Page = "docs/operations/security.md";
+
+    private static readonly string Text = File.ReadAllText(Repository.GetPath(Page));
+
+    [Fact]
+    public void Every_claim_names_a_test()
+    {
+        var claims = ClaimTable().Matches(Text)
+            .SelectMany(table => table.Groups["row"].Captures.Select(row => row.Value.Trim())).ToList();
+        Assert.NotEmpty(claims);
+        Rule.AssertNoViolations(claims.Where(claim => !TestName().IsMatch(claim))
+            .Select(claim => $"{Page} has a claim without a test: {claim}"));
+    }
+
+    [Fact]
+    public void Every_named_test_exists()
+    {
+        var filesByClass = Repository.FindFiles("tests", "*Tests.cs").ToLookup(Path.GetFileNameWithoutExtension);
+        Rule.AssertNoViolations(
+            from name in TestName().Matches(Text)
+            let declaration = $" {name.Groups["method"].Value}("
+            where !filesByClass[name.Groups["class"].Value].Any(
+                file => File.ReadAllText(Repository.GetPath(file)).Contains(declaration, StringComparison.Ordinal))
+            select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the claim.");
+    }
+
+    [GeneratedRegex(@"^\| Claim \| Test \|\n\|---\|---\|\n(?<row>\|.*\n)+", RegexOptions.Multiline)]
+    private static partial Regex ClaimTable();
+
+    [GeneratedRegex(@"`(?<class>\w+Tests)\.(?<method>\w+)`")]
+    private static partial Regex TestName();
+}
