@@ -42,6 +42,9 @@ internal sealed class DistributionRig : IAsyncDisposable
     public ControllerConnector CreateConnector(int port) =>
         new(new DnsEndPoint("127.0.0.1", port), Folder, TimeProvider.System);
 
+    /// <summary>Replaces the proxies' certificate with a new one from the trusted CA.</summary>
+    public void RenewCredentials() => WriteCredentials(authority);
+
     public void WriteCredentials(X509Certificate2 signer)
     {
         using var certificate =

@@ -43,6 +43,34 @@ public sealed class DistributionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Proxy_reconnects_with_a_renewed_certificate_and_misses_no_version()
+    {
+        var leader = rig.StartReplica(isLeader: true);
+        var connectionCount = 0;
+        StartClient(new ControllerConnector(new DnsEndPoint("controller", leader.Port), rig.Folder, TimeProvider.System)
+        {
+            RenewalCheckInterval = TimeSpan.FromMilliseconds(20),
+            Resolve = (_, _) =>
+            {
+                Interlocked.Increment(ref connectionCount);
+                return Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
+            },
+        });
+        var snapshot = CreateSnapshot(1, null);
+        await PublishAndWaitAsync(leader, snapshot);
+        var countBefore = Volatile.Read(ref connectionCount);
+
+        rig.RenewCredentials();
+
+        await WaitForAsync("a new connection", () => Volatile.Read(ref connectionCount) > countBefore);
+        for (var port = 2; port <= 5; port++)
+        {
+            snapshot = CreateSnapshot(port, snapshot);
+            await PublishAndWaitAsync(leader, snapshot);
+        }
+    }
+
+    [Fact]
     public async Task Untrusted_client_receives_nothing_and_is_logged()
     {
         var leader = rig.StartReplica(isLeader: true);

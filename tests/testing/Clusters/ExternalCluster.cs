@@ -32,7 +32,8 @@ public static partial class ExternalCluster
     /// <summary>
     /// Matches the namespaces and CRDs that the tests delete, in the format of <c>kubectl get -o name</c>.
     /// </summary>
-    [GeneratedRegex(@"metallb|clarion|gateway\.networking|^namespace/(web|monitoring|company-.|(test-)?load-?balancer)$")]
+    [GeneratedRegex(
+        @"metallb|clarion|gateway\.networking|^namespace/(web|monitoring|company-.|(test-)?load-?balancer)$")]
     public static partial Regex DeletedResourcesRegex();
 
     /// <summary>

@@ -8,7 +8,8 @@ namespace Clarion.Gateway.Proxy;
 
 /// <summary>An authenticated connection to a gateway controller.</summary>
 /// <param name="IsLeader">Whether the controller was the leader when it accepted the connection.</param>
-internal sealed record ControllerConnection(Stream Stream, bool IsLeader);
+/// <param name="CertificatePem">The contents of the proxy's certificate file when the connection was opened.</param>
+internal sealed record ControllerConnection(Stream Stream, bool IsLeader, string CertificatePem);
 
 /// <summary>
 /// Opens connections to the gateway controllers' Service, which picks any replica. After a node fails, the Service and
@@ -35,12 +36,16 @@ internal sealed class ControllerConnector(DnsEndPoint controller, string credent
     /// <summary>Resolves a host name.</summary>
     public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
 
+    /// <summary>How often to check whether the kubelet has replaced the proxy's certificate.</summary>
+    public TimeSpan RenewalCheckInterval { get; init; } = TimeSpan.FromMinutes(1);
+
     /// <exception cref="IOException">The controller is unreachable, timed out or rejected this proxy.</exception>
     public async Task<ControllerConnection> ConnectAsync(CancellationToken cancellationToken)
     {
         var stream = new SslStream(new NetworkStream(await ConnectSocketAsync(cancellationToken), ownsSocket: true));
         try
         {
+            var certificatePem = ReadCertificateFile();
             var options = ProxyTrust.CreateClientOptions(credentialsDirectory, time);
             await RunWithTimeoutAsync(
                 "TLS handshake", SnapshotMessages.ReadTimeout,
@@ -48,7 +53,7 @@ internal sealed class ControllerConnector(DnsEndPoint controller, string credent
             var greeting = await SnapshotMessages.ReceiveAsync(
                 stream, SnapshotJson.Default.ControllerGreeting, SnapshotMessages.MaxReportBytes, time,
                 cancellationToken);
-            return new ControllerConnection(stream, greeting?.IsLeader == true);
+            return new ControllerConnection(stream, greeting?.IsLeader == true, certificatePem);
         }
         catch
         {
@@ -56,6 +61,18 @@ internal sealed class ControllerConnector(DnsEndPoint controller, string credent
             throw;
         }
     }
+
+    /// <summary>Waits until the proxy has a newer certificate than the one that a connection uses.</summary>
+    /// <exception cref="IOException">The certificate file cannot be read.</exception>
+    public async Task WaitForRenewalAsync(ControllerConnection connection, CancellationToken cancellationToken)
+    {
+        do
+            await Task.Delay(RenewalCheckInterval, time, cancellationToken);
+        while (ReadCertificateFile() == connection.CertificatePem);
+    }
+
+    private string ReadCertificateFile() =>
+        File.ReadAllText(Path.Combine(credentialsDirectory, ProxyTrust.CertificateFile));
 
     private async Task<Socket> ConnectSocketAsync(CancellationToken cancellationToken)
     {

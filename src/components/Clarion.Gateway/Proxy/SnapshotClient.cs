@@ -82,18 +82,23 @@ internal sealed class SnapshotClient(ControllerConnector connector, string pod, 
         CancellationToken cancellationToken)
     {
         ControllerConnection? leader = null;
-        List<Func<CancellationToken, Task>> operations =
+        Func<CancellationToken, Task>[] operations =
         [
             token => SendReportsAsync(connection.Stream, token),
             token => ReceiveChangesAsync(connection.Stream, onMessage, token),
+            async token =>
+            {
+                // A controller closes the connection when its certificate expires, so replace the connection earlier.
+                if (connection.IsLeader)
+                    await connector.WaitForRenewalAsync(connection, token);
+                leader = await FindLeaderAsync(token);
+            },
         ];
-        if (!connection.IsLeader)
-            operations.Add(async token => leader = await FindLeaderAsync(token));
         await using (connection.Stream)
         {
             try
             {
-                await Supervisor.RunTogetherAsync(cancellationToken, [.. operations]);
+                await Supervisor.RunTogetherAsync(cancellationToken, operations);
             }
             catch (Exception exception) when (exception is OperationCanceledException
                 || (leader is not null && IsConnectionFailure(exception)))
