@@ -52,12 +52,6 @@ public sealed record GatewayObjects
     /// <summary>The ReferenceGrants of all namespaces, which <see cref="ReferenceGrantValidator"/> enforces.</summary>
     public required IEnumerable<ReferenceGrant> ReferenceGrants { get; init; }
 
-    /// <summary>
-    /// An opaque version of all Services, EndpointSlices, ReferenceGrants, BackendTLSPolicies and CA certificates. If
-    /// it equals the previous value, none of them has changed. Null disables backend caching.
-    /// </summary>
-    public object? BackendsVersion { get; init; }
-
     /// <summary>Returns the labels of a namespace, or null if the namespace does not exist.</summary>
     public required Func<string, LabelSet?> GetNamespaceLabels { get; init; }
 

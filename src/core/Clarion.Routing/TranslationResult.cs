@@ -19,6 +19,7 @@ namespace Clarion.Routing;
 /// The status of every BackendTLSPolicy. A policy that no Clarion Gateway uses has no ancestors.
 /// </param>
 /// <param name="ProxyPorts">The proxy port of each served port, by the Gateway's NAMESPACE/NAME and the port.</param>
+/// <param name="RouteChanges">The routes that have changed since earlier results.</param>
 public sealed record TranslationResult(
     PartitionedSnapshot Parts,
     ImmutableArray<GatewayClass> Classes,
@@ -27,23 +28,11 @@ public sealed record TranslationResult(
     ImmutableDictionary<ObjectKey, ListenerSetStatus> ListenerSets,
     IReadOnlyDictionary<RouteId, ImmutableArray<RouteParentStatus>> Routes,
     ImmutableDictionary<ObjectKey, PolicyStatus> Policies,
-    IReadOnlyDictionary<(string Gateway, int Port), int> ProxyPorts)
+    IReadOnlyDictionary<(string Gateway, int Port), int> ProxyPorts,
+    RouteChangeLog RouteChanges)
 {
-    /// <summary>The snapshot as a proxy sees it. It is assembled from all parts on first use.</summary>
-    public RoutingSnapshot Snapshot
-    {
-        get
-        {
-            if (field is null)
-            {
-                var assembler = new SnapshotAssembler();
-                assembler.TryApply(Parts.FullUpdate);
-                field = assembler.Assemble();
-            }
-
-            return field;
-        }
-    }
+    /// <summary>The snapshot as a proxy sees it.</summary>
+    public RoutingSnapshot Snapshot => Parts.Assembled;
 
     /// <summary>
     /// Returns the port on which the proxies listen for a Gateway port, or null if the port is not served.

@@ -1,8 +1,11 @@
 using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
 using Clarion.Routing;
+using Clarion.Routing.Budgets;
 using Clarion.Routing.Snapshots;
+using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;
@@ -17,36 +20,48 @@ public sealed class IncrementalTranslationTests
     private static readonly string[] Hostnames = ["", "a.example", "b.example", "*.example", "c.test"];
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Incremental_translation_matches_a_full_translation(bool hasVersions)
-    {
-        for (var seed = 0; seed < 8; seed++)
+    [InlineData("")]
+    [InlineData("endpoints=5")]
+    [InlineData("configBytes=3000")]
+    public void Incremental_translation_matches_a_full_translation(string budgets) =>
+        Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue)), seed =>
         {
             var random = new Random(seed);
-            var cluster = new RoutingTestCluster();
+            var cluster = new RoutingTestCluster { Budgets = NamespaceBudgets.Parse(budgets) };
+            cluster.AddGateway("g0", "80").CaCertificates[new("a", "ca")] = "PEM";
+            for (var i = 1; i < NameCount; i++)
+                cluster.AddService($"n{i}", "10.0.0.1");
             var translator = new Translator();
-            cluster.CaCertificates[new("a", "ca")] = "PEM";
-            cluster.BackendVersion = hasVersions ? new object() : null;
-            var assembler = new SnapshotAssembler();
-            assembler.TryApply(PartitionedSnapshot.Empty.FullUpdate);
-            for (var step = 0; step < 60; step++)
+            var previous = cluster.Translate(translator);
+            var proxy = new SnapshotAssembler();
+            proxy.TryApply(previous.Parts.FullUpdate);
+            for (var step = 0; step < 50; step++)
             {
-                for (var i = random.Next(4); i >= 0; i--)
-                {
-                    if (ApplyRandomChange(random, cluster) && hasVersions)
-                        cluster.BackendVersion = new object();
-                }
+                var changes = new TranslationChanges();
+                var needsFullTranslation = false;
+                for (var i = random.Next(3); i >= 0; i--)
+                    needsFullTranslation |= ApplyRandomChange(random, cluster, changes);
 
-                var incremental = cluster.Translate(translator);
+                var incremental = cluster.Translate(translator, needsFullTranslation ? null : changes);
                 var full = cluster.Translate();
                 Assert.Equal(Serialize(full), Serialize(incremental));
-
                 Assert.Equal(full.Parts.Version, incremental.Parts.Version);
-                Assert.True(assembler.TryApply(RoundTrip(incremental.Parts.Delta)));
-                Assert.Equal(Serialize(full.Snapshot), Serialize(assembler.Assemble()));
+                Assert.True(proxy.TryApply(RoundTrip(incremental.Parts.Delta)));
+                Assert.Equal(Serialize(full.Snapshot), Serialize(proxy.Assemble()));
+                AssertChangedRoutesAreLogged(previous, incremental);
+                previous = incremental;
             }
-        }
+        }).Verify(cases: 5);
+
+    [Fact]
+    public void Cost_of_a_route_or_endpoint_change_does_not_depend_on_the_number_of_routes()
+    {
+        var few = MeasureChanges(100);
+        var many = MeasureChanges(5_000);
+
+        // The immutable trees grow with the logarithm of their size.
+        Assert.InRange(many.RouteBytes, 1, few.RouteBytes * 3 / 2);
+        Assert.InRange(many.EndpointBytes, 1, few.EndpointBytes * 3 / 2);
     }
 
     [Fact]
@@ -84,11 +99,54 @@ public sealed class IncrementalTranslationTests
         Assert.Single(rules.Distinct(ReferenceEqualityComparer.Instance));
     }
 
-    /// <summary>Makes a random change to the objects.</summary>
-    /// <returns>Whether the change affects backends.</returns>
-    private static bool ApplyRandomChange(Random random, RoutingTestCluster cluster)
+    /// <summary>Returns the bytes that the translator allocates for ten changes of each kind.</summary>
+    private static (long RouteBytes, long EndpointBytes) MeasureChanges(int routeCount)
     {
-        var changeKind = random.Next(8);
+        var cluster = new RoutingTestCluster().AddService("web", "10.0.0.1").AddGateway("front", "80");
+        for (var i = 0; i < routeCount; i++)
+            cluster.AddRoute($"r{i}", "front", [$"{i}.example"], CreateBackendRule("web"));
+        var translator = new Translator();
+        cluster.Translate(translator);
+        var routeBytes = 0L;
+        var endpointBytes = 0L;
+        for (var i = 0; i < 10; i++)
+        {
+            var route = cluster.Routes[i] with { Spec = cluster.Routes[i].Spec with { Hostnames = ["x"] } };
+            cluster.Routes[i] = route;
+            var id = new RouteId("HTTPRoute", route.Metadata.Key);
+            routeBytes += Measure(new TranslationChanges { Routes = { [id] = route } });
+
+            // The number of endpoints changes too, which affects the budget of every route.
+            cluster.AddService("web", $"10.0.1.{i}");
+            endpointBytes += Measure(new TranslationChanges { EndpointServices = { new ObjectKey("a", "web") } });
+        }
+
+        return (routeBytes, endpointBytes);
+
+        long Measure(TranslationChanges changes)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var result = cluster.Translate(translator, changes);
+            var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.Single(result.Parts.Delta.Parts);
+            return bytes;
+        }
+    }
+
+    private static void AssertChangedRoutesAreLogged(TranslationResult before, TranslationResult after)
+    {
+        if (after.RouteChanges.FindChangedSince(before.RouteChanges) is not { } logged)
+            return;
+        Assert.All(
+            before.Routes.Keys.Union(after.Routes.Keys).Except(logged),
+            id => Assert.True(before.Routes[id] == after.Routes[id]));
+    }
+
+    /// <summary>Makes a random change to the objects, and records it if it affects a route or endpoints.</summary>
+    /// <returns>Whether the change needs a full translation.</returns>
+    private static bool ApplyRandomChange(Random random, RoutingTestCluster cluster, TranslationChanges changes)
+    {
+        var changeKind = random.Next(30);
         var name = $"n{random.Next(NameCount)}";
         var gateway = $"g{random.Next(3)}";
         var hostname = Hostnames[random.Next(Hostnames.Length)];
@@ -114,22 +172,33 @@ public sealed class IncrementalTranslationTests
                 if (random.Next(2) == 0)
                     cluster.Policies.Add(CreatePolicy(name, random.Next(2) == 0 ? "ca" : "none"));
                 break;
-            case 5:
-                cluster.Routes.RemoveAll(item => item.Metadata.Name == name);
+            case < 12:
+                cluster.ReplaceEndpoints(name, [.. Enumerable.Range(0, random.Next(4)).Select(i => $"10.0.2.{i}")]);
+                changes.EndpointServices.Add(new ObjectKey("a", name));
                 break;
             default:
-                cluster.Routes.RemoveAll(item => item.Metadata.Name == name);
-                cluster.AddRoute(
-                    name, gateway, hostname.Length == 0 ? [] : [hostname],
-                    CreateBackendRule($"n{random.Next(NameCount)}", $"/{random.Next(2)}"),
-                    random.Next(3) == 0 ? "b" : "a",
-                    random.Next(3));
+                ChangeRoute(random, cluster, changes, name, gateway, hostname);
                 break;
         }
 
         Shuffle(random, cluster.Routes);
         Shuffle(random, cluster.Gateways);
-        return changeKind is >= 1 and <= 4;
+        return changeKind <= 4;
+    }
+
+    /// <summary>Deletes, creates or replaces a route.</summary>
+    private static void ChangeRoute(
+        Random random, RoutingTestCluster cluster, TranslationChanges changes, string name, string gateway, string host)
+    {
+        var id = new RouteId("HTTPRoute", new ObjectKey(random.Next(4) == 0 ? "b" : "a", name));
+        cluster.Routes.RemoveAll(item => item.Metadata.Key == id.Key);
+        changes.Routes[id] = null;
+        if (random.Next(4) == 0)
+            return;
+        cluster.AddRoute(
+            name, random.Next(2) == 0 ? "g0" : gateway, host.Length == 0 ? [] : [host],
+            CreateBackendRule($"n{random.Next(NameCount)}", $"/{random.Next(2)}"), id.Key.Namespace, random.Next(3));
+        changes.Routes[id] = cluster.Routes[^1];
     }
 
     private static BackendTlsPolicy CreatePolicy(string service, string caName) => new()

@@ -54,15 +54,13 @@ internal sealed class RoutingTestCluster
     /// <summary>Gets the TLS certificates, keyed by the Secret that contains them.</summary>
     public Dictionary<ObjectKey, TlsCertificate> Certificates { get; } = [];
 
-    /// <summary>Gets or sets the value of <see cref="GatewayObjects.BackendsVersion"/>.</summary>
-    public object? BackendVersion { get; set; }
-
     public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
 
     /// <summary>Translates the current objects.</summary>
     /// <param name="translator">The translator to update incrementally, or null to use a new one.</param>
-    public TranslationResult Translate(Translator? translator = null) =>
-        (translator ?? new Translator()).Update(CreateGatewayObjects());
+    /// <param name="changes">The changes since its last call, or null for a full translation.</param>
+    public TranslationResult Translate(Translator? translator = null, TranslationChanges? changes = null) =>
+        (translator ?? new Translator()).Update(CreateGatewayObjects(), changes);
 
     private GatewayObjects CreateGatewayObjects() => new()
     {
@@ -83,7 +81,6 @@ internal sealed class RoutingTestCluster
         FindCertificate = Certificates.GetValueOrDefault,
         FindCaCertificates = CaCertificates.GetValueOrDefault,
         FindProxyPort = (_, port) => 20_000 + port,
-        BackendsVersion = BackendVersion,
         Budgets = Budgets,
         FindCaBundleText = CaCertificates.GetValueOrDefault,
     };
@@ -164,6 +161,16 @@ internal sealed class RoutingTestCluster
             Endpoints = [.. addresses.Select(address => new Endpoint(Addresses: [address]))],
         });
         return this;
+    }
+
+    /// <summary>Replaces the endpoints in the EndpointSlices of a Service.</summary>
+    public void ReplaceEndpoints(string name, string[] addresses)
+    {
+        for (var i = 0; i < slices.Count; i++)
+        {
+            if (slices[i].Metadata.Labels![EndpointSlice.ServiceNameLabel] == name)
+                slices[i] = slices[i] with { Endpoints = [.. addresses.Select(ip => new Endpoint(Addresses: [ip]))] };
+        }
     }
 
     public void AddSlice(EndpointSlice slice) => slices.Add(slice);

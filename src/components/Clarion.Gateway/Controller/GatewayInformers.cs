@@ -7,6 +7,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
+using Clarion.Routing;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;
@@ -101,37 +102,51 @@ internal sealed class GatewayInformers
     public IEnumerable<IInformer> Unsynced => All.Where(informer =>
         !informer.IsSynced && !(informer.IsCrdMissing && informer != Classes && informer != Gateways));
 
-    /// <summary>Subscribes to every change that can affect the translation.</summary>
-    public ChangeDetector WatchInputs(Action notify)
+    /// <summary>Subscribes to the inputs of the translation other than routes and EndpointSlices.</summary>
+    public ChangeDetector WatchOtherInputs(Action notify)
     {
-        var changes = WatchObjectsWithStatus(notify, statusOnly: false);
+        var changes = new ChangeDetector(notify);
+        WatchGatewaysAndPolicies(changes, statusOnly: false);
         changes.Watch(ReferenceGrants);
         changes.Watch(Namespaces);
         changes.Watch(Services);
-        changes.Watch(EndpointSlices);
         changes.Watch(TlsSecrets);
         changes.Watch(CaConfigMaps);
         changes.Watch(TrustBundles);
-        changes.Watch(Proxies);
         return changes;
     }
 
-    /// <summary>Subscribes to status updates, most of which this controller writes itself.</summary>
-    public ChangeDetector WatchStatuses(Action notify) => WatchObjectsWithStatus(notify, statusOnly: true);
-
-    private ChangeDetector WatchObjectsWithStatus(Action notify, bool statusOnly)
+    /// <summary>Subscribes to the routes of all kinds.</summary>
+    /// <param name="isRelevant">Called for each change when the changes are consumed.</param>
+    public ChangeDetector WatchRoutes(Action notify, Func<RouteChange, bool> isRelevant)
     {
         var changes = new ChangeDetector(notify);
-        Watch(Classes);
-        Watch(Gateways);
-        Watch(ListenerSets);
         Watch(HttpRoutes);
         Watch(GrpcRoutes);
         Watch(TlsRoutes);
         Watch(TcpRoutes);
         Watch(UdpRoutes);
-        Watch(BackendTlsPolicies);
         return changes;
+
+        void Watch<T>(Informer<T> informer)
+            where T : class, IRoute => changes.Watch(informer, change => isRelevant(new RouteChange(
+                new RouteId(informer.Kind.Kind, change.Key), change.After, IsStatusOnlyChange(change))));
+    }
+
+    /// <summary>Subscribes to status updates, most of which this controller writes itself.</summary>
+    public ChangeDetector WatchStatuses(Action notify)
+    {
+        var changes = WatchRoutes(notify, change => change.IsStatusOnly);
+        WatchGatewaysAndPolicies(changes, statusOnly: true);
+        return changes;
+    }
+
+    private void WatchGatewaysAndPolicies(ChangeDetector changes, bool statusOnly)
+    {
+        Watch(Classes);
+        Watch(Gateways);
+        Watch(ListenerSets);
+        Watch(BackendTlsPolicies);
 
         void Watch<T>(Informer<T> informer)
             where T : class, IObject => changes.Watch(informer, change => IsStatusOnlyChange(change) == statusOnly);
@@ -151,3 +166,8 @@ internal sealed class GatewayInformers
         return hasSameSpec && (before.Annotations ?? NoAnnotations).SequenceEqual(after.Annotations ?? NoAnnotations);
     }
 }
+
+/// <summary>A change to a route of any kind.</summary>
+/// <param name="Route">The new version, or null if the route was deleted.</param>
+/// <param name="IsStatusOnly">Whether the change cannot affect the translation.</param>
+internal readonly record struct RouteChange(RouteId Id, IRoute? Route, bool IsStatusOnly);

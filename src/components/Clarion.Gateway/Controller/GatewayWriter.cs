@@ -31,7 +31,6 @@ internal sealed class GatewayWriter(
     private static readonly TimeSpan DebounceInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ExposureReconciler exposure = new(client, informers);
-    private readonly StatusReconciler statuses = new(client, informers);
     private readonly ConcurrentDictionary<(string Kind, string Name), string> writeErrors = translation.WriteErrors;
     private LoopSignal[] activeSignals = [];
 
@@ -50,6 +49,7 @@ internal sealed class GatewayWriter(
     {
         using var exposureSignal = new LoopSignal(time);
         using var statusSignal = new LoopSignal(time);
+        using var statuses = new StatusReconciler(client, informers);
         writeErrors.Clear();
         translation.OnChange = () =>
         {

@@ -16,7 +16,8 @@ namespace Clarion.Gateway.Controller;
 /// <summary>
 /// Computes the patches that bring the status of each Gateway API object in line with the translation result.
 /// </summary>
-internal sealed class StatusReconciler(KubernetesClient client, GatewayInformers informers)
+/// <remarks>An instance belongs to one leadership term.</remarks>
+internal sealed class StatusReconciler : IDisposable
 {
     private static readonly string[] SupportedFeatures =
     [
@@ -44,14 +45,28 @@ internal sealed class StatusReconciler(KubernetesClient client, GatewayInformers
     /// </summary>
     private readonly ConditionalWeakTable<IRoute, RouteParentStatus[]> writtenStatuses = [];
 
+    private readonly KubernetesClient client;
+    private readonly GatewayInformers informers;
+    private readonly ChangeDetector routeChanges;
+
+    /// <summary>The routes to check in the next pass, because they have changed or needed a write.</summary>
+    private HashSet<RouteId> pendingRoutes = [];
+
+    private RouteChangeLog? lastRouteChanges;
+
+    public StatusReconciler(KubernetesClient client, GatewayInformers informers)
+    {
+        this.client = client;
+        this.informers = informers;
+        routeChanges = informers.WatchRoutes(() => { }, change => pendingRoutes.Add(change.Id));
+    }
+
+    public void Dispose() => routeChanges.Dispose();
+
     public IEnumerable<ApiWrite> GetWrites(TranslationResult desired, ProxyHealth proxies, DateTimeOffset now) =>
         desired.Classes.SelectMany(entry => GetClassWrites(entry, now))
             .Concat(desired.Gateways.SelectMany(entry => GetGatewayWrites(entry.Key, entry.Value, proxies, now)))
-            .Concat(GetRouteWrites(informers.HttpRoutes, desired, now))
-            .Concat(GetRouteWrites(informers.GrpcRoutes, desired, now))
-            .Concat(GetRouteWrites(informers.TlsRoutes, desired, now))
-            .Concat(GetRouteWrites(informers.TcpRoutes, desired, now))
-            .Concat(GetRouteWrites(informers.UdpRoutes, desired, now))
+            .Concat(GetRouteWrites(desired, now))
             .Concat(desired.ListenerSets.SelectMany(set => GetListenerSetWrites(set.Key, set.Value, now)))
             .Concat(desired.Policies.SelectMany(policy => GetPolicyWrites(policy.Key, policy.Value, now)));
 
@@ -78,13 +93,33 @@ internal sealed class StatusReconciler(KubernetesClient client, GatewayInformers
             Kinds.Gateway, gateway, gateway.Status,
             StatusMerger.Merge(gateway.Status, proxies.ApplyTo(gateway, desired), now), ApiJson.Default.GatewayStatus);
 
-    private IEnumerable<ApiWrite> GetRouteWrites<T>(Informer<T> routes, TranslationResult desired, DateTimeOffset now)
+    private IEnumerable<ApiWrite> GetRouteWrites(TranslationResult desired, DateTimeOffset now)
+    {
+        routeChanges.ConsumeChanges();
+        var candidates = desired.RouteChanges.FindChangedSince(lastRouteChanges);
+        candidates?.UnionWith(pendingRoutes);
+        lastRouteChanges = desired.RouteChanges;
+        pendingRoutes = [];
+        return GetRouteWrites(informers.HttpRoutes, candidates, desired, now)
+            .Concat(GetRouteWrites(informers.GrpcRoutes, candidates, desired, now))
+            .Concat(GetRouteWrites(informers.TlsRoutes, candidates, desired, now))
+            .Concat(GetRouteWrites(informers.TcpRoutes, candidates, desired, now))
+            .Concat(GetRouteWrites(informers.UdpRoutes, candidates, desired, now));
+    }
+
+    /// <param name="candidates">The routes of all kinds that may need a write, or null to check every route.</param>
+    private IEnumerable<ApiWrite> GetRouteWrites<T>(
+        Informer<T> informer, HashSet<RouteId>? candidates, TranslationResult desired, DateTimeOffset now)
         where T : class, IRoute
     {
-        var kind = routes.Kind;
-        foreach (var route in routes.Store.Objects)
+        var kind = informer.Kind;
+        var store = informer.Store;
+        var routes = candidates?.Where(id => id.Kind == kind.Kind)
+            .Select(id => store.TryGet(id.Key, out var route) ? route : null).OfType<T>();
+        foreach (var route in routes ?? store.Objects)
         {
-            var parentStatuses = desired.Routes.GetValueOrDefault(new RouteId(kind.Kind, route.Metadata.Key), []);
+            var id = new RouteId(kind.Kind, route.Metadata.Key);
+            var parentStatuses = desired.Routes.GetValueOrDefault(id, []);
             var statusArray = ImmutableCollectionsMarshal.AsArray(parentStatuses)!;
             if (writtenStatuses.TryGetValue(route, out var lastWritten) && lastWritten == statusArray)
                 continue;
@@ -98,9 +133,13 @@ internal sealed class StatusReconciler(KubernetesClient client, GatewayInformers
                     .FirstOrDefault();
             }
             if (write is null)
+            {
                 writtenStatuses.AddOrUpdate(route, statusArray);
-            else
-                yield return RecordOnSuccess(write, route, statusArray);
+                continue;
+            }
+
+            pendingRoutes.Add(id);
+            yield return RecordOnSuccess(write, route, statusArray);
         }
     }
 

@@ -87,16 +87,21 @@ internal sealed class TranslationLoop(
         slices ??= new ProxyEndpointSlices(await credentials.CreateSignerAsync(cancellationToken));
         using var loopSignal = new LoopSignal(time);
         Volatile.Write(ref signal, loopSignal);
-        using var changes = informers.WatchInputs(loopSignal.Set);
+        using var inputs = new InputWatcher(informers, loopSignal.Set);
         var isPending = true;
         while (true)
         {
-            isPending |= changes.ConsumeChanges() || isLeader != hasAllocatedPorts;
-            isPending |= Interlocked.Exchange(ref hasNewWriteError, false);
+            isPending |= inputs.ConsumeChanges();
+            if (Interlocked.Exchange(ref hasNewWriteError, false) || Volatile.Read(ref isLeader) != hasAllocatedPorts)
+            {
+                inputs.RequestFullTranslation();
+                isPending = true;
+            }
+
             if (isPending && !informers.Unsynced.Any())
             {
                 isPending = false;
-                Translate();
+                Translate(inputs.TakeChanges());
                 await Task.Delay(DebounceInterval, time, cancellationToken);
             }
 
@@ -105,11 +110,17 @@ internal sealed class TranslationLoop(
         }
     }
 
-    private void Translate()
+    /// <param name="changes">The changes to routes and endpoints, or null for a full translation.</param>
+    private void Translate(TranslationChanges? changes)
     {
-        var objects = GatewayAdmission.Apply(ReadObjects());
-        AllocatePorts(objects);
-        var result = translator.Update(objects);
+        var objects = ReadObjects();
+        if (changes is null)
+        {
+            objects = GatewayAdmission.Apply(objects);
+            AllocatePorts(objects);
+        }
+
+        var result = translator.Update(objects, changes);
         source.Publish(result.Parts);
         if (current is null)
             Log.InitialSyncComplete(logger, result.Gateways.Count, result.Routes.Count);
@@ -148,7 +159,6 @@ internal sealed class TranslationLoop(
                 ? LabelSet.From(ns.Metadata.Labels) : null,
             FindService = key => services.TryGet(key, out var service) ? service : null,
             GetEndpointSlices = key => slices.Find(GatewayInformers.ServiceIndex, key.ToString()),
-            BackendsVersion = (services, slices, grants, policies, caConfigMaps, bundles),
             FindCertificate = key => secrets.TryGet(key, out var secret) ? certificates.Read(secret) : null,
             TlsSecretExists = key => secrets.TryGet(key, out _),
             FindCaCertificates = key => certificates.ReadCaCertificates(FindCaBundle(key)),

@@ -20,8 +20,7 @@ internal sealed class BackendCache
     public IReadOnlyDictionary<string, EndpointPool> UpdateEndpointPools(RoutingSnapshot snapshot)
     {
         var endpoints = snapshot.Endpoints;
-        if (endpoints.Keys.SequenceEqual(previousEndpoints.Keys)
-            && endpoints.Values.SequenceEqual(previousEndpoints.Values))
+        if (ReferenceEquals(endpoints, previousEndpoints))
             return pools;
         pools = endpoints.ToDictionary(
             backend => backend.Key,

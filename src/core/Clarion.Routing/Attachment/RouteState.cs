@@ -34,9 +34,6 @@ internal sealed class RouteState
     private BackendResolver backends;
     private RouteCost? cost;
 
-    /// <summary>The inputs of the claim in the ledger, or null before the first translation.</summary>
-    private (int TableCount, BackendResolver Backends)? claimInputs;
-
     /// <summary>The rules that are served. Without any, this is <see cref="references"/>.</summary>
     private RouteRules rules;
 
@@ -58,17 +55,18 @@ internal sealed class RouteState
         rules = references;
     }
 
-    /// <summary>Orders routes oldest first, then by key and kind.</summary>
-    public static IComparer<RouteState> ByAge { get; } = Comparer<RouteState>.Create((left, right) =>
-        (left.Route.Metadata.CreationTimestamp, left.Id.Key, left.Id.Kind).CompareTo(
-            (right.Route.Metadata.CreationTimestamp, right.Id.Key, right.Id.Kind)));
-
     public IRoute Route => route;
 
     public RouteId Id { get; }
 
     /// <summary>The route's part of the snapshot, or null if the route has no rules on any listener.</summary>
     public SnapshotPart? Part { get; private set; }
+
+    /// <summary>The Clarion Gateways that the route references, once for each parentRef.</summary>
+    public IEnumerable<ObjectKey> Gateways => outcomes.Select(outcome => outcome.Gateway).OfType<ObjectKey>();
+
+    /// <summary>The BackendTLSPolicies whose status lists the route's Gateways.</summary>
+    public IReadOnlyCollection<PolicyState> Policies => rules.Policies;
 
     /// <summary>The resolved, usable backends of the route. Empty if the route is not served.</summary>
     public ImmutableArray<Backend> Backends { get; private set; } = [];
@@ -92,7 +90,7 @@ internal sealed class RouteState
         return true;
     }
 
-    /// <summary>Finds the listeners that allow the route, and updates the route's claim in the ledger.</summary>
+    /// <summary>Finds the listeners that allow the route, and files the route's claim in the ledger.</summary>
     public void FindListeners(RouteParents parents, GatewayObjects objects, RouteLedger ledger)
     {
         attachedListeners.Clear();
@@ -106,14 +104,8 @@ internal sealed class RouteState
 
         var tableCount = attachedListeners.Sum(
             listener => hostnames.Count(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname)));
-        if (claimInputs == (tableCount, backends))
-            return;
-        claimInputs = (tableCount, backends);
         if (tableCount == 0)
-        {
-            ledger.Remove(Id);
             return;
-        }
 
         cost ??= new RouteCost(route, ledger.Budgets.GetLimit(Id.Key.Namespace, Budget.RouteBytes));
         var backendCharges = GetBackends(references).Distinct().SelectMany(backends.GetCharges);
@@ -134,18 +126,7 @@ internal sealed class RouteState
             ReadRules();
         }
 
-        if (!rules.HasNoUsableRules)
-        {
-            foreach (var listener in attachedListeners)
-                listener.AttachedRouteCount++;
-        }
-
-        foreach (var policy in rules.Policies)
-        {
-            foreach (var gateway in outcomes.Select(outcome => outcome.Gateway).OfType<ObjectKey>())
-                policy.AddAncestor(gateway);
-        }
-
+        CountUses(1);
         if (statuses.IsDefault)
         {
             statuses =
@@ -160,8 +141,26 @@ internal sealed class RouteState
         return statuses;
     }
 
+    /// <summary>Undoes the effect of <see cref="Attach"/> on the listeners and policies.</summary>
+    public void Detach() => CountUses(-1);
+
     private static IEnumerable<Backend> GetBackends(RouteRules source) =>
         source.BackendLookups.Select(lookup => lookup.Resolution.Backend).OfType<Backend>();
+
+    private void CountUses(int difference)
+    {
+        if (!rules.HasNoUsableRules)
+        {
+            foreach (var listener in attachedListeners)
+                listener.AttachedRouteCount += difference;
+        }
+
+        foreach (var policy in rules.Policies)
+        {
+            foreach (var gateway in Gateways)
+                policy.CountAncestor(gateway, difference);
+        }
+    }
 
     private void ReadRules()
     {

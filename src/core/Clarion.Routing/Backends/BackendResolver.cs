@@ -10,14 +10,14 @@ namespace Clarion.Routing.Backends;
 
 /// <summary>
 /// Resolves backend references to Service ports and their endpoints. All references to the same port share one
-/// <see cref="Backend"/>. An instance is valid until one of the objects that it reads changes.
+/// <see cref="Backend"/>. An instance is valid until one of the objects that it reads changes, except for the
+/// EndpointSlices that <see cref="Refresh"/> reloads.
 /// </summary>
 internal sealed class BackendResolver
 {
     /// <summary>The bytes that a route is charged for each BackendTLSPolicy whose status depends on it.</summary>
     private const int PolicyBytes = 128;
 
-    private readonly GatewayObjects objects;
     private readonly Dictionary<ObjectKey, ServiceSlices> slicesByService = [];
     private readonly Dictionary<string, (ServiceSlices Slices, string PortName)> sourcesByName =
         new(StringComparer.Ordinal);
@@ -26,6 +26,7 @@ internal sealed class BackendResolver
     private readonly Dictionary<string, BackendEndpoints> endpointsByName = new(StringComparer.Ordinal);
     private readonly IReadOnlyDictionary<string, BackendEndpoints>? previousEndpoints;
     private readonly BackendPolicies policies;
+    private GatewayObjects objects;
 
     /// <param name="previous">
     /// The previous resolver, or null for the first translation. Its unchanged endpoint lists are reused.
@@ -40,9 +41,29 @@ internal sealed class BackendResolver
     /// <summary>All BackendTLSPolicies in the cluster.</summary>
     public IEnumerable<PolicyState> Policies => policies.All;
 
-    /// <summary>Returns whether the resolver's cached results are still valid for the given objects.</summary>
-    public bool IsValidFor(GatewayObjects currentObjects) =>
-        currentObjects.BackendsVersion is { } version && version.Equals(objects.BackendsVersion);
+    /// <summary>Reloads the EndpointSlices of some Services, and updates the charges for their endpoints.</summary>
+    /// <returns>The names of the resolved backends of those Services.</returns>
+    public List<string> Refresh(GatewayObjects currentObjects, IEnumerable<ObjectKey> services, RouteLedger ledger)
+    {
+        objects = currentObjects;
+        var names = new List<string>();
+        foreach (var service in services)
+        {
+            if (!slicesByService.TryGetValue(service, out var before))
+                continue;
+            var after = new ServiceSlices([.. objects.GetEndpointSlices(service)]) { Backends = before.Backends };
+            slicesByService[service] = after;
+            foreach (var name in after.Backends)
+            {
+                sourcesByName[name] = (after, sourcesByName[name].PortName);
+                endpointsByName.Remove(name);
+                ledger.SetEndpointCount(name, before.EndpointCount, after.EndpointCount);
+                names.Add(name);
+            }
+        }
+
+        return names;
+    }
 
     /// <summary>
     /// Returns the endpoint addresses of a backend that <see cref="Resolve"/> has resolved. They are read on the first
@@ -160,7 +181,11 @@ internal sealed class BackendResolver
         // Fail closed: if the policy is unusable, requests fail instead of being sent in plaintext.
         var isUsable = policy is null || policy.Settings is not null;
         if (isUsable)
+        {
             sourcesByName.Add(name, (slices, port.Name ?? ""));
+            slices.Backends.Add(name);
+        }
+
         var backend = new Backend(
             isUsable ? name : null, port.AppProtocol == "kubernetes.io/h2c", policy?.Settings, portPolicies);
         backendsByName.Add(name, backend);
@@ -206,6 +231,9 @@ internal sealed class BackendResolver
     /// <summary>The EndpointSlices of a Service, which all its ports share.</summary>
     private sealed record ServiceSlices(List<EndpointSlice> Items)
     {
+        /// <summary>The names of the resolved backends that use the slices.</summary>
+        public List<string> Backends { get; init; } = [];
+
         public bool HasProxySlice { get; } = Items.Exists(ProxyEndpointSlices.IsProxySlice);
 
         /// <summary>The number of endpoints. An empty slice counts as one, because it also has to be read.</summary>

@@ -20,7 +20,9 @@ internal sealed class PolicyState
     private const int MaxAncestors = 16;
 
     private readonly BackendTlsPolicy policy;
-    private readonly SortedSet<ObjectKey> ancestors = [];
+
+    /// <summary>The number of uses by each Gateway.</summary>
+    private readonly SortedDictionary<ObjectKey, int> ancestors = [];
     private readonly RoutingError? referenceError;
     private readonly RoutingError? budgetError;
 
@@ -85,18 +87,23 @@ internal sealed class PolicyState
             ];
             return new PolicyStatus(
             [
-                .. ancestors.Take(MaxAncestors).Select(gateway => new PolicyAncestorStatus(
+                .. ancestors.Keys.Take(MaxAncestors).Select(gateway => new PolicyAncestorStatus(
                     new ParentReference(gateway.Name, Translator.Group, "Gateway", gateway.Namespace),
                     Translator.ControllerName, conditions)),
             ]);
         }
     }
 
-    /// <summary>Records that a Gateway sends requests to a target of this policy.</summary>
-    public void AddAncestor(ObjectKey gateway) => ancestors.Add(gateway);
-
-    /// <summary>Clears the recorded Gateways at the start of a translation.</summary>
-    public void ClearAncestors() => ancestors.Clear();
+    /// <summary>Records that a Gateway has one more or one less reference to a target of this policy.</summary>
+    /// <param name="difference">1 or -1.</param>
+    public void CountAncestor(ObjectKey gateway, int difference)
+    {
+        var count = ancestors.GetValueOrDefault(gateway) + difference;
+        if (count == 0)
+            ancestors.Remove(gateway);
+        else
+            ancestors[gateway] = count;
+    }
 
     private RoutingError? FindAcceptanceError()
     {

@@ -35,6 +35,16 @@ internal sealed class BudgetAccount(string ns, NamespaceBudgets budgets)
         }
     }
 
+    /// <summary>Changes the amount of a shared charge for all its users. Returns false if it has none.</summary>
+    public bool TryChangeAmount(Charge charge, long amount)
+    {
+        if (!userCounts.Remove(charge, out var count))
+            return false;
+        userCounts.Add(charge with { Amount = amount }, count);
+        ChangeTotal(charge, amount - charge.Amount);
+        return true;
+    }
+
     /// <summary>Adds the charges if they all fit. The account must not be exceeded already.</summary>
     /// <param name="kind">The kind of the object, for the message.</param>
     /// <returns>The error for the first budget that the charges exceed, or null if they were added.</returns>

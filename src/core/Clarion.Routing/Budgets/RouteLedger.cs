@@ -19,6 +19,9 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
     private readonly Dictionary<string, NamespaceEntry> namespaces = new(StringComparer.Ordinal);
     private readonly HashSet<string> changedNamespaces = new(StringComparer.Ordinal);
 
+    /// <summary>The endpoint counts that have changed since claims were filed, by backend name.</summary>
+    private readonly Dictionary<string, long> endpointCounts = new(StringComparer.Ordinal);
+
     public NamespaceBudgets Budgets => budgets;
 
     /// <summary>Adds or replaces the claim of a route.</summary>
@@ -42,8 +45,21 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
     {
         if (!namespaces.TryGetValue(id.Key.Namespace, out var entry) || !entry.Claims.Remove(id, out var removed))
             return;
-        entry.Requested.Remove(removed.Claim.Charges);
+        entry.Requested.Remove(GetCurrentCharges(removed.Claim));
         changedNamespaces.Add(id.Key.Namespace);
+    }
+
+    /// <summary>Changes the endpoint charge of a backend in all claims, without visiting the claims.</summary>
+    public void SetEndpointCount(string backend, long before, long after)
+    {
+        if (before == after)
+            return;
+        endpointCounts[backend] = after;
+        foreach (var (ns, entry) in namespaces)
+        {
+            if (entry.Requested.TryChangeAmount(new Charge(Budget.Endpoints, before, backend), after))
+                changedNamespaces.Add(ns);
+        }
     }
 
     /// <summary>Updates the verdicts after claims have changed.</summary>
@@ -71,6 +87,14 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
     public BudgetRejection? FindRejection(RouteId id) =>
         namespaces.GetValueOrDefault(id.Key.Namespace)?.Rejections.GetValueOrDefault(id);
 
+    private List<Charge> GetCurrentCharges(BudgetClaim claim) =>
+    [
+        .. claim.Charges.Select(charge =>
+            charge.Budget == Budget.Endpoints && endpointCounts.TryGetValue(charge.SharedName!, out var count)
+                ? charge with { Amount = count }
+                : charge),
+    ];
+
     private Dictionary<RouteId, BudgetRejection> FindRejections(string ns, NamespaceEntry entry)
     {
         var account = new BudgetAccount(ns, budgets);
@@ -80,7 +104,7 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
         foreach (var (id, (_, claim)) in entry.Claims.OrderBy(route => route.Value.Created)
             .ThenBy(route => route.Key.Key).ThenBy(route => route.Key.Kind, StringComparer.Ordinal))
         {
-            if (account.TryAdd(id.Kind, claim.Charges) is not { } error)
+            if (account.TryAdd(id.Kind, GetCurrentCharges(claim)) is not { } error)
                 continue;
             var hasRoom = guardBytes + claim.GuardBytes <= MaxGuardBytes;
             if (hasRoom)

@@ -34,6 +34,22 @@ public sealed class PartitionedSnapshot
     /// <summary>The complete snapshot, as a change that applies to any version.</summary>
     public SnapshotChange FullUpdate => new(null, Version, [.. parts.Values.Select(entry => entry.Part)], []);
 
+    /// <summary>The snapshot as a proxy sees it. It is assembled from all parts on first use.</summary>
+    public RoutingSnapshot Assembled
+    {
+        get
+        {
+            if (field is null)
+            {
+                var assembler = new SnapshotAssembler();
+                assembler.TryApply(FullUpdate);
+                field = assembler.Assemble();
+            }
+
+            return field;
+        }
+    }
+
     /// <summary>Creates a snapshot from a fixed configuration. See <see cref="SnapshotPart.Split"/>.</summary>
     public static PartitionedSnapshot Create(RoutingSnapshot snapshot) =>
         Empty.ReplaceAll(SnapshotPart.Split(snapshot));

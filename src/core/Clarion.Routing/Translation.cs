@@ -1,0 +1,179 @@
+using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
+using Clarion.Routing.Attachment;
+using Clarion.Routing.Backends;
+using Clarion.Routing.Budgets;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Routing;
+
+/// <summary>
+/// The state of a translation for a fixed set of Gateways, Services and policies. Routes and endpoints can change
+/// afterward. Everything that a route adds to shared state is counted, so <see cref="Detach"/> can undo it without
+/// visiting other routes. A full translation attaches all routes to a new instance with the same code.
+/// </summary>
+internal sealed class Translation
+{
+    private readonly BackendResolver backends;
+    private readonly UsedBackends usedBackends;
+    private readonly RouteLedger ledger;
+    private readonly Dictionary<ObjectKey, GatewayState> gateways;
+    private readonly RouteParents parents;
+    private readonly Dictionary<RouteId, RouteState> routes = [];
+    private readonly ImmutableDictionary<RouteId, ImmutableArray<RouteParentStatus>>.Builder routeStatuses =
+        ImmutableDictionary.CreateBuilder<RouteId, ImmutableArray<RouteParentStatus>>();
+
+    // What has changed since the last result.
+    private readonly Dictionary<PartKey, SnapshotPart?> changedParts = [];
+    private readonly HashSet<ObjectKey> changedGateways = [];
+    private readonly HashSet<PolicyState> changedPolicies = [];
+
+    /// <param name="objects">The objects after <see cref="GatewayAdmission"/>.</param>
+    /// <param name="previous">The previous translation, or null. Its unchanged routes are not read again.</param>
+    public Translation(GatewayObjects objects, Translation? previous)
+    {
+        backends = new BackendResolver(objects, previous?.backends);
+        usedBackends = new UsedBackends(backends, changedParts);
+        ledger = new RouteLedger(objects.Budgets);
+        gateways = Translator.GetManagedGateways(objects).OrderBy(gateway => gateway.Metadata.Key)
+            .ToDictionary(gateway => gateway.Metadata.Key, gateway => new GatewayState(gateway, objects, backends));
+        parents = new RouteParents(gateways);
+        var reusableRoutes = previous?.ledger.Budgets == objects.Budgets ? previous.routes : [];
+        foreach (var (kind, route) in objects.Routes)
+            AddRoute(kind, route, objects, reusableRoutes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key)));
+        ledger.Settle();
+        foreach (var state in routes.Values)
+            Attach(state);
+        var ports = gateways.Values.SelectMany(AddGateway).ToList();
+        var previousParts = previous?.Result.Parts ?? PartitionedSnapshot.Empty;
+        Result = new TranslationResult(
+            previousParts.ReplaceAll(changedParts.Values.OfType<SnapshotPart>()),
+            Translator.GetManagedClasses(objects),
+            gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.Status),
+            gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.ExposedPorts),
+            gateways.Values.SelectMany(gateway => gateway.ListenerSetStatuses).ToImmutableDictionary(),
+            routeStatuses.ToImmutable(),
+            backends.Policies.ToImmutableDictionary(policy => policy.Key, policy => policy.Status),
+            ports.DistinctBy(port => (port.Gateway, port.Port))
+                .ToDictionary(port => (port.Gateway, port.Port), port => port.ProxyPort),
+            new RouteChangeLog());
+        ClearChanges();
+    }
+
+    public TranslationResult Result { get; private set; }
+
+    /// <summary>Applies changes to routes and endpoints, and updates <see cref="Result"/>.</summary>
+    public void Apply(TranslationChanges changes, GatewayObjects objects)
+    {
+        var refreshedBackends = backends.Refresh(objects, changes.EndpointServices, ledger);
+        foreach (var (id, route) in changes.Routes)
+        {
+            if (routes.Remove(id, out var replaced))
+            {
+                Detach(replaced);
+                ledger.Remove(id);
+            }
+
+            if (route is not null)
+                AddRoute(id.Kind, route, objects, cached: null);
+        }
+
+        // A change can also move other routes of the same namespace into or out of its budget.
+        var otherRoutes = ledger.Settle().Where(id => !changes.Routes.ContainsKey(id)).ToList();
+        foreach (var id in otherRoutes)
+            Detach(routes[id]);
+        List<RouteId> changedRoutes = [.. changes.Routes.Keys, .. otherRoutes];
+        foreach (var id in changedRoutes.Where(routes.ContainsKey))
+            Attach(routes[id]);
+        foreach (var backend in refreshedBackends)
+            usedBackends.UpdateEndpoints(backend);
+        UpdateResult(changedRoutes);
+    }
+
+    /// <summary>Finds a route's listeners and files its claim. A route without a Clarion parent is skipped.</summary>
+    /// <param name="cached">The route's state in the previous translation, or null.</param>
+    private void AddRoute(string kind, IRoute route, GatewayObjects objects, RouteState? cached)
+    {
+        if (!parents.ContainsAnyParent(route))
+            return;
+        var state = cached is not null && ReferenceEquals(cached.Route, route) && cached.IsCurrent(backends)
+            ? cached
+            : new RouteState(kind, route, backends);
+        routes.Add(state.Id, state);
+        state.FindListeners(parents, objects, ledger);
+    }
+
+    private void Attach(RouteState state)
+    {
+        routeStatuses[state.Id] = state.Attach(ledger.FindRejection(state.Id));
+        if (state.Part is { } part)
+            changedParts[part.Key] = part;
+        foreach (var backend in state.Backends)
+            usedBackends.AddUser(backend);
+        changedGateways.UnionWith(state.Gateways);
+        changedPolicies.UnionWith(state.Policies);
+    }
+
+    private void Detach(RouteState state)
+    {
+        state.Detach();
+        routeStatuses.Remove(state.Id);
+        if (state.Part is { } part)
+            changedParts[part.Key] = null;
+        foreach (var backend in state.Backends)
+            usedBackends.RemoveUser(backend);
+        changedGateways.UnionWith(state.Gateways);
+        changedPolicies.UnionWith(state.Policies);
+    }
+
+    /// <summary>Adds a Gateway's ports, certificates and authorization servers, and returns the ports.</summary>
+    private List<GatewayPort> AddGateway(GatewayState gateway)
+    {
+        foreach (var backend in gateway.AuthBackends)
+        {
+            usedBackends.AddUser(backend);
+            foreach (var policy in backend.Policies)
+                policy.CountAncestor(gateway.Key, 1);
+        }
+
+        foreach (var certificate in gateway.Certificates)
+        {
+            var certificateKey = new PartKey(PartKind.Certificate, certificate.Name);
+            changedParts[certificateKey] = new SnapshotPart(certificateKey, Certificate: certificate.Value);
+        }
+
+        var ports = gateway.Ports.ToList();
+        var key = new PartKey(PartKind.Gateway, gateway.Key.ToString());
+        if (ports.Count > 0)
+            changedParts[key] = new SnapshotPart(key, ports);
+        return ports;
+    }
+
+    private void UpdateResult(List<RouteId> changedRoutes)
+    {
+        var touched = changedGateways.Select(key => gateways[key]).ToList();
+        Result = Result with
+        {
+            Parts = Result.Parts.Update(changedParts),
+            Gateways = Result.Gateways.SetItems(
+                touched.Select(gateway => KeyValuePair.Create(gateway.Key, gateway.Status))),
+            ListenerSets = Result.ListenerSets.SetItems(touched.SelectMany(gateway => gateway.ListenerSetStatuses)),
+            Routes = routeStatuses.ToImmutable(),
+            Policies = Result.Policies.SetItems(
+                changedPolicies.Select(policy => KeyValuePair.Create(policy.Key, policy.Status))),
+            RouteChanges = Result.RouteChanges.Append(changedRoutes),
+        };
+        ClearChanges();
+    }
+
+    /// <summary>Also releases the capacity, because clearing a collection takes time in proportion to it.</summary>
+    private void ClearChanges()
+    {
+        changedParts.Clear();
+        changedParts.TrimExcess();
+        changedGateways.Clear();
+        changedGateways.TrimExcess();
+        changedPolicies.Clear();
+        changedPolicies.TrimExcess();
+    }
+}
