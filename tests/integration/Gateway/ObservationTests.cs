@@ -27,12 +27,13 @@ public sealed class ObservationTests : ProxyTest
         var lines = Logs.Lines.Where(line => line.StartsWith("GET a.example/x?y ", StringComparison.Ordinal)).ToList();
         Assert.Equal(3, lines.Count);
         Assert.Contains(
-            $"client 127.0.0.1, route a/www, rule 2, backend pod, pod {Backend.Endpoint}, reason , traceparent "
-                + $"{TraceParent}",
+            $"client 127.0.0.1, route a/www, rule 2, backend pod, pod {Backend.Endpoint}, reason , cause , "
+                + $"traceparent {TraceParent}",
             lines[0], StringComparison.Ordinal);
         Assert.Contains(" 503 in ", lines[1], StringComparison.Ordinal);
         Assert.Contains(
-            "route a/www, rule 0, backend none, pod , reason NoReadyPod,", lines[1], StringComparison.Ordinal);
+            "route a/www, rule 0, backend none, pod , reason NoReadyPod, cause NoEndpoints,", lines[1],
+            StringComparison.Ordinal);
         Assert.Contains("route , rule , backend , pod , reason NoRoute,", lines[2], StringComparison.Ordinal);
 
         var metrics = Scrape(metricsText);

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Gateway.Proxy;
 
 /// <summary>
-/// Logs one line per request. The line includes the matched rule and the endpoint, or the reason for a local reply.
+/// Logs one line per request. The line includes the matched rule and the endpoint, or the reason for a local reply,
+/// and the cause of a failure.
 /// </summary>
 internal static partial class AccessLog
 {
@@ -17,13 +18,13 @@ internal static partial class AccessLog
             Math.Round(TimeProvider.System.GetElapsedTime(exchange.StartTimestamp).TotalMilliseconds, 1),
             exchange.Client.Text, exchange.Rule?.Route ?? "",
             $"{exchange.Rule?.Index}", exchange.Backend ?? "", exchange.EndpointAddress ?? "", exchange.Reason ?? "",
-            request.Headers.TraceParent.ToString());
+            exchange.Failure?.Cause ?? "", request.Headers.TraceParent.ToString());
     }
 
     [LoggerMessage(1520, LogLevel.Information,
         "{Method} {Url} {Status} in {Millis} ms, client {Client}, route {Route}, rule {Rule}, backend {Backend}, "
-        + "pod {Pod}, reason {Reason}, traceparent {TraceParent}")]
+        + "pod {Pod}, reason {Reason}, cause {Cause}, traceparent {TraceParent}")]
     private static partial void LogRequest(
         ILogger logger, string method, string url, int status, double millis, string client, string route,
-        string rule, string backend, string pod, string reason, string traceParent);
+        string rule, string backend, string pod, string reason, string cause, string traceParent);
 }

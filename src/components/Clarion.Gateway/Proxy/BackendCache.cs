@@ -23,10 +23,7 @@ internal sealed class BackendCache
         if (ReferenceEquals(endpoints, previousEndpoints))
             return pools;
         pools = endpoints.ToDictionary(
-            backend => backend.Key,
-            backend => backend.Value == previousEndpoints.GetValueOrDefault(backend.Key) ? pools[backend.Key]
-                : pools.GetValueOrDefault(backend.Key, EndpointPool.Empty).WithAddresses(backend.Value),
-            StringComparer.Ordinal);
+            backend => backend.Key, backend => UpdatePool(backend.Key, backend.Value), StringComparer.Ordinal);
         previousEndpoints = endpoints;
         return pools;
     }
@@ -63,4 +60,12 @@ internal sealed class BackendCache
 
     /// <summary>The client for all backends that do not use TLS.</summary>
     public Upstream CleartextUpstream { get; } = new(null, null);
+
+    private EndpointPool UpdatePool(string backend, IReadOnlyList<string> addresses)
+    {
+        var pool = pools.GetValueOrDefault(backend) ?? new EndpointPool();
+        if (addresses != previousEndpoints.GetValueOrDefault(backend))
+            pool.SetAddresses(addresses);
+        return pool;
+    }
 }

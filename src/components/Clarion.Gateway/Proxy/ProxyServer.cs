@@ -27,7 +27,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly BackendCache backends = new();
     private readonly Dictionary<(int Port, bool IsUdp), IAsyncDisposable> listeners = [];
     private readonly List<ProxyError> listenErrors = [];
-    private readonly StreamProxy streams = new();
+    private readonly StreamProxy streams;
     private readonly RequestStatistics statistics;
     private readonly KestrelErrorListener errorListener;
     private readonly ClientConnections connections;
@@ -48,12 +48,14 @@ internal sealed class ProxyServer : IAsyncDisposable
         ILogger logger, RequestStatistics statistics, bool isAccessLogEnabled = false, int? maxConnections = null)
     {
         this.statistics = statistics;
+        streams = new StreamProxy(statistics.Failures, logger);
         errorListener = new KestrelErrorListener(statistics.CountError);
         connections = new ClientConnections(maxConnections, statistics.CountError);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         proxy = new HttpProxy(GetSnapshot, exchange =>
         {
             statistics.RecordRequest(exchange);
+            statistics.Failures.Record(logger, exchange);
             if (isAccessLogEnabled)
                 AccessLog.Write(logger, exchange);
         });

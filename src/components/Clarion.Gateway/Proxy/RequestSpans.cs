@@ -48,6 +48,7 @@ internal static class RequestSpans
             .SetTag("clarion.rule", exchange.Rule?.Index)
             .SetTag("clarion.pod", exchange.EndpointAddress)
             .SetTag("clarion.reason", exchange.Reason)
+            .SetTag("clarion.cause", exchange.Failure?.Cause)
             .SetStatus(status >= 500 ? ActivityStatusCode.Error : ActivityStatusCode.Unset);
     }
 

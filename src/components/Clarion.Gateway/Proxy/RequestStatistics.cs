@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Hosting.Metrics;
 
@@ -33,6 +34,9 @@ internal sealed class RequestStatistics : IDisposable
 
     /// <summary>The metrics of the proxy.</summary>
     public Meter Meter { get; }
+
+    /// <summary>The failed requests and backend connections, by route and cause.</summary>
+    public FailureLog Failures { get; } = new(TimeProvider.System);
 
     /// <summary>The number of rejected or aborted connections, by reason.</summary>
     public IReadOnlyDictionary<string, long> Errors => errors;
@@ -68,6 +72,9 @@ internal sealed class RequestStatistics : IDisposable
             () => errors.Select(error => new Measurement<long>(
                 error.Value, new KeyValuePair<string, object?>("reason", error.Key))),
             null, "Client connections and UDP sessions that were rejected or aborted.");
+        meter.CreateObservableCounter(
+            "clarion_gateway_failures_total", Failures.Measure, null,
+            "Responses with status 502, 503 or 504, aborted responses, and failed TCP and TLS backend connections.");
         meter.CreateObservableCounter(
             "clarion_gateway_allocated_bytes_total", () => GC.GetTotalAllocatedBytes(), null,
             "Bytes that the process has allocated on the managed heap.");

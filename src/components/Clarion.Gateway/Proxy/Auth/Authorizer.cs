@@ -1,5 +1,6 @@
 using System.Buffers;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -82,14 +83,16 @@ internal sealed class Authorizer
         if (server.Name is null)
             return Reject(exchange, StatusCodes.Status500InternalServerError, LocalReplyReason.NoBackend);
         IAuthProtocol protocol = server.Settings.Protocol == "GRPC" ? GrpcProtocol : HttpProtocol;
+        var hasReadBody = false;
         try
         {
             if (await ReadBodyAsync(context, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
                 return Reject(exchange, StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
+            hasReadBody = true;
             using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
             timeoutSource.CancelAfter(ResponseTimeout);
             using var response = await SendWithRetriesAsync(
-                exchange.Snapshot.GetEndpoints(server.Name), exchange.Snapshot.GetUpstream(server.Name, exchange.Port),
+                exchange, server.Name,
                 (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
                 timeoutSource.Token);
             if (await protocol.ApplyDecisionAsync(context, server, response, timeoutSource.Token))
@@ -100,7 +103,7 @@ internal sealed class Authorizer
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
             or InvalidOperationException)
         {
-            if (context.Response.HasStarted)
+            if (context.Response.HasStarted || context.RequestAborted.IsCancellationRequested)
             {
                 // Abort, so that the client cannot mistake a truncated response for a complete one.
                 context.Abort();
@@ -108,8 +111,19 @@ internal sealed class Authorizer
             }
 
             context.Response.Clear();
+            var failure = DescribeFailure(exception, hasReadBody);
+            exchange.Failure = failure with { Detail = $"Authorization server {server.Name}: {failure.Detail}" };
             return Reject(exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.AuthFailed);
         }
+    }
+
+    private static Failure DescribeFailure(Exception exception, bool hasReadBody)
+    {
+        if (!hasReadBody)
+            return new Failure(FailureCause.IncompleteRequestBody, "The client did not send the whole request body.");
+        return exception is OperationCanceledException
+            ? new Failure(FailureCause.AuthTimeout, $"No response arrived within {ResponseTimeout.TotalSeconds}s.")
+            : Failure.FromException(exception);
     }
 
     private static bool Reject(Exchange exchange, int status, string reason)
@@ -119,28 +133,35 @@ internal sealed class Authorizer
     }
 
     private static async Task<HttpResponseMessage> SendWithRetriesAsync(
-        EndpointPool endpoints,
-        Upstream upstream,
-        Func<Upstream, BackendEndpoint, HttpRequestMessage> createRequest,
+        Exchange exchange,
+        string backend,
+        Func<Upstream, BackendEndpoint, EndpointRequest> createRequest,
         CancellationToken cancellationToken)
     {
-        BackendEndpoint? endpoint = null;
-        for (var attemptsLeft = MaxAttempts; ; attemptsLeft--)
+        var endpoints = exchange.Snapshot.GetEndpoints(backend);
+        var login = ConnectionLogins.Resolve(exchange, backend);
+        var upstream = login?.Upstream ?? exchange.Snapshot.GetUpstream(backend, exchange.Port);
+        var endpoint = login?.Endpoint is { IsUnreachable: false, IsRemoved: false } loginEndpoint
+            ? loginEndpoint
+            : endpoints.Choose();
+        for (var attemptsLeft = MaxAttempts; endpoint is not null; attemptsLeft--)
         {
-            endpoint = endpoints.Choose(endpoint)
-                ?? throw new IOException("The authorization server has no ready endpoint.");
+            login?.Endpoint = endpoint;
             using var message = createRequest(upstream, endpoint);
+            message.IsLastResort = attemptsLeft == 1 || endpoints.IsLastResort(endpoint);
             try
             {
                 return await upstream.Http.SendAsync(message, cancellationToken);
             }
-            catch (HttpRequestException exception) when (attemptsLeft > 1)
+            catch (HttpRequestException exception) when (attemptsLeft > 1
+                && !(message.IsLastResort && Failure.FromException(exception).Cause == FailureCause.ConnectTimeout))
             {
                 // The server may have closed an idle connection. Repeating an authorization request is safe.
-                if (HttpClientForwarder.IsConnectFailure(exception))
-                    endpoint.MarkUnreachable();
+                endpoint = endpoints.Choose(endpoint);
             }
         }
+
+        throw new UpstreamException(Failure.CreateNoEndpoints(backend));
     }
 
     /// <summary>Copies the request body without consuming it.</summary>

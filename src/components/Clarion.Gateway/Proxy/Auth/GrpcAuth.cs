@@ -18,7 +18,7 @@ internal sealed class GrpcAuth : IAuthProtocol
 
     private const int MaxResponseBytes = 1024 * 1024;
 
-    public HttpRequestMessage CreateRequest(
+    public EndpointRequest CreateRequest(
         Exchange exchange, AuthServer server, Upstream upstream, BackendEndpoint endpoint, byte[] body)
     {
         var request = CheckRequest.Serialize(exchange, server.Settings.Grpc?.AllowedHeaders ?? [], body);

@@ -39,7 +39,7 @@ internal sealed class HttpAuth : IAuthProtocol
         }
     }
 
-    public HttpRequestMessage CreateRequest(
+    public EndpointRequest CreateRequest(
         Exchange exchange, AuthServer server, Upstream upstream, BackendEndpoint endpoint, byte[] body)
     {
         var path = server.Settings.Http?.Path ?? "";

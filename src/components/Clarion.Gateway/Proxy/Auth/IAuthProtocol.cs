@@ -10,7 +10,7 @@ internal interface IAuthProtocol
 {
     /// <summary>Creates the authorization request for a client request.</summary>
     /// <param name="body">The client's request body, or an empty array if there is none or it is not forwarded.</param>
-    HttpRequestMessage CreateRequest(
+    EndpointRequest CreateRequest(
         Exchange exchange, AuthServer server, Upstream upstream, BackendEndpoint endpoint, byte[] body);
 
     /// <summary>

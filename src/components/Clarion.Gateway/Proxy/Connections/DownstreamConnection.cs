@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Clarion.Gateway.Proxy.Http;
 
 namespace Clarion.Gateway.Proxy.Connections;
 
@@ -14,6 +15,8 @@ namespace Clarion.Gateway.Proxy.Connections;
 /// <param name="Peer">The remote address, or the client address from a trusted PROXY protocol header.</param>
 internal sealed record DownstreamConnection(int ProxyPort, string Gateway, ClientAddress Peer)
 {
+    private ConnectionLogins? logins;
+
     /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
     public ClientHello? Hello { get; init; }
 
@@ -35,6 +38,12 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
 
     /// <summary>A token that is canceled when the client disconnects.</summary>
     public CancellationToken Closed { get; init; }
+
+    /// <summary>The client's NTLM and Negotiate logins, or null if it has sent no such credentials.</summary>
+    public ConnectionLogins? Logins => Volatile.Read(ref logins);
+
+    public ConnectionLogins GetOrCreateLogins() =>
+        LazyInitializer.EnsureInitialized(ref logins, () => new ConnectionLogins());
 }
 
 /// <summary>A client's IP address with its cached string form, which every request needs.</summary>

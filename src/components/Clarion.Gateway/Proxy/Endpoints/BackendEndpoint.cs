@@ -1,3 +1,4 @@
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http1;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
@@ -7,13 +8,28 @@ namespace Clarion.Gateway.Proxy.Endpoints;
 /// ejected after a connect failure or five consecutive failed requests.
 /// </summary>
 /// <param name="address">The IP address and port, such as <c>10.0.0.1:80</c> or <c>[fd00::1]:80</c>.</param>
-internal sealed class BackendEndpoint(string address)
+/// <param name="pool">The pool of the backend that the endpoint belongs to.</param>
+internal sealed class BackendEndpoint(string address, EndpointPool pool)
 {
     /// <summary>How long an ejected endpoint is avoided while other endpoints are available.</summary>
     private static readonly TimeSpan EjectionDuration = TimeSpan.FromSeconds(5);
 
     /// <summary>The number of consecutive failed requests that ejects an endpoint.</summary>
     private const int MaxConsecutiveFailures = 5;
+
+    /// <summary>How long an endpoint can ignore all SYNs before it counts as silent rather than busy.</summary>
+    private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(7);
+
+    /// <summary>The time after which an unanswered SYN no longer indicates that the endpoint is silent.</summary>
+    private static readonly TimeSpan SilenceMemory = TimeSpan.FromSeconds(10);
+
+    private readonly Lock gate = new();
+
+    /// <summary>The timestamp of the last unanswered packet, or 0 if a connection has succeeded since then.</summary>
+    private long lastUnansweredAt;
+
+    /// <summary>The timestamp from which the endpoint counts as silent, unless a connection succeeds.</summary>
+    private long silentFrom;
 
     private int consecutiveFailures;
     private int activeCount;
@@ -37,12 +53,11 @@ internal sealed class BackendEndpoint(string address)
     /// </summary>
     public bool IsUnreachable => IsWithinEjectionDuration(Volatile.Read(ref unreachableAt));
 
-    /// <summary>
-    /// The connect timeout. It is normally short, because a healthy endpoint replies to a SYN immediately. An endpoint
-    /// that is marked unreachable is a last resort and may be distant or overloaded, so its timeout allows for a SYN
-    /// retransmission.
-    /// </summary>
-    public TimeSpan ConnectTimeout => TimeSpan.FromMilliseconds(IsUnreachable ? 1_500 : 250);
+    /// <summary>Whether the endpoint is no longer among the ready endpoints of its backend.</summary>
+    public bool IsRemoved => pool.Find(address) is null;
+
+    /// <summary>The last failed attempt to open a connection, or null if there was none.</summary>
+    public ConnectFailure? LastConnectFailure { get; private set; }
 
     public void BeginRequest() => Interlocked.Increment(ref activeCount);
 
@@ -55,8 +70,52 @@ internal sealed class BackendEndpoint(string address)
             Volatile.Write(ref ejectedAt, TimeProvider.System.GetTimestamp());
     }
 
-    public void MarkUnreachable() => Volatile.Write(ref unreachableAt, TimeProvider.System.GetTimestamp());
+    /// <summary>Ejects the endpoint after a failed TCP or TLS handshake.</summary>
+    /// <param name="wasLastResort">Whether the attempt used the long connect timeout.</param>
+    public void MarkUnreachable(Failure failure, bool wasLastResort)
+    {
+        var now = TimeProvider.System.GetTimestamp();
+        LastConnectFailure = new ConnectFailure(failure, now, wasLastResort);
+        Volatile.Write(ref unreachableAt, now);
+    }
+
+    /// <summary>Ejects the endpoint after it has stopped acknowledging packets on an established connection.</summary>
+    public void MarkSilent()
+    {
+        var now = TimeProvider.System.GetTimestamp();
+        Volatile.Write(ref unreachableAt, now);
+        lock (gate)
+        {
+            lastUnansweredAt = now;
+            silentFrom = now;
+        }
+    }
+
+    public void OnConnected()
+    {
+        lock (gate)
+            lastUnansweredAt = 0;
+    }
+
+    /// <summary>Records a SYN that received no reply.</summary>
+    /// <returns>True if the endpoint is silent, or false if it may only be busy.</returns>
+    public bool OnSynTimeout()
+    {
+        var now = TimeProvider.System.GetTimestamp();
+        lock (gate)
+        {
+            if (lastUnansweredAt == 0 || TimeProvider.System.GetElapsedTime(lastUnansweredAt, now) > SilenceMemory)
+                silentFrom = now + (long)(SilenceTimeout.TotalSeconds * TimeProvider.System.TimestampFrequency);
+            lastUnansweredAt = now;
+            return now >= silentFrom;
+        }
+    }
 
     private static bool IsWithinEjectionDuration(long timestamp) =>
         timestamp != 0 && TimeProvider.System.GetElapsedTime(timestamp) < EjectionDuration;
 }
+
+/// <summary>A failed attempt to open a connection to an endpoint.</summary>
+/// <param name="Timestamp">The time of the failure, in <see cref="TimeProvider"/> timestamp ticks.</param>
+/// <param name="WasLastResort">Whether the attempt used the long connect timeout.</param>
+internal sealed record ConnectFailure(Failure Failure, long Timestamp, bool WasLastResort);

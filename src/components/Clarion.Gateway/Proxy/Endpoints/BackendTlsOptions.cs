@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
@@ -13,32 +14,70 @@ internal static class BackendTlsOptions
 
     /// <param name="clientCertificate">The client certificate for mutual TLS, or null to present none.</param>
     /// <param name="protocol">The protocol to negotiate with ALPN, or null to negotiate none.</param>
+    /// <param name="onRejected">Called with the cause if the endpoint's certificate is rejected.</param>
     /// <exception cref="CryptographicException">A CA certificate is invalid.</exception>
     public static SslClientAuthenticationOptions Create(
-        BackendTlsSettings settings, SslStreamCertificateContext? clientCertificate, SslApplicationProtocol? protocol)
+        BackendTlsSettings settings,
+        SslStreamCertificateContext? clientCertificate,
+        SslApplicationProtocol? protocol,
+        Action<Failure> onRejected)
     {
         var policy = TrustedCas.CreateChainPolicy(settings.CaCertificates);
-        var names = settings.SubjectAltNames.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return new SslClientAuthenticationOptions()
         {
             TargetHost = settings.Hostname,
             ClientCertificateContext = clientCertificate,
             ApplicationProtocols = protocol is { } alpn ? [alpn] : null,
             CertificateChainPolicy = policy,
-            RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
-                !settings.IsVerified || IsValid(certificate, errors, names),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            {
+                var failure = settings.IsVerified ? Validate(settings, certificate, chain, errors) : null;
+                if (failure is not null)
+                    onRejected(failure);
+                return failure is null;
+            },
         };
     }
 
     /// <summary>Validates a certificate. Configured subject alternative names replace the host name check.</summary>
-    private static bool IsValid(X509Certificate? certificate, SslPolicyErrors errors, string[] allowedNames)
+    /// <returns>The reason for rejecting the certificate, or null if it is valid.</returns>
+    private static Failure? Validate(
+        BackendTlsSettings settings, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (allowedNames.Length == 0)
-            return errors == SslPolicyErrors.None;
-        var isChainValid = (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
-        return isChainValid
-            && certificate is X509Certificate2 parsed
-            && GetSubjectAlternativeNames(parsed).Intersect(allowedNames, StringComparer.OrdinalIgnoreCase).Any();
+        if (certificate is not X509Certificate2 parsed)
+            return new Failure(FailureCause.CertificateUntrusted, "The endpoint presented no certificate.");
+        if ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None)
+            return DescribeChainError(parsed, chain);
+        var allowedNames = settings.SubjectAltNames.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var hasAllowedName = allowedNames.Length == 0
+            ? errors == SslPolicyErrors.None
+            : GetSubjectAlternativeNames(parsed).Intersect(allowedNames, StringComparer.OrdinalIgnoreCase).Any();
+        if (hasAllowedName)
+            return null;
+        var expected = string.Join(" or ", allowedNames.DefaultIfEmpty(settings.Hostname));
+        var actual = string.Join(", ", GetSubjectAlternativeNames(parsed).DefaultIfEmpty(parsed.Subject));
+        return new Failure(
+            FailureCause.CertificateNameMismatch,
+            $"The BackendTLSPolicy requires {expected}, but the endpoint's certificate is for {actual}.");
+    }
+
+    private static Failure DescribeChainError(X509Certificate2 certificate, X509Chain? chain)
+    {
+        var statuses = (chain?.ChainStatus ?? []).Select(entry => entry.Status).Distinct().ToList();
+        if (statuses is not [X509ChainStatusFlags.NotTimeValid])
+        {
+            return new Failure(
+                FailureCause.CertificateUntrusted,
+                $"The endpoint's certificate from \"{certificate.Issuer}\" is not trusted: "
+                    + $"{string.Join(", ", statuses)}.");
+        }
+
+        var expired = chain!.ChainElements.FirstOrDefault(element => element.ChainElementStatus.Length > 0)?.Certificate
+            ?? certificate;
+        return new Failure(
+            FailureCause.CertificateExpired,
+            $"Certificate \"{expired.Subject}\" is valid only from {expired.NotBefore.ToUniversalTime():u} to "
+                + $"{expired.NotAfter.ToUniversalTime():u}.");
     }
 
     /// <summary>

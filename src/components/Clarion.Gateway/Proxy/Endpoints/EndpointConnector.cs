@@ -2,50 +2,54 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Gateway.Proxy.Failures;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
 
 /// <summary>Opens TCP and TLS connections to endpoints.</summary>
+/// <remarks>
+/// An endpoint that does not reply to a SYN is either dead or has a full accept queue. If the caller can try another
+/// endpoint, the connector gives up after one short timeout. If the endpoint is the last resort, the connector keeps
+/// sending SYNs until the endpoint has accepted no connection at all for several seconds.
+/// </remarks>
 internal static class EndpointConnector
 {
-    /// <exception cref="SocketException">The connection was refused or timed out.</exception>
-    public static async Task<Socket> ConnectAsync(
-        EndPoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(timeout);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            socket.EnableKeepAlive();
-            await socket.ConnectAsync(endpoint, timeoutSource.Token);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            if (timeoutSource.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-                throw new SocketException((int)SocketError.TimedOut);
-            throw;
-        }
-    }
+    /// <summary>The number of SYNs that a last resort receives even if it is already known to be silent.</summary>
+    private const int MinLastResortSyns = 2;
+
+    /// <summary>The limit on SYNs for one connection, about 30 seconds, while other connections succeed.</summary>
+    private const int MaxSyns = 40;
+
+    /// <summary>The timeout if another endpoint is available. A healthy endpoint replies immediately.</summary>
+    private static readonly TimeSpan FailoverTimeout = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// Connects with the endpoint's connect timeout, and marks the endpoint as unreachable on failure.
+    /// The shortest timeout for one SYN to a last resort. A random factor of up to 2 spreads out a burst, which would
+    /// otherwise overflow the accept queue again.
     /// </summary>
-    /// <returns>The socket, or null if the connection was refused or timed out.</returns>
-    public static async Task<Socket?> TryConnectAsync(BackendEndpoint endpoint, CancellationToken cancellationToken)
+    private static readonly TimeSpan LastResortSynTimeout = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Opens a TCP connection, and marks the endpoint as unreachable on failure.</summary>
+    /// <param name="isLastResort">Whether the caller has no other endpoint to try.</param>
+    /// <exception cref="UpstreamException">The connection failed.</exception>
+    public static async Task<UpstreamSocket> ConnectAsync(
+        BackendEndpoint endpoint, bool isLastResort, CancellationToken cancellationToken)
     {
+        Failure failure;
         try
         {
-            return await ConnectAsync(IPEndPoint.Parse(endpoint.Address), endpoint.ConnectTimeout, cancellationToken);
+            if (await TryConnectAsync(endpoint, isLastResort, cancellationToken) is { } socket)
+                return socket;
+            failure = new Failure(FailureCause.ConnectTimeout, "The endpoint did not reply to the TCP handshake.");
         }
-        catch (SocketException)
+        catch (SocketException exception)
         {
-            endpoint.MarkUnreachable();
-            return null;
+            failure = new Failure(GetCause(exception.SocketErrorCode), $"Cannot connect: {exception.Message}.");
         }
+
+        if (failure.Cause != FailureCause.OutOfSockets)
+            endpoint.MarkUnreachable(failure, isLastResort);
+        throw UpstreamException.CreateConnectFailure(failure);
     }
 
     /// <summary>Performs the TLS handshake as a client. The returned stream owns the connection.</summary>
@@ -65,4 +69,70 @@ internal static class EndpointConnector
             throw;
         }
     }
+
+    /// <returns>The connected socket, or null if the endpoint did not reply.</returns>
+    private static async Task<UpstreamSocket?> TryConnectAsync(
+        BackendEndpoint endpoint, bool isLastResort, CancellationToken cancellationToken)
+    {
+        for (var syns = 1; syns <= MaxSyns; syns++)
+        {
+            var timeout = isLastResort ? LastResortSynTimeout * (1 + Random.Shared.NextDouble()) : FailoverTimeout;
+            if (await SendSynAsync(endpoint, timeout, cancellationToken) is { } socket)
+            {
+                endpoint.OnConnected();
+                return socket;
+            }
+
+            var isSilent = endpoint.OnSynTimeout();
+            if (!isLastResort || endpoint.IsRemoved || (isSilent && syns >= MinLastResortSyns))
+                break;
+        }
+
+        return null;
+    }
+
+    /// <returns>The connected socket, or null if the timeout expired.</returns>
+    private static async Task<UpstreamSocket?> SendSynAsync(
+        BackendEndpoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var socket = new UpstreamSocket(endpoint);
+        try
+        {
+            socket.NoDelay = true;
+            var connecting = socket.ConnectAsync(IPEndPoint.Parse(endpoint.Address), cancellationToken).AsTask();
+            await connecting.WaitAsync(timeout, TimeProvider.System, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // If the proxy itself stalled, the timeout can expire although the kernel has completed the handshake.
+            if (!connecting.IsCompleted && socket.IsWaitingForSynAck)
+            {
+                socket.Dispose();
+                await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return null;
+            }
+
+            await connecting;
+            socket.StartMonitoring();
+            return socket;
+        }
+        catch (ObjectDisposedException)
+        {
+            // A canceled connect operation disposes of the socket.
+            throw new OperationCanceledException(cancellationToken);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static string GetCause(SocketError error) => error switch
+    {
+        SocketError.ConnectionRefused => FailureCause.ConnectionRefused,
+        SocketError.ConnectionReset => FailureCause.ConnectionReset,
+        SocketError.TimedOut => FailureCause.ConnectTimeout,
+        SocketError.TooManyOpenSockets or SocketError.AddressNotAvailable or SocketError.NoBufferSpaceAvailable =>
+            FailureCause.OutOfSockets,
+        _ => FailureCause.Unreachable,
+    };
 }

@@ -1,25 +1,44 @@
 namespace Clarion.Gateway.Proxy.Endpoints;
 
-/// <summary>The ready endpoints of a backend, and the load balancing across them.</summary>
-internal sealed class EndpointPool(BackendEndpoint[] endpoints)
+/// <summary>
+/// The ready endpoints of a backend, and the load balancing across them. The pool persists across snapshots, so that a
+/// retry uses the current endpoints.
+/// </summary>
+internal sealed class EndpointPool
 {
-    public static readonly EndpointPool Empty = new([]);
+    public static readonly EndpointPool Empty = new();
 
-    /// <summary>
-    /// Returns a pool with the given addresses. Endpoints that remain keep their state and connections.
-    /// </summary>
-    public EndpointPool WithAddresses(IEnumerable<string> addresses)
+    private volatile BackendEndpoint[] readyEndpoints = [];
+    private volatile Dictionary<string, BackendEndpoint> endpointsByAddress = [];
+
+    /// <summary>Replaces the addresses. Endpoints that remain keep their state and connections.</summary>
+    public void SetAddresses(IEnumerable<string> addresses)
     {
-        var existing = endpoints.ToDictionary(endpoint => endpoint.Address);
-        return new EndpointPool(
-            [.. addresses.Distinct().Select(
-                address => existing.GetValueOrDefault(address) ?? new BackendEndpoint(address))]);
+        var next = addresses.Distinct().ToDictionary(
+            address => address, address => Find(address) ?? new BackendEndpoint(address, this));
+        endpointsByAddress = next;
+        readyEndpoints = [.. next.Values];
     }
 
-    public bool Contains(BackendEndpoint endpoint) => endpoints.Contains(endpoint);
+    public bool Contains(BackendEndpoint endpoint) => Find(endpoint.Address) == endpoint;
 
     /// <summary>Returns the endpoint with the given address, or null if it is not in the pool.</summary>
-    public BackendEndpoint? Find(string address) => Array.Find(endpoints, endpoint => endpoint.Address == address);
+    public BackendEndpoint? Find(string address) => endpointsByAddress.GetValueOrDefault(address);
+
+    /// <summary>Returns whether the pool has an endpoint other than the given one.</summary>
+    public bool HasAlternativeTo(BackendEndpoint endpoint) => readyEndpoints.Any(other => other != endpoint);
+
+    /// <summary>Returns whether all endpoints other than the given one are ejected.</summary>
+    public bool IsLastResort(BackendEndpoint endpoint)
+    {
+        foreach (var candidate in readyEndpoints)
+        {
+            if (candidate != endpoint && !candidate.IsEjected)
+                return false;
+        }
+
+        return true;
+    }
 
     /// <summary>
     /// Selects the less loaded of two random endpoints, avoiding ejected endpoints where possible. This "power of two
@@ -29,6 +48,7 @@ internal sealed class EndpointPool(BackendEndpoint[] endpoints)
     /// <returns>The endpoint, or null if the pool is empty.</returns>
     public BackendEndpoint? Choose(BackendEndpoint? excluded = null)
     {
+        var endpoints = readyEndpoints;
         if (endpoints.Length <= 1)
             return endpoints.Length == 0 ? null : endpoints[0];
         var first = Random.Shared.Next(endpoints.Length);

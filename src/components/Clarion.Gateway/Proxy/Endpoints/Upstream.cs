@@ -1,23 +1,29 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
 
 /// <summary>
-/// An HTTP client for all endpoints that share the same TLS settings. It is never disposed: after it falls out of use,
-/// its connections close after one idle minute.
+/// The TLS settings and the .NET HTTP client for all endpoints that share those settings. After a shared instance falls
+/// out of use, its connections close after one idle minute.
 /// </summary>
 internal sealed class Upstream
 {
-    /// <summary>The combined timeout for the TCP and TLS handshakes.</summary>
-    public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>
+    /// The timeout for the TLS handshake. It is long, because the kernel of a busy endpoint completes the TCP handshake
+    /// before the application accepts the connection. <see cref="UpstreamSocket"/> detects a dead endpoint sooner.
+    /// </summary>
+    private static readonly TimeSpan TlsHandshakeTimeout = TimeSpan.FromSeconds(30);
 
     private readonly BackendTlsSettings? tls;
     private readonly SslStreamCertificateContext? clientCertificate;
+    private readonly Lazy<HttpMessageInvoker> http;
 
     /// <param name="tls">The TLS settings, or null for cleartext.</param>
     /// <param name="clientCertificate">The client certificate for mutual TLS, or null to present none.</param>
@@ -25,64 +31,106 @@ internal sealed class Upstream
     {
         this.tls = tls;
         this.clientCertificate = clientCertificate;
-        Http = new HttpMessageInvoker(new SocketsHttpHandler
-        {
-            UseProxy = false,
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            ActivityHeadersPropagator = null,
-            ConnectTimeout = HandshakeTimeout,
-            EnableMultipleHttp2Connections = true,
-            ConnectCallback = ConnectAsync,
-            // Latin-1 passes header bytes above 127 through unchanged.
-            RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-            ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-        });
+        http = new Lazy<HttpMessageInvoker>(CreateClient);
     }
 
     /// <summary>The client. It accepts only <see cref="EndpointRequest"/> messages.</summary>
-    public HttpMessageInvoker Http { get; }
+    public HttpMessageInvoker Http => http.Value;
 
     /// <summary>The URI scheme for requests to the endpoints.</summary>
     public string Scheme => tls is null ? "http" : "https";
 
+    /// <summary>Creates a client with the same settings that shares no connections with this one.</summary>
+    public Upstream CreatePrivateCopy() => new Upstream(tls, clientCertificate);
+
+    /// <summary>Closes the connections of <see cref="Http"/> as soon as they are idle.</summary>
+    public void CloseConnections()
+    {
+        if (http.IsValueCreated)
+            http.Value.Dispose();
+    }
+
     /// <summary>
-    /// Performs the TLS handshake on a connection to an endpoint, or returns the connection if TLS is not used.
+    /// Opens a connection to an endpoint, with TLS if it is configured. Marks the endpoint as unreachable on failure.
     /// </summary>
     /// <param name="protocol">The protocol to negotiate with ALPN, or null to negotiate none.</param>
-    /// <exception cref="IOException">The handshake or the certificate validation failed.</exception>
-    public async Task<Stream> SecureAsync(
-        Stream connection, SslApplicationProtocol? protocol, CancellationToken cancellationToken)
+    /// <param name="isLastResort">Whether the caller has no other endpoint to try.</param>
+    /// <returns>The socket, and the stream that owns it.</returns>
+    /// <exception cref="UpstreamException">A handshake or the certificate validation failed.</exception>
+    public async Task<(UpstreamSocket Socket, Stream Stream)> ConnectAsync(
+        BackendEndpoint endpoint,
+        SslApplicationProtocol? protocol,
+        bool isLastResort,
+        CancellationToken cancellationToken)
     {
+        var socket = await EndpointConnector.ConnectAsync(endpoint, isLastResort, cancellationToken);
+        var stream = new NetworkStream(socket, ownsSocket: true);
         if (tls is null)
-            return connection;
+            return (socket, stream);
+        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeoutSource.CancelAfter(TlsHandshakeTimeout);
+        Failure? failure = null;
         try
         {
-            return await EndpointConnector.StartTlsAsync(
-                connection, BackendTlsOptions.Create(tls, clientCertificate, protocol), cancellationToken);
+            var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
+            return (socket, await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token));
         }
-        catch (Exception exception)
-            when (exception is System.Security.Authentication.AuthenticationException or CryptographicException)
+        catch (Exception exception) when (exception is AuthenticationException or CryptographicException or IOException
+            or ObjectDisposedException or OperationCanceledException)
         {
-            throw new IOException(exception.Message, exception);
+            await stream.DisposeAsync();
+            cancellationToken.ThrowIfCancellationRequested();
+            failure ??= DescribeHandshakeError(exception);
+            endpoint.MarkUnreachable(failure, isLastResort);
+            throw UpstreamException.CreateConnectFailure(failure);
         }
     }
 
-    private async ValueTask<Stream> ConnectAsync(
+    private static Failure DescribeHandshakeError(Exception exception)
+    {
+        if (exception is OperationCanceledException)
+        {
+            return new Failure(
+                FailureCause.TlsHandshakeTimeout,
+                $"The endpoint did not complete the TLS handshake within {TlsHandshakeTimeout.TotalSeconds}s.");
+        }
+
+        return Failure.FromException(exception) == Failure.Silent
+            ? Failure.Silent
+            : new Failure(FailureCause.TlsError, $"The TLS handshake failed: {exception.GetBaseException().Message}");
+    }
+
+    private HttpMessageInvoker CreateClient() => new HttpMessageInvoker(new SocketsHttpHandler
+    {
+        UseProxy = false,
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        ActivityHeadersPropagator = null,
+        EnableMultipleHttp2Connections = true,
+        ConnectCallback = ConnectForRequestAsync,
+        // Latin-1 passes header bytes above 127 through unchanged.
+        RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+        ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+    });
+
+    private async ValueTask<Stream> ConnectForRequestAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
-        var timeout = ((EndpointRequest)context.InitialRequestMessage).Endpoint.ConnectTimeout;
-        var socket = await EndpointConnector.ConnectAsync(context.DnsEndPoint, timeout, cancellationToken);
-        return await SecureAsync(
-            new NetworkStream(socket, ownsSocket: true),
-            context.InitialRequestMessage.Version.Major > 1
-                ? SslApplicationProtocol.Http2 : SslApplicationProtocol.Http11,
-            cancellationToken);
+        var request = (EndpointRequest)context.InitialRequestMessage;
+        var isHttp2 = request.Version.Major > 1;
+        // HTTP/2 requests queue for one connection, and each failure ends only the first of them. The others share that
+        // failure, because otherwise their timeouts would add up.
+        if (isHttp2 && request.Endpoint.LastConnectFailure is { } last && last.Timestamp > request.CreatedAt
+            && (last.WasLastResort || !request.IsLastResort))
+            throw UpstreamException.CreateConnectFailure(last.Failure);
+        var protocol = isHttp2 ? SslApplicationProtocol.Http2 : SslApplicationProtocol.Http11;
+        var (_, stream) = await ConnectAsync(request.Endpoint, protocol, request.IsLastResort, cancellationToken);
+        return stream;
     }
 }
 
 /// <summary>
-/// An HTTP request that carries its endpoint, so that the connect callback can use the endpoint's timeout.
+/// An HTTP request that carries its endpoint, so that the connect callback can update the endpoint's state.
 /// </summary>
 /// <param name="target">The path and query, which are sent without further canonicalization.</param>
 internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, BackendEndpoint endpoint, string target)
@@ -93,4 +141,10 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
             new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }))
 {
     public BackendEndpoint Endpoint => endpoint;
+
+    /// <summary>Whether the sender has no other endpoint to try.</summary>
+    public bool IsLastResort { get; set; } = true;
+
+    /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>
+    public long CreatedAt { get; } = TimeProvider.System.GetTimestamp();
 }

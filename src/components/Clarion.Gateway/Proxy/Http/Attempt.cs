@@ -1,4 +1,6 @@
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
+using Clarion.Gateway.Proxy.Http1;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Gateway.Proxy.Http;
@@ -15,6 +17,18 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Whether the request asks the endpoint to switch protocols.</summary>
     public bool IsUpgrade => exchange.IsWebSocket;
+
+    /// <summary>The login whose private connections the request uses, or null for shared connections.</summary>
+    public ConnectionLogin? Login { get; set; }
+
+    /// <summary>The idle HTTP/1.1 connections that the request may use.</summary>
+    public Http1Pool ConnectionPool => Login?.ConnectionPool ?? Endpoint.ConnectionPool;
+
+    /// <summary>Whether no other endpoint will be tried if this one does not accept a connection.</summary>
+    public bool IsLastResort { get; set; }
+
+    /// <summary>The cause of the attempt's failure, or null if it has not failed.</summary>
+    public Failure? Failure { get; set; }
 
     /// <summary>The path and query to send to the endpoint.</summary>
     public string Target { get; set; } = "";
@@ -40,6 +54,49 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     public RequestBody? OpenBody() =>
         HttpClientForwarder.HasBody(Context) ? new RequestBody(Context.Request, Replay, exchange.MaxBodyLength) : null;
+
+    /// <summary>Creates a source that is canceled when the deadline passes or the client disconnects.</summary>
+    public CancellationTokenSource CreateDeadlineSource()
+    {
+        var source = CancellationTokenSource.CreateLinkedTokenSource(ClientDisconnected);
+        var now = TimeProvider.System.GetTimestamp();
+        if (Deadline != long.MaxValue)
+            source.CancelAfter(TimeProvider.System.GetElapsedTime(now, Math.Max(Deadline, now)));
+        return source;
+    }
+
+    /// <summary>Ends a failed attempt. The rules are the same for all upstream protocols.</summary>
+    /// <param name="body">The request body, or null if the request has none or it has not been opened.</param>
+    /// <param name="isCommitted">Whether a part of the response may already be on its way to the client.</param>
+    /// <param name="isConnectFailure">Whether the endpoint has certainly not received the request.</param>
+    public AttemptResult Fail(Failure failure, RequestBody? body, bool isCommitted, bool isConnectFailure = false)
+    {
+        // The client's body also fails when the client disconnects, which can happen before the token is canceled.
+        var isClientGone = ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
+        if (failure == Failure.Silent && !isClientGone && body?.Fault is null)
+            Endpoint.MarkSilent();
+        if (isCommitted || isClientGone)
+        {
+            Failure = isClientGone || body?.Fault is not null ? null : failure;
+            // Abort, so that the client cannot mistake a truncated response for a complete one.
+            Context.Abort();
+            return AttemptResult.Completed;
+        }
+
+        Context.Response.Clear();
+        if (body?.Fault is { } fault)
+            return fault;
+        Failure = failure;
+        if (failure == Failure.RouteTimeout)
+            return AttemptResult.TimedOut;
+        if (body is { IsReplayable: false })
+            return AttemptResult.FailedWithoutReplay;
+        if (isConnectFailure)
+            return AttemptResult.ConnectFailed;
+        return failure == Failure.Silent && HttpClientForwarder.IsIdempotent(Context.Request.Method)
+            ? AttemptResult.Silent
+            : AttemptResult.Failed;
+    }
 }
 
 /// <summary>The result of an attempt to forward a request.</summary>
@@ -56,6 +113,9 @@ internal enum AttemptResult
 
     /// <summary>The endpoint closed a pooled connection while an idempotent request was in flight.</summary>
     StaleConnection,
+
+    /// <summary>The endpoint went silent while an idempotent request was in flight.</summary>
+    Silent,
 
     /// <summary>The deadline expired before the endpoint responded.</summary>
     TimedOut,

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -75,6 +76,9 @@ internal sealed class Exchange
     /// </summary>
     public string? Reason { get; set; }
 
+    /// <summary>The cause of a failed or aborted response, or null if there is none.</summary>
+    public Failure? Failure { get; set; }
+
     public void Start(IFeatureCollection features)
     {
         Context.Initialize(features);
@@ -89,6 +93,13 @@ internal sealed class Exchange
         Reason = reason;
     }
 
+    /// <summary>Sets a local reply with its specific cause.</summary>
+    public void SetFailure(int status, string reason, Failure failure)
+    {
+        SetLocalReply(status, reason);
+        Failure = failure;
+    }
+
     /// <summary>Clears the request state, so that an idle connection does not keep an old snapshot in memory.</summary>
     public void Reset()
     {
@@ -100,10 +111,12 @@ internal sealed class Exchange
         TrustedHeaders = null;
         Attempt.Replay = null;
         Attempt.Upstream = null!;
+        Attempt.Login = null;
         Rule = null;
         Backend = null;
         SessionEndpoint = null;
         EndpointAddress = null;
         Reason = null;
+        Failure = null;
     }
 }

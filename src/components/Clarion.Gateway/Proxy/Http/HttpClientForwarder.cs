@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -20,16 +21,14 @@ internal static class HttpClientForwarder
     {
         var context = attempt.Context;
         var body = attempt.OpenBody();
-        var now = TimeProvider.System.GetTimestamp();
-        using var deadlineSource = attempt.Deadline == long.MaxValue ? null
-            : CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        deadlineSource?.CancelAfter(TimeProvider.System.GetElapsedTime(now, Math.Max(attempt.Deadline, now)));
+        using var deadlineSource = attempt.Deadline == long.MaxValue ? null : attempt.CreateDeadlineSource();
         var deadlineToken = deadlineSource?.Token ?? context.RequestAborted;
         // SocketsHttpHandler may resend any request that has no content. Empty content prevents that for non-idempotent
         // methods.
         using var message = CreateRequest(
             context, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target,
             body is not null || IsIdempotent(context.Request.Method) ? body : new ByteArrayContent([]));
+        message.IsLastResort = attempt.IsLastResort;
         try
         {
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineToken);
@@ -39,24 +38,13 @@ internal static class HttpClientForwarder
             await CopyResponseAsync(context, response, deadlineToken);
             return AttemptResult.Completed;
         }
-        catch (Exception exception)
-            when (exception is HttpRequestException or OperationCanceledException or IOException)
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
+            or InvalidOperationException)
         {
-            if (context.RequestAborted.IsCancellationRequested || context.Response.HasStarted)
-            {
-                // Abort, so that the client cannot mistake a truncated response for a complete one.
-                context.Abort();
-                return AttemptResult.Completed;
-            }
-
-            context.Response.Clear();
-            if (body?.Fault is { } fault)
-                return fault;
-            if (deadlineToken.IsCancellationRequested)
-                return AttemptResult.TimedOut;
-            if (body is { IsReplayable: false })
-                return AttemptResult.FailedWithoutReplay;
-            return IsConnectFailure(exception) ? AttemptResult.ConnectFailed : AttemptResult.Failed;
+            var failure = deadlineToken.IsCancellationRequested
+                ? Failure.RouteTimeout
+                : Failure.FromException(exception);
+            return attempt.Fail(failure, body, context.Response.HasStarted, IsConnectFailure(exception));
         }
         finally
         {
@@ -67,7 +55,7 @@ internal static class HttpClientForwarder
 
     /// <summary>Creates the upstream request for a client request.</summary>
     /// <param name="headerFilter">Selects the headers to copy, or null to copy all headers.</param>
-    public static HttpRequestMessage CreateRequest(
+    public static EndpointRequest CreateRequest(
         HttpContext context,
         Upstream upstream,
         BackendEndpoint endpoint,
@@ -103,9 +91,8 @@ internal static class HttpClientForwarder
     /// <summary>
     /// Returns whether the exception is a connect failure, which means that the endpoint received nothing.
     /// </summary>
-    public static bool IsConnectFailure(Exception exception) =>
-        exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }
-            or OperationCanceledException { InnerException: TimeoutException };
+    private static bool IsConnectFailure(Exception exception) =>
+        exception.GetBaseException() is UpstreamException { IsConnectFailure: true };
 
     private static void CopyHeaders(HttpContext context, HttpRequestMessage message, Func<string, bool>? headerFilter)
     {
@@ -137,14 +124,13 @@ internal static class HttpClientForwarder
                 context.Response.Headers[name] = new Microsoft.Extensions.Primitives.StringValues([.. values]);
         }
 
+        // A 204 response has no body, and Kestrel rejects it if it has a Content-Length (RFC 9110, section 8.6).
+        if (response.StatusCode == HttpStatusCode.NoContent)
+            context.Response.ContentLength = null;
         await using var body = await response.Content.ReadAsStreamAsync(deadlineToken);
         // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
         if (response.IsSuccessStatusCode && WebSocketRelay.IsExtendedConnect(context))
-        {
-            context.Response.Clear();
-            context.Response.StatusCode = StatusCodes.Status502BadGateway;
-            return;
-        }
+            throw new IOException($"The endpoint responded to an upgrade with status {(int)response.StatusCode}.");
 
         var output = context.Response.BodyWriter;
         // Flush the headers if the body is not available yet, because streaming clients wait for them.

@@ -159,7 +159,8 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 
         var sessionBackend = rule.Session is null ? null
             : StickySessions.Resume(exchange, exchange.Snapshot, rule, rule.Session);
-        if ((sessionBackend ?? WeightedPicker.Choose(rule.Backends)) is not { Name: not null } backend)
+        var loginBackend = exchange.Downstream.Logins?.FindBackend(exchange, rule);
+        if ((sessionBackend ?? loginBackend ?? WeightedPicker.Choose(rule.Backends)) is not { Name: not null } backend)
         {
             // gRPC clients map 503 to UNAVAILABLE.
             var status = rule.IsGrpc

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 
@@ -20,6 +21,9 @@ internal sealed class RequestBody(HttpRequest request, ReplayBuffer? replay, lon
 
     /// <summary>The error in the client's body, or null if there is none.</summary>
     public AttemptResult? Fault { get; private set; }
+
+    /// <summary>Whether the client reset its connection or its stream during the upload.</summary>
+    public bool IsAbandoned { get; private set; }
 
     /// <summary>
     /// Stops copying the body. This is necessary if the endpoint responds before it has received the whole body. After
@@ -74,10 +78,10 @@ internal sealed class RequestBody(HttpRequest request, ReplayBuffer? replay, lon
             await stream.WriteAsync(replay.Bytes, cancellationToken);
         if (replay?.IsComplete == true)
             return;
-        if (!request.BodyReader.TryRead(out var readResult))
+        if (!TryRead(out var readResult))
         {
             await stream.FlushAsync(cancellationToken);
-            readResult = await request.BodyReader.ReadMoreAsync(cancellationToken);
+            readResult = await ReadAsync(cancellationToken);
         }
 
         for (long length = replay?.Bytes.Length ?? 0; ;)
@@ -103,7 +107,33 @@ internal sealed class RequestBody(HttpRequest request, ReplayBuffer? replay, lon
             await stream.FlushAsync(cancellationToken);
             if (readResult.IsCompleted)
                 return;
-            readResult = await request.BodyReader.ReadMoreAsync(cancellationToken);
+            readResult = await ReadAsync(cancellationToken);
+        }
+    }
+
+    private bool TryRead(out ReadResult readResult)
+    {
+        try
+        {
+            return request.BodyReader.TryRead(out readResult);
+        }
+        catch (IOException exception) when (exception is not BadHttpRequestException)
+        {
+            IsAbandoned = true;
+            throw;
+        }
+    }
+
+    private async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await request.BodyReader.ReadMoreAsync(cancellationToken);
+        }
+        catch (IOException exception) when (exception is not BadHttpRequestException)
+        {
+            IsAbandoned = true;
+            throw;
         }
     }
 }

@@ -37,7 +37,8 @@ internal sealed class RequestMirrors
     {
         if (exchange.Snapshot.GetEndpoints(mirror.Name).Choose() is not { } endpoint)
             return;
-        var upstream = exchange.Snapshot.GetUpstream(mirror.Name, exchange.Port);
+        var upstream = ConnectionLogins.Resolve(exchange, mirror.Name)?.Upstream
+            ?? exchange.Snapshot.GetUpstream(mirror.Name, exchange.Port);
         var message = HttpClientForwarder.CreateRequest(
             exchange.Context, upstream, endpoint, HttpClientForwarder.GetHttpVersion(mirror.UsesHttp2),
             exchange.Attempt.Target,
@@ -62,7 +63,8 @@ internal sealed class RequestMirrors
                 await response.Content.CopyToAsync(Stream.Null, timeoutSource.Token);
         }
         catch (Exception exception)
-            when (exception is HttpRequestException or OperationCanceledException or IOException)
+            when (exception is HttpRequestException or OperationCanceledException or IOException
+                or ObjectDisposedException)
         {
             // Gateway API requires that the result of a mirrored request is ignored.
         }

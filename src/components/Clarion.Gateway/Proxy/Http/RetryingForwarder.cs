@@ -1,3 +1,5 @@
+using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http1;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -8,7 +10,7 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <remarks>
 /// Each attempt has these steps:
 /// <list type="number">
-/// <item>Select an endpoint: the session's endpoint on the first attempt, and otherwise by load.</item>
+/// <item>Select an endpoint: that of the login or session on the first attempt, and otherwise by load.</item>
 /// <item>
 /// Send the request and stream the response, with <see cref="Http1Forwarder"/> for HTTP/1.1 and
 /// <see cref="HttpClientForwarder"/> for HTTP/2.
@@ -17,16 +19,14 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <item>Record the result for outlier ejection (<see cref="BackendEndpoint"/>).</item>
 /// <item>Retry, or send a local reply that describes the failure.</item>
 /// </list>
-/// The first two connect failures do not count against the rule's retries, because the endpoint received nothing. A
-/// request is never retried after its response has started or if its body cannot be replayed. Mirrors receive their
-/// copies after the last attempt.
+/// The first two failovers to another endpoint do not count against the rule's retries. A failover follows a connect
+/// failure, or silence during an idempotent request. A request is never retried after its response has started or if
+/// its body cannot be replayed. Mirrors receive their copies after the last attempt.
 /// </remarks>
 internal sealed class RetryingForwarder : IDisposable
 {
-    /// <summary>
-    /// The number of connect failures after which a further attempt counts as one of the rule's retries.
-    /// </summary>
-    private const int MaxConnectFailures = 3;
+    /// <summary>The number of failovers that do not count as one of the rule's retries.</summary>
+    private const int MaxFailovers = 2;
 
     private readonly ConnectionReaper reaper = new();
     private readonly Http1Forwarder http1;
@@ -42,13 +42,16 @@ internal sealed class RetryingForwarder : IDisposable
         var attempt = exchange.Attempt;
         var selectedMirrors = RequestMirrors.Choose(rule, backend);
         attempt.Target = target;
-        attempt.Upstream = exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
+        attempt.Login = ConnectionLogins.Resolve(exchange, backend.Name!);
+        attempt.Upstream = attempt.Login?.Upstream ?? exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
+        var endpoints = exchange.Snapshot.GetEndpoints(backend.Name!);
         if ((rule.Retry is not null || selectedMirrors is not null) && HttpClientForwarder.HasBody(exchange.Context))
             attempt.Replay = new ReplayBuffer();
         var retriesLeft = rule.Retry?.Attempts ?? 0;
-        var connectFailures = 0;
-        while (TrySelectEndpoint(exchange, rule, backend))
+        var failoversLeft = MaxFailovers;
+        while (TrySelectEndpoint(exchange, rule, endpoints))
         {
+            attempt.IsLastResort = failoversLeft == 0 || endpoints.IsLastResort(attempt.Endpoint);
             attempt.RetriableStatusCodes = retriesLeft > 0 ? rule.Retry!.Codes : null;
             var result = AttemptResult.Completed;
             attempt.Endpoint.BeginRequest();
@@ -64,34 +67,23 @@ internal sealed class RetryingForwarder : IDisposable
                     hasFailed: result is AttemptResult.Failed or AttemptResult.FailedWithoutReplay);
             }
 
-            if (result == AttemptResult.Completed)
-                break;
-            if (result == AttemptResult.ConnectFailed)
+            var isFailover = result is AttemptResult.ConnectFailed or AttemptResult.Silent
+                && failoversLeft > 0 && endpoints.HasAlternativeTo(attempt.Endpoint);
+            if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(exchange, result))
             {
-                attempt.Endpoint.MarkUnreachable();
-                connectFailures++;
-            }
-
-            var isFreeRetry = result == AttemptResult.ConnectFailed && connectFailures < MaxConnectFailures;
-            var cannotReplay =
-                result is AttemptResult.FailedWithoutReplay or AttemptResult.MalformedBody or AttemptResult.BodyTooLarge
-                || attempt.Replay is { IsDiscarded: true };
-            var isOutOfRetries = !isFreeRetry && retriesLeft <= 0;
-            var hasTimedOut = TimeProvider.System.GetTimestamp() >= GetDeadline(rule.Timeout, exchange.StartTimestamp);
-            if (cannotReplay || isOutOfRetries || hasTimedOut)
-            {
-                SetFailureReply(exchange, result);
+                Finish(exchange, result);
                 break;
             }
 
-            if (isFreeRetry)
+            if (isFailover)
+            {
+                failoversLeft--;
                 continue;
-            retriesLeft--;
-            if (rule.Retry!.Backoff > TimeSpan.Zero)
-            {
-                await Task.Delay(rule.Retry.Backoff, TimeProvider.System, exchange.Context.RequestAborted)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
+
+            retriesLeft--;
+            await Task.Delay(rule.Retry!.Backoff, TimeProvider.System, exchange.Context.RequestAborted)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (selectedMirrors is not null)
@@ -99,21 +91,27 @@ internal sealed class RetryingForwarder : IDisposable
     }
 
     /// <returns>True if an endpoint was selected for the next attempt. Otherwise a local reply has been set.</returns>
-    private static bool TrySelectEndpoint(Exchange exchange, HttpRule rule, WeightedBackend backend)
+    private static bool TrySelectEndpoint(Exchange exchange, HttpRule rule, EndpointPool endpoints)
     {
-        var previous = exchange.EndpointAddress is null ? null : exchange.Attempt.Endpoint;
-        var endpoint = previous is null && exchange.SessionEndpoint is { IsUnreachable: false } sessionEndpoint
-            ? sessionEndpoint
-            : exchange.Snapshot.GetEndpoints(backend.Name!).Choose(previous);
+        var attempt = exchange.Attempt;
+        var previous = exchange.EndpointAddress is null ? null : attempt.Endpoint;
+        var preferred = attempt.Login?.Endpoint ?? exchange.SessionEndpoint;
+        var endpoint = previous is null && preferred is { IsUnreachable: false, IsRemoved: false }
+            ? preferred
+            : endpoints.Choose(previous);
         if (endpoint is null)
         {
-            exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.NoReadyPod);
+            exchange.SetFailure(
+                StatusCodes.Status503ServiceUnavailable, LocalReplyReason.NoReadyPod,
+                Failure.CreateNoEndpoints(exchange.Backend!));
             return false;
         }
 
-        exchange.Attempt.Endpoint = endpoint;
+        attempt.Login?.Endpoint = endpoint;
+        attempt.Endpoint = endpoint;
+        attempt.Failure = null;
         exchange.EndpointAddress = endpoint.Address;
-        exchange.Attempt.Deadline = Math.Min(
+        attempt.Deadline = Math.Min(
             GetDeadline(rule.AttemptTimeout), GetDeadline(rule.Timeout, exchange.StartTimestamp));
         return true;
     }
@@ -121,8 +119,27 @@ internal sealed class RetryingForwarder : IDisposable
     private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend) =>
         backend.UsesHttp2 ? HttpClientForwarder.ForwardAsync(attempt) : http1.ForwardAsync(attempt);
 
-    private static void SetFailureReply(Exchange exchange, AttemptResult result)
+    private static bool CanRetry(Exchange exchange, AttemptResult result)
     {
+        var cannotReplay =
+            result is AttemptResult.FailedWithoutReplay or AttemptResult.MalformedBody or AttemptResult.BodyTooLarge
+            || exchange.Attempt.Replay is { IsDiscarded: true };
+        var deadline = GetDeadline(exchange.Rule!.Timeout, exchange.StartTimestamp);
+        return !cannotReplay && TimeProvider.System.GetTimestamp() < deadline;
+    }
+
+    /// <summary>Records the cause of the last attempt's failure, and sets a local reply if one is needed.</summary>
+    private static void Finish(Exchange exchange, AttemptResult result)
+    {
+        exchange.Failure = exchange.Attempt.Failure;
+        if (result == AttemptResult.Completed)
+            return;
+        if (result == AttemptResult.RetriableStatus)
+        {
+            exchange.Failure = new Failure(
+                FailureCause.UpstreamStatus, "The endpoint returned a retriable status, but a retry was not possible.");
+        }
+
         var (status, reason) = result switch
         {
             AttemptResult.MalformedBody => (StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),

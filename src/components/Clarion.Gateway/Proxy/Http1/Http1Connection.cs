@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 
 namespace Clarion.Gateway.Proxy.Http1;
 
@@ -12,7 +13,7 @@ namespace Clarion.Gateway.Proxy.Http1;
 /// </summary>
 /// <param name="tls">The TLS stream on top of the socket, or null for cleartext.</param>
 /// <param name="upstream">The TLS settings that the connection was opened with.</param>
-internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream upstream) : IDisposable
+internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Upstream upstream) : IDisposable
 {
     /// <summary>
     /// The size of the connection's dedicated buffer, in bytes. It is not rented, because the shared pool holds too few
@@ -28,6 +29,7 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
     private readonly Lock gate = new();
     private readonly byte[] initialBuffer = new byte[InitialBufferLength];
     private byte[] buffer = [];
+    private volatile bool isDisposed;
     private int unreadStart;
     private int unreadEnd;
     private long deadline = long.MaxValue;
@@ -38,6 +40,8 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
 
     public Upstream Upstream => upstream;
 
+    public BackendEndpoint Endpoint => socket.Endpoint;
+
     /// <summary>
     /// The headers of the last response. Most headers repeat in the next response, so the parser reuses these strings.
     /// </summary>
@@ -45,9 +49,6 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
 
     /// <summary>The timestamp until which the connection can be reused while it is idle.</summary>
     public long IdleUntil { get; set; } = long.MaxValue;
-
-    /// <summary>Whether the reaper closed the connection because its deadline passed.</summary>
-    public bool HasExpired { get; private set; }
 
     /// <summary>Whether the endpoint has sent any data since <see cref="BeginRequest"/>.</summary>
     public bool HasReceivedData { get; private set; }
@@ -98,7 +99,6 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
         {
             deadline = requestDeadline;
             clientDisconnected = disconnectToken;
-            HasExpired = false;
         }
     }
 
@@ -107,6 +107,24 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
     {
         lock (gate)
             deadline = long.MaxValue;
+    }
+
+    /// <summary>Makes the reaper close the idle connection in its next scan.</summary>
+    public void Expire()
+    {
+        lock (gate)
+            deadline = 0;
+    }
+
+    /// <summary>Returns the cause of an exception that occurred during the current request.</summary>
+    public Failure Classify(Exception exception)
+    {
+        if (TimeProvider.System.GetTimestamp() >= Volatile.Read(ref deadline))
+            return Failure.RouteTimeout;
+        if (socket.IsSilent)
+            return Failure.Silent;
+        // The reaper can close an idle connection just as a request takes it from the pool.
+        return Failure.FromException(isDisposed ? UpstreamException.CreateClosed() : exception);
     }
 
     /// <summary>Ends the request, starts the idle timeout and returns any rented buffer.</summary>
@@ -131,7 +149,6 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
         {
             if (now < deadline && !clientDisconnected.IsCancellationRequested)
                 return false;
-            HasExpired = now >= deadline;
             Dispose();
             return true;
         }
@@ -185,7 +202,7 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
     public void CommitReceived(int length)
     {
         if (length <= 0)
-            throw new IOException("The endpoint closed the connection before the response was complete.");
+            throw UpstreamException.CreateClosed();
         unreadEnd += length;
         HasReceivedData = true;
     }
@@ -203,6 +220,7 @@ internal sealed class Http1Connection(Socket socket, SslStream? tls, Upstream up
 
     public void Dispose()
     {
+        isDisposed = true;
         socket.Dispose();
         tls?.Dispose();
     }

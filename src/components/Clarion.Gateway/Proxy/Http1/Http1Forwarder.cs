@@ -1,8 +1,7 @@
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Microsoft.AspNetCore.Http;
 
@@ -16,37 +15,31 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
 {
     /// <summary>Makes one attempt, on a pooled connection if one is available.</summary>
     public ValueTask<AttemptResult> ForwardAsync(Attempt attempt) =>
-        attempt.Endpoint.ConnectionPool.TryRent(attempt.Upstream, reaper) is { } idleConnection
+        attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, reaper) is { } idleConnection
             ? ForwardAsync(attempt, idleConnection)
             : ForwardOnNewConnectionAsync(attempt);
 
     /// <summary>Makes one attempt on a new connection.</summary>
     public async ValueTask<AttemptResult> ForwardOnNewConnectionAsync(Attempt attempt)
     {
+        attempt.Failure = null;
         Http1Connection connection;
         try
         {
-            connection = await ConnectAsync(attempt);
+            using var deadlineSource = attempt.CreateDeadlineSource();
+            var (socket, stream) = await attempt.Upstream.ConnectAsync(
+                attempt.Endpoint, SslApplicationProtocol.Http11, attempt.IsLastResort, deadlineSource.Token);
+            connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
         }
-        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
+        catch (Exception exception) when (exception is UpstreamException or OperationCanceledException)
         {
-            return AttemptResult.ConnectFailed;
+            var failure = (exception as UpstreamException)?.Failure ?? Failure.RouteTimeout;
+            return attempt.Fail(failure, body: null, isCommitted: false, isConnectFailure: true);
         }
 
+        reaper.Add(connection);
         var result = await ForwardAsync(attempt, connection);
         return result == AttemptResult.StaleConnection ? AttemptResult.Failed : result;
-    }
-
-    private async Task<Http1Connection> ConnectAsync(Attempt attempt)
-    {
-        using var timeoutSource = new CancellationTokenSource(Upstream.HandshakeTimeout, TimeProvider.System);
-        var socket = await EndpointConnector.ConnectAsync(
-            IPEndPoint.Parse(attempt.Endpoint.Address), attempt.Endpoint.ConnectTimeout, timeoutSource.Token);
-        var stream = await attempt.Upstream.SecureAsync(
-            new NetworkStream(socket, ownsSocket: true), SslApplicationProtocol.Http11, timeoutSource.Token);
-        var connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
-        reaper.Add(connection);
-        return connection;
     }
 
     /// <summary>
@@ -57,7 +50,6 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     private async ValueTask<AttemptResult> ForwardAsync(Attempt attempt, Http1Connection connection)
     {
         var context = attempt.Context;
-        var endpoint = attempt.Endpoint;
         var body = attempt.OpenBody();
         var isReusable = false;
         var hasResponseBody = false;
@@ -67,7 +59,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         {
             var isChunked = body is not null && context.Request.ContentLength is null;
             var length = RequestHeaderWriter.Write(
-                connection, context.Request, endpoint.Address, attempt.Target, isChunked);
+                connection, context.Request, attempt.Endpoint.Address, attempt.Target, isChunked);
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
             if (body is not null)
                 bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, isChunked));
@@ -88,27 +80,10 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             isReusable = framing.IsReusable && bodyUpload.IsCompletedSuccessfully && connection.Unread.Length == 0;
             return AttemptResult.Completed;
         }
-        catch (Exception exception)
-            when (exception is SocketException or IOException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception exception) when (exception is SocketException or IOException or InvalidOperationException
+            or OperationCanceledException)
         {
-            if (context.Response.HasStarted || hasResponseBody
-                || (!connection.HasExpired && attempt.ClientDisconnected.IsCancellationRequested))
-            {
-                // Abort, so that the client cannot mistake a truncated response for a complete one.
-                context.Abort();
-                return AttemptResult.Completed;
-            }
-
-            context.Response.Clear();
-            if (body?.Fault is { } fault)
-                return fault;
-            if (connection.HasExpired)
-                return AttemptResult.TimedOut;
-            if (body is { IsReplayable: false })
-                return AttemptResult.FailedWithoutReplay;
-            var isSafeToResend = !connection.HasReceivedData
-                && HttpClientForwarder.IsIdempotent(context.Request.Method);
-            return isSafeToResend ? AttemptResult.StaleConnection : AttemptResult.Failed;
+            return Fail(attempt, connection, exception, body, context.Response.HasStarted || hasResponseBody);
         }
         finally
         {
@@ -119,8 +94,24 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 await StopUploadAsync(body, bodyUpload);
             connection.EndRequest();
             if (isReusable)
-                endpoint.ConnectionPool.Return(connection, reaper);
+                attempt.ConnectionPool.Return(connection, reaper);
         }
+    }
+
+    private static AttemptResult Fail(
+        Attempt attempt, Http1Connection connection, Exception exception, RequestBody? body, bool isCommitted)
+    {
+        if (exception is OperationCanceledException)
+        {
+            // The client disconnected while it was receiving the response.
+            attempt.Context.Abort();
+            return AttemptResult.Completed;
+        }
+
+        var result = attempt.Fail(connection.Classify(exception), body, isCommitted);
+        var isSafeToResend = !connection.HasReceivedData
+            && HttpClientForwarder.IsIdempotent(attempt.Context.Request.Method);
+        return result == AttemptResult.Failed && isSafeToResend ? AttemptResult.StaleConnection : result;
     }
 
     private static async Task<AttemptResult> RelayUpgradeAsync(HttpContext context, Http1Connection connection)

@@ -3,8 +3,8 @@ using Clarion.Gateway.Proxy.Endpoints;
 namespace Clarion.Gateway.Proxy.Http1;
 
 /// <summary>
-/// A pool of idle HTTP/1.1 connections to one endpoint. A connection is reused only with the TLS settings and the
-/// client certificate that it was opened with.
+/// A pool of idle HTTP/1.1 connections. A connection is reused only for the endpoint, the TLS settings and the client
+/// certificate that it was opened with.
 /// </summary>
 internal sealed class Http1Pool
 {
@@ -15,9 +15,9 @@ internal sealed class Http1Pool
     private readonly List<Http1Connection> idleConnections = [];
 
     /// <summary>Returns the most recently used connection that is still usable, or null if there is none.</summary>
-    public Http1Connection? TryRent(Upstream upstream, ConnectionReaper reaper)
+    public Http1Connection? TryRent(BackendEndpoint endpoint, Upstream upstream, ConnectionReaper reaper)
     {
-        while (Take(upstream) is { } connection)
+        while (Take(endpoint, upstream) is { } connection)
         {
             if (connection.TryResume())
                 return connection;
@@ -42,14 +42,25 @@ internal sealed class Http1Pool
         reaper.Close(oldest);
     }
 
-    private Http1Connection? Take(Upstream upstream)
+    /// <summary>Closes all connections in the pool.</summary>
+    public void CloseIdleConnections()
+    {
+        lock (idleConnections)
+        {
+            foreach (var connection in idleConnections)
+                connection.Expire();
+            idleConnections.Clear();
+        }
+    }
+
+    private Http1Connection? Take(BackendEndpoint endpoint, Upstream upstream)
     {
         lock (idleConnections)
         {
             for (var i = idleConnections.Count - 1; i >= 0; i--)
             {
                 var connection = idleConnections[i];
-                if (connection.Upstream != upstream)
+                if (connection.Upstream != upstream || connection.Endpoint != endpoint)
                     continue;
                 idleConnections.RemoveAt(i);
                 return connection;

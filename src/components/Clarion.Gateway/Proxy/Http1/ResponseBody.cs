@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Microsoft.AspNetCore.Http;
 
@@ -16,9 +17,8 @@ internal static class ResponseBody
     /// <summary>The total size limit for trailers, which are buffered until the response ends.</summary>
     private const int MaxTrailerBytes = 64 * 1024;
 
-    /// <exception cref="IOException">
-    /// The endpoint or the client closed the connection, or the chunked encoding is invalid.
-    /// </exception>
+    /// <exception cref="IOException">The endpoint closed the connection, or sent an invalid chunk.</exception>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public static ValueTask CopyAsync(HttpContext context, Http1Connection connection, ResponseFraming framing)
     {
         if (framing.Length == 0)
@@ -46,7 +46,7 @@ internal static class ResponseBody
             if (received == 0 && length is null)
                 return;
             if (received == 0)
-                throw new IOException("The endpoint closed the connection before the response body was complete.");
+                throw UpstreamException.CreateClosed();
             output.Advance(received);
             remaining -= received;
             // After a response has started, Kestrel does not flush its last part automatically.
@@ -122,6 +122,6 @@ internal static class ResponseBody
     private static async ValueTask FlushAsync(PipeWriter output)
     {
         if ((await output.FlushAsync()).IsCompleted)
-            throw new IOException("The client disconnected.");
+            throw new OperationCanceledException("The client disconnected.");
     }
 }

@@ -3,17 +3,21 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Snapshots;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Proxy.Streams;
 
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
-internal sealed class StreamProxy
+internal sealed class StreamProxy(FailureLog failures, ILogger logger)
 {
     private const int MaxConnectAttempts = 3;
 
-    /// <summary>The combined timeout for the handshakes with the client and the endpoint.</summary>
+    /// <summary>The timeout for the TLS handshake with the client.</summary>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
+
+    private static readonly Upstream CleartextUpstream = new(null, null);
 
     private int connectionCount;
 
@@ -32,6 +36,7 @@ internal sealed class StreamProxy
         if (WeightedPicker.Choose(rule.Backends) is not { Name: { } backend }
             || snapshot.GetEndpoints(backend).Choose() is null)
         {
+            Report(port, rule, null, DescribeMissingEndpoint(rule));
             client.Dispose();
             return;
         }
@@ -45,33 +50,64 @@ internal sealed class StreamProxy
         }
 
         await using var clientEnd = new StreamEnd(client, stream);
-        BackendEndpoint? endpoint = null;
-        for (var i = 0; i < MaxConnectAttempts; i++)
+        var endpoints = snapshot.GetEndpoints(backend);
+        // Passthrough traffic is already encrypted, so the backend's TLS settings do not apply.
+        var upstream = listener.IsPassthrough ? CleartextUpstream : snapshot.GetUpstream(backend, port);
+        var endpoint = endpoints.Choose();
+        for (var attempt = 1; endpoint is not null; attempt++)
         {
-            endpoint = snapshot.GetEndpoints(backend).Choose(endpoint);
-            if (endpoint is null
-                || await EndpointConnector.TryConnectAsync(endpoint, timeoutSource.Token) is not { } socket)
-                continue;
-            endpoint.BeginRequest();
+            var isLastAttempt = attempt == MaxConnectAttempts;
             try
             {
-                // Passthrough traffic is already encrypted, so the backend's TLS settings do not apply.
-                Stream upstreamStream = new NetworkStream(socket);
-                if (!listener.IsPassthrough)
-                    upstreamStream = await snapshot.GetUpstream(backend, port).SecureAsync(
-                        upstreamStream, null, timeoutSource.Token);
-                await using var upstreamEnd = new StreamEnd(socket, upstreamStream);
-                Interlocked.Increment(ref connectionCount);
-                await StreamRelay.RunAsync(clientEnd, upstreamEnd);
-                Interlocked.Decrement(ref connectionCount);
+                if (!await RelayAsync(clientEnd, upstream, endpoint, isLastAttempt || endpoints.IsLastResort(endpoint)))
+                    Report(port, rule, endpoint, Failure.Silent);
                 return;
             }
-            finally
+            catch (UpstreamException exception) when (isLastAttempt || !endpoints.HasAlternativeTo(endpoint))
             {
-                socket.Dispose();
-                endpoint.EndRequest();
+                Report(port, rule, endpoint, exception.Failure);
+                return;
+            }
+            catch (UpstreamException)
+            {
+                endpoint = endpoints.Choose(endpoint);
             }
         }
+    }
+
+    private static Failure DescribeMissingEndpoint(StreamRule rule)
+    {
+        var names = rule.Backends.Where(backend => backend.Weight > 0).Select(backend => backend.Name).ToList();
+        return names.Count == 0 || names.Contains(null)
+            ? Failure.InvalidBackend
+            : Failure.CreateNoEndpoints(string.Join(" or ", names));
+    }
+
+    /// <returns>False if the connection was reset because the endpoint went silent.</returns>
+    /// <exception cref="UpstreamException">Connecting to the endpoint failed.</exception>
+    private async Task<bool> RelayAsync(
+        StreamEnd clientEnd, Upstream upstream, BackendEndpoint endpoint, bool isLastResort)
+    {
+        var (socket, stream) = await upstream.ConnectAsync(endpoint, null, isLastResort, CancellationToken.None);
+        await using var upstreamEnd = new StreamEnd(socket, stream);
+        endpoint.BeginRequest();
+        Interlocked.Increment(ref connectionCount);
+        try
+        {
+            await StreamRelay.RunAsync(clientEnd, upstreamEnd);
+            return !socket.IsSilent;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref connectionCount);
+            endpoint.EndRequest();
+        }
+    }
+
+    private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure)
+    {
+        var kind = port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute";
+        failures.Record(logger, new FailureKey(kind, rule.Route, "", failure.Cause), endpoint?.Address, failure.Detail);
     }
 
     /// <returns>

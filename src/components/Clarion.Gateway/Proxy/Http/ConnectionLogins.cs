@@ -1,0 +1,115 @@
+using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Http1;
+using Clarion.Routing.Snapshots;
+using Microsoft.Extensions.Primitives;
+
+namespace Clarion.Gateway.Proxy.Http;
+
+/// <summary>
+/// The connection-based logins of one client connection. NTLM and Negotiate authenticate the TCP connection rather than
+/// the request (RFC 4559, section 6), so a backend treats every later request on that connection as the same user.
+/// After a client has sent such credentials to a backend, its requests to that backend therefore use private
+/// connections, which close with the client's connection. This class is thread-safe.
+/// </summary>
+internal sealed class ConnectionLogins
+{
+    /// <summary>The limit on logins per client connection. A further login closes the oldest one.</summary>
+    private const int MaxLogins = 16;
+
+    private static readonly string[] Schemes = ["NTLM", "Negotiate", "Kerberos"];
+
+    private readonly List<ConnectionLogin> logins = [];
+
+    /// <summary>Returns the login that a request to a backend must use, and creates it if necessary.</summary>
+    /// <returns>The login, or null if the request can use shared connections.</returns>
+    public static ConnectionLogin? Resolve(Exchange exchange, string backend)
+    {
+        var hasCredentials = IsConnectionBased(exchange.Context.Request.Headers.Authorization);
+        var owner = hasCredentials ? exchange.Downstream.GetOrCreateLogins() : exchange.Downstream.Logins;
+        return owner?.Find(exchange, backend, createIfMissing: hasCredentials);
+    }
+
+    /// <summary>Returns the backend of a rule that the client has logged in to, or null if there is none.</summary>
+    public WeightedBackend? FindBackend(Exchange exchange, HttpRule rule) => rule.Backends.FirstOrDefault(
+        backend => backend is { Weight: > 0, Name: { } name } && Find(exchange, name, false)?.Endpoint is not null);
+
+    private static bool IsConnectionBased(StringValues authorization)
+    {
+        foreach (var value in authorization)
+        {
+            var text = value.AsSpan();
+            foreach (var range in text.Split(','))
+            {
+                foreach (var scheme in Schemes)
+                {
+                    if (text[range].TrimStart().StartsWith(scheme, StringComparison.OrdinalIgnoreCase))
+                        return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private ConnectionLogin? Find(Exchange exchange, string backend, bool createIfMissing)
+    {
+        // A trusted proxy can send the requests of several clients over one connection.
+        var key = new LoginKey(exchange.Client.Text, backend, exchange.Snapshot.GetUpstream(backend, exchange.Port));
+        ConnectionLogin login;
+        ConnectionLogin? oldest = null;
+        lock (logins)
+        {
+            var existing = logins.Find(candidate => candidate.Key == key);
+            if (existing is not null || !createIfMissing)
+                return existing;
+            login = new ConnectionLogin(key, exchange.Downstream.Closed);
+            logins.Add(login);
+            if (logins.Count > MaxLogins)
+            {
+                oldest = logins[0];
+                logins.RemoveAt(0);
+            }
+        }
+
+        oldest?.Close();
+        return login;
+    }
+}
+
+/// <summary>Identifies a login among those of one client connection.</summary>
+/// <param name="Client">The client's IP address.</param>
+/// <param name="SharedUpstream">The backend's shared client, which changes with the backend's TLS settings.</param>
+internal sealed record LoginKey(string Client, string Backend, Upstream SharedUpstream);
+
+/// <summary>The private connections of one client to one backend.</summary>
+internal sealed class ConnectionLogin
+{
+    private readonly CancellationTokenRegistration registration;
+
+    /// <param name="clientDisconnected">A token that closes the login when it is canceled.</param>
+    public ConnectionLogin(LoginKey key, CancellationToken clientDisconnected)
+    {
+        Key = key;
+        Upstream = key.SharedUpstream.CreatePrivateCopy();
+        registration = clientDisconnected.UnsafeRegister(_ => Close(), null);
+    }
+
+    public LoginKey Key { get; }
+
+    /// <summary>The private client for HTTP/2 endpoints, authorization servers and mirrors.</summary>
+    public Upstream Upstream { get; }
+
+    /// <summary>The private HTTP/1.1 connections.</summary>
+    public Http1Pool ConnectionPool { get; } = new();
+
+    /// <summary>The endpoint that the client logs in to, or null before the first request.</summary>
+    public BackendEndpoint? Endpoint { get; set; }
+
+    /// <summary>Closes the idle connections. Requests in flight can finish.</summary>
+    public void Close()
+    {
+        registration.Unregister();
+        ConnectionPool.CloseIdleConnections();
+        Upstream.CloseConnections();
+    }
+}

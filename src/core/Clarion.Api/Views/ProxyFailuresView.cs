@@ -1,0 +1,13 @@
+namespace Clarion.Api.Views;
+
+/// <summary>The recent failures that a Gateway proxy serves to <c>clarion explain</c>.</summary>
+/// <param name="Failures">One entry for each cause, newest first.</param>
+public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures);
+
+/// <summary>The failures of one route that have the same cause.</summary>
+/// <param name="Cause">The cause, as in the <c>cause</c> label of the proxy's metrics.</param>
+/// <param name="Count">The number of failures with this cause since the proxy started.</param>
+/// <param name="AgeSeconds">The time since the last failure.</param>
+/// <param name="Endpoint">The endpoint of the last failure, or null if none was selected.</param>
+/// <param name="Detail">A sentence that describes the last failure.</param>
+public sealed record ProxyFailureView(string Cause, long Count, long AgeSeconds, string? Endpoint, string Detail);

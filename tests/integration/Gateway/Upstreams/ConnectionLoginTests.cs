@@ -1,0 +1,92 @@
+using System.Net;
+using Clarion.Api.Gateways;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Tests.Integration.Gateway.Upstreams;
+
+/// <summary>Tests that a connection that carries an NTLM or Negotiate login serves only one client.</summary>
+public sealed class ConnectionLoginTests
+{
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(UpstreamProtocol.Http1, "NTLM TlRMTVNTUAAB")]
+    [InlineData(UpstreamProtocol.Http1, "Basic YTpi, ntlm TlRMTVNTUAAB")]
+    [InlineData(UpstreamProtocol.Http1OverTls, "Negotiate YIIG")]
+    [InlineData(UpstreamProtocol.H2c, "negotiate YIIG")]
+    [InlineData(UpstreamProtocol.Http2OverTls, "NTLM TlRMTVNTUAAB")]
+    public async Task Connection_with_a_login_serves_only_its_client(UpstreamProtocol protocol, string credentials)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        await rig.ServeAsync(connection => connection.RespondAsync(connection.Id));
+        var loginConnection = await GetAsync(rig.Client, credentials);
+        await rig.WaitForLogAsync(" 200 in ");
+        Assert.NotEqual(loginConnection, await GetAsync(rig.CreateClient()));
+        Assert.NotEqual(loginConnection, await GetAsync(rig.CreateClient(), credentials));
+        Assert.Equal(loginConnection, await GetAsync(rig.Client));
+    }
+
+    [Theory]
+    [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
+    public async Task Login_stays_on_one_connection_despite_load_balancing(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        var addresses = Enumerable.Range(0, 4)
+            .Select(_ => rig.CreateEndpoint(connection => connection.RespondAsync(connection.Id)).Address).ToArray();
+        rig.OtherBackends["canary"] = addresses[2..];
+        rig.Rule = rig.Rule with { Backends = [rig.Rule.Backends[0], rig.Rule.Backends[0] with { Name = "canary" }] };
+        await rig.SetEndpointsAsync(addresses[..2]);
+        var loginConnection = await GetAsync(rig.Client, "NTLM first");
+        for (var i = 0; i < 20; i++)
+            Assert.Equal(loginConnection, await GetAsync(rig.Client, i == 0 ? "NTLM second" : null));
+    }
+
+    [Theory]
+    [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
+    public async Task Connection_with_a_login_closes_with_the_client_connection(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        var isClosed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await rig.ServeAsync(async connection =>
+        {
+            await connection.RespondAsync("welcome");
+            await connection.DiscardAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            isClosed.SetResult();
+        });
+        await GetAsync(rig.Client, "NTLM first");
+        await rig.WaitForLogAsync(" 200 in ");
+        rig.Client.Dispose();
+        // The idle timeout would close the connection only after a minute.
+        await isClosed.Task.WaitAsync(UpstreamRig.WaitTimeout / 2, Cancellation);
+    }
+
+    [Theory]
+    [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
+    public async Task Login_at_the_authorization_server_does_not_admit_another_client(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        string? loginConnection = null;
+        var authServer = rig.CreateEndpoint(async connection =>
+        {
+            await connection.ReadBodyAsync();
+            loginConnection ??= connection.Id;
+            await connection.SendHeadersAsync(connection.Id == loginConnection ? 200 : 401);
+        });
+        rig.OtherBackends["auth"] = [authServer.Address];
+        var server = new AuthServer("auth", new HttpExternalAuth("HTTP", new BackendReference("")), rig.IsHttp2);
+        rig.Rule = rig.Rule with { AuthServers = [server] };
+        await rig.ServeAsync(connection => connection.RespondAsync("secret"));
+        Assert.Equal("secret", await GetAsync(rig.Client, "Negotiate YIIG"));
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => GetAsync(rig.CreateClient()));
+        Assert.Equal(HttpStatusCode.Unauthorized, error.StatusCode);
+    }
+
+    private static async Task<string> GetAsync(HttpClient client, string? credentials = null)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/");
+        if (credentials is not null)
+            request.Headers.TryAddWithoutValidation("Authorization", credentials);
+        using var response = await client.SendAsync(request, Cancellation);
+        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Cancellation);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Net;
+
+namespace Clarion.Tests.Integration.Gateway.Upstreams;
+
+/// <summary>
+/// Tests that the proxy distinguishes an endpoint that drops all packets from one that is only slow or busy. The
+/// scenarios wait for the kernel's timers, so they run concurrently.
+/// </summary>
+public sealed class SilentEndpointTests
+{
+    /// <summary>A size that exceeds the socket buffers of an endpoint that does not read.</summary>
+    private const int LargeBodyLength = 8_000_000;
+
+    /// <summary>A delay that exceeds the time in which the proxy detects silence.</summary>
+    private static readonly TimeSpan LongDelay = TimeSpan.FromSeconds(10);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public Task Request_to_a_silent_endpoint_ends() => UpstreamRig.RunForAllProtocolsAsync(
+        UnacknowledgedRequestFailsAsync, AcknowledgedRequestFailsAsync, NewConnectionsFailTogetherAsync,
+        IdempotentRequestMovesAsync, RemovalEndsTheRequestAsync, TcpStreamIsResetAsync);
+
+    [Fact]
+    public Task Slow_or_busy_endpoint_is_not_cut_off() => UpstreamRig.RunForAllProtocolsAsync(
+        RemovedEndpointFinishesAsync, EndpointThatDoesNotReadFinishesAsync, FullAcceptQueuesDelayRequestsAsync);
+
+    private static async Task UnacknowledgedRequestFailsAsync(UpstreamRig rig)
+    {
+        var endpoint = await rig.ServeAsync(connection => connection.RespondAsync("alive"));
+        await rig.GetStringAsync();
+        endpoint.GoSilent();
+        await rig.AssertFailureAsync(rig.PostAsync(10), 502, "EndpointSilent");
+    }
+
+    private static async Task AcknowledgedRequestFailsAsync(UpstreamRig rig)
+    {
+        var (endpoint, request) = await StartPendingRequestAsync(rig, () => rig.PostAsync(0));
+        // The endpoint's kernel sends its delayed acknowledgment even though it drops incoming packets.
+        endpoint.GoSilent();
+        await rig.AssertFailureAsync(request, 502, "EndpointSilent");
+    }
+
+    private static async Task NewConnectionsFailTogetherAsync(UpstreamRig rig)
+    {
+        var endpoint = await rig.ServeAsync(connection => connection.RespondAsync("alive"));
+        endpoint.GoSilent();
+        await Task.WhenAll(
+            Enumerable.Range(0, 60).Select(_ => rig.AssertFailureAsync(rig.GetAsync(), 502, "ConnectTimeout")));
+    }
+
+    private static async Task IdempotentRequestMovesAsync(UpstreamRig rig)
+    {
+        var (endpoint, request) = await StartPendingRequestAsync(rig, rig.GetStringAsync);
+        var replacement = rig.CreateEndpoint(connection => connection.RespondAsync("replacement"));
+        await rig.SetEndpointsAsync(endpoint.Address, replacement.Address);
+        endpoint.GoSilent();
+        Assert.Equal("replacement", await request);
+    }
+
+    /// <summary>A request to a removed endpoint does not wait for the probes that a ready endpoint receives.</summary>
+    private static async Task RemovalEndsTheRequestAsync(UpstreamRig rig)
+    {
+        var (removed, removedRequest) = await StartPendingRequestAsync(rig, () => rig.PostAsync(0));
+        var (ready, readyRequest) = await StartPendingRequestAsync(rig, () => rig.PostAsync(0));
+        removed.GoSilent();
+        ready.GoSilent();
+        await rig.AssertFailureAsync(removedRequest, 502, "EndpointSilent");
+        Assert.False(readyRequest.IsCompleted);
+    }
+
+    private static async Task TcpStreamIsResetAsync(UpstreamRig rig)
+    {
+        if (rig.IsHttp2)
+            return;
+        rig.IsTcpRoute = true;
+        var endpoint = await rig.ServeAsync(connection => connection.SendRawAsync("hello\n"));
+        using var client = await rig.SendRawAsync("hello\r\n\r\n");
+        Assert.Equal("hello", await client.ReadLineAsync(Cancellation));
+        endpoint.GoSilent();
+        await Assert.ThrowsAsync<IOException>(() => client.ReadToEndAsync(Cancellation));
+        Assert.Contains("cause EndpointSilent,", await rig.WaitForLogAsync("TCPRoute"), StringComparison.Ordinal);
+    }
+
+    private static async Task RemovedEndpointFinishesAsync(UpstreamRig rig)
+    {
+        await rig.ServeAsync(async connection =>
+        {
+            await rig.SetEndpointsAsync();
+            await Task.Delay(LongDelay, TimeProvider.System, Cancellation);
+            await connection.RespondAsync("finished");
+        });
+        Assert.Equal("finished", await rig.GetStringAsync());
+    }
+
+    private static async Task EndpointThatDoesNotReadFinishesAsync(UpstreamRig rig)
+    {
+        await rig.ServeAsync(async connection =>
+        {
+            await Task.Delay(LongDelay, TimeProvider.System, Cancellation);
+            await connection.RespondAsync($"{await connection.ReadBodyAsync()}");
+        });
+        using var response = await rig.PostAsync(LargeBodyLength);
+        Assert.Equal($"{LargeBodyLength}", await response.Content.ReadAsStringAsync(Cancellation));
+    }
+
+    private static async Task FullAcceptQueuesDelayRequestsAsync(UpstreamRig rig)
+    {
+        var endpoints = Enumerable.Range(0, 4)
+            .Select(_ => rig.CreateEndpoint(connection => connection.RespondAsync("accepted"))).ToList();
+        await rig.SetEndpointsAsync([.. endpoints.Select(endpoint => endpoint.Address)]);
+        var burst = Task.WhenAll(endpoints.Select(endpoint => endpoint.DropSynsAsync(TimeSpan.FromSeconds(2))));
+        var responses = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => rig.GetAsync()));
+        await burst;
+        Assert.All(responses, response => Assert.Equal(HttpStatusCode.OK, response.StatusCode));
+    }
+
+    /// <summary>Sends a request to a new endpoint that never responds, and waits until it has arrived.</summary>
+    private static async Task<(ScriptedEndpoint Endpoint, Task<T> Request)> StartPendingRequestAsync<T>(
+        UpstreamRig rig, Func<Task<T>> send)
+    {
+        var hasArrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var endpoint = await rig.ServeAsync(async connection =>
+        {
+            await connection.ReadBodyAsync();
+            hasArrived.TrySetResult();
+            await connection.DiscardAsync();
+        });
+        var request = send();
+        await hasArrived.Task;
+        return (endpoint, request);
+    }
+}
