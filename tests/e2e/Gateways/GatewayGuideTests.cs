@@ -125,7 +125,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
             await WaitForOutput(standby.Name, GetLeaderCommand, seconds: 90);
             await WaitForOutput(
                 "false",
-                "kubectl get endpointslice -n company-a front-v4 "
+                "kubectl get endpointslice -n company-a front-e179dbd8-v4 "
                 + $"-o 'jsonpath={{.endpoints[?(@.nodeName==\"{node.Name}\")].conditions.ready}}'",
                 seconds: 90);
             await RunShell("kubectl rollout restart -n company-a deploy/v1 deploy/v2 "
@@ -145,7 +145,8 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     /// <summary>Waits until 20 new connections in a row to the cluster IP are all served by restarted pods.</summary>
     private async Task WaitUntilAllProxiesUseNewPods(LabHost deadNode)
     {
-        var clusterIP = await RunShell("kubectl get service -n company-a front -o jsonpath={.spec.clusterIP}");
+        var clusterIP = await RunShell("kubectl get service -n company-a "
+            + "-l gateway.networking.k8s.io/gateway-name=front -o 'jsonpath={.items[0].spec.clusterIP}'");
         var newPods = await RunShell("kubectl get pod -n company-a -o custom-columns=:.metadata.name,:.metadata."
             + "annotations | awk '/restartedAt/ {print \"Hostname: \" $1}'");
         var curl = Cluster.Nodes.First(node => node != deadNode).CreateCommand(

@@ -19,6 +19,9 @@ public sealed class GatewayControllerTests : IAsyncLifetime
 {
     private const string Group = "gateway.networking.k8s.io";
 
+    /// <summary>The Service that the controller creates for the Gateway <c>one</c>.</summary>
+    private const string Service = "one-ba2719ef";
+
     private static readonly (string Kind, string Plural, string Version, string Spec)[] Objects =
     [
         ("GatewayClass", "gatewayclasses", "v1", "controllerName: clarion-lb.dev/gateway"),
@@ -59,6 +62,8 @@ public sealed class GatewayControllerTests : IAsyncLifetime
             $"apiVersion: {Group}/{resource.Version}\nkind: {resource.Kind}\nmetadata: {{name: one}}\nspec: "
                 + $"{{{resource.Spec}}}")));
         await RunKubectlAsync("create service clusterip mail --tcp 25");
+        // An application's Service may have the name of the Gateway.
+        await RunKubectlAsync("create service clusterip one --tcp 80");
     }
 
     public async ValueTask DisposeAsync() => await server.DisposeAsync();
@@ -77,8 +82,10 @@ public sealed class GatewayControllerTests : IAsyncLifetime
             if (await server.GetMinorVersionAsync(Cancellation) >= 33)
                 await VerifyTrustBundleAsync();
             await stopFirst.CancelAsync();
-            await RunKubectlAsync("""patch endpointslice one-v4 -p '{"endpoints": [{"addresses": ["192.0.2.66"]}]}'""");
-            await WaitForOutputAsync("20000[]", "get endpointslice one-v4 -o 'jsonpath={..port}[{..addresses}]'");
+            await RunKubectlAsync(
+                $$"""patch endpointslice {{Service}}-v4 -p '{"endpoints": [{"addresses": ["192.0.2.66"]}]}'""");
+            await WaitForOutputAsync(
+                "20000[]", $"get endpointslice {Service}-v4 -o 'jsonpath={{..port}}[{{..addresses}}]'");
             await VerifyRoutabilityChangesAsync();
         }
         finally
@@ -102,13 +109,13 @@ public sealed class GatewayControllerTests : IAsyncLifetime
     private async Task VerifyRoutabilityChangesAsync()
     {
         await RequestAddressAsync("routability: Cluster");
-        await WaitForOutputAsync("ClusterIP", "get service one -o jsonpath={.spec.type}");
+        await WaitForOutputAsync("ClusterIP", $"get service {Service} -o jsonpath={{.spec.type}}");
         await RequestAddressAsync("routability: Cluster, value: 192.0.2.1");
         await WaitForOutputAsync("failed to allocate", "get gateway one -o jsonpath={.status.conditions}");
         await RequestAddressAsync("routability: Cluster, value: 10.0.0.9");
         await WaitForOutputAsync("10.0.0.9", "get gateway one -o jsonpath={.status.addresses}");
         await RequestAddressAsync("");
-        await WaitForOutputAsync("LoadBalancer", "get service one -o jsonpath={.spec.type}");
+        await WaitForOutputAsync("LoadBalancer", $"get service {Service} -o jsonpath={{.spec.type}}");
 
         Task RequestAddressAsync(string address) =>
             RunKubectlAsync($"patch gateway one --type merge -p 'spec: {{addresses: [{{{address}}}]}}'");

@@ -59,7 +59,7 @@ public sealed class ExposureTests
         {
             Metadata = new() { Name = "proxy-2", DeletionTimestamp = DateTimeOffset.UnixEpoch },
         };
-        var slices = SliceBuilder.Build(Gateway, Ports, [terminating, pod], port => port + 20_000, []).ToList();
+        var slices = BuildSlices([terminating, pod], port => port + 20_000, []).ToList();
         Assert.Equal(["IPv4", "IPv6"], slices.Select(slice => slice.AddressType));
         Assert.Equal(
             [new EndpointPort("p80", "TCP", 20_080), new EndpointPort("p8080", "TCP", 28_080)], slices[0].Ports);
@@ -70,7 +70,7 @@ public sealed class ExposureTests
     }
 
     [Theory]
-    [InlineData("front", "front")]
+    [InlineData("front", "front-e179dbd8")]
     [InlineData("front.example", "front-example-a80f233c")]
     [InlineData("1.example", "gateway-1-example-1b5c2c58")]
     public void Gateway_name_is_converted_to_a_valid_Service_name(string name, string expected)
@@ -79,6 +79,48 @@ public sealed class ExposureTests
         Assert.Equal(expected, GatewayService.GetKey(gateway).Name);
         var gatewayWithLongestName = Gateway with { Metadata = new() { Namespace = "a", Name = new string('x', 253) } };
         Assert.Equal(63, GatewayService.GetKey(gatewayWithLongestName).Name.Length);
+    }
+
+    [Fact]
+    public void Gateway_keeps_its_address_when_an_application_Service_gets_the_same_name()
+    {
+        var status = cluster.AddService("front", "10.1.0.9").Translate().Gateways[Gateway.Metadata.Key];
+
+        Assert.Equal("192.0.2.1", Assert.Single(status.Addresses!).Value);
+        Assert.All(status.Conditions!, condition => Assert.Equal("True", condition.Status));
+    }
+
+    [Fact]
+    public void Gateways_with_similar_names_get_different_valid_Service_names()
+    {
+        var longName = new string('x', 63);
+        string[] names = ["a.b", "a-b", "1a", "gateway-1a", "front", "front-e179dbd8", longName, $"{longName}.a"];
+        var services = names.Select(name => GatewayService.Build(Gateway with { Metadata = new() { Name = name } }, []))
+            .ToList();
+
+        Assert.Distinct(services.Select(service => service.Metadata.Name));
+        Assert.All(services, service => Assert.Matches("^[a-z][-a-z0-9]{0,61}[a-z0-9]$", service.Metadata.Name));
+        Assert.Equal(
+            [.. names[..^1], services[^1].Metadata.Name],
+            services.Select(service => service.Metadata.Labels![GatewayService.GatewayNameLabel]));
+    }
+
+    [Fact]
+    public void Gateway_whose_Service_has_its_own_name_keeps_that_Service_or_its_address_record()
+    {
+        var key = Gateway.Metadata.Key;
+        var owned = GatewayService.Build(Gateway, Ports, "front");
+        var foreign = owned with { Metadata = owned.Metadata with { OwnerReferences = null } };
+        var record = new Dictionary<string, string> { [Annotations.AddressRecord] = "service=a/front ips=192.0.2.7" };
+        var restored = Gateway with { Metadata = Gateway.Metadata with { Annotations = record } };
+
+        Assert.Equal(key, GatewayService.FindKey(Gateway, name => name == key ? owned : null));
+        Assert.Equal(key, GatewayService.FindKey(restored, _ => null));
+        Assert.NotEqual(key, GatewayService.FindKey(Gateway, _ => null));
+        Assert.NotEqual(key, GatewayService.FindKey(restored, name => name == key ? foreign : null));
+        var renamed = GatewayService.RestoreAddressRecord(restored, GatewayService.Build(restored, Ports));
+        Assert.Equal(
+            $"service={renamed.Metadata.Key} ips=192.0.2.7", renamed.Metadata.Annotations![Annotations.AddressRecord]);
     }
 
     [Fact]
@@ -94,7 +136,7 @@ public sealed class ExposureTests
         Assert.Equal((20_000, 20_002), (allocator.Find(new("a", "front"), 80), allocator.Find(new("a", "before"), 80)));
 
         var restartedAllocator = new ProxyPortAllocator();
-        var slice = SliceBuilder.Build(Gateway, Ports, [], port => allocator.Find(new("a", "front"), port), []).First();
+        var slice = BuildSlices([], port => allocator.Find(new("a", "front"), port), []).First();
         restartedAllocator.Restore(new("a", "front"), slice);
         AllocatePorts(restartedAllocator);
         Assert.Equal((20_000, 20_002),
@@ -121,7 +163,7 @@ public sealed class ExposureTests
     {
         var json = ApiJson.Default.EndpointSlice;
         var slice = JsonSerializer.Deserialize(
-            JsonSerializer.Serialize(SliceBuilder.Build(Gateway, Ports, [], port => port + 20_000, []).First(), json),
+            JsonSerializer.Serialize(BuildSlices([], port => port + 20_000, []).First(), json),
             json)!;
         Assert.True(SliceBuilder.HasValidSignature(Gateway, slice));
         Assert.False(
@@ -142,7 +184,7 @@ public sealed class ExposureTests
             Metadata = new() { Name = $"proxy-{number:D4}" },
             Status = new PodStatus(PodIPs: [new PodIP($"10.1.{number / 250}.{number % 250}")]),
         }).ToList();
-        var initialSlices = BuildSlices([]);
+        var initialSlices = BuildIPv4Slices([]);
         Assert.Equal(["front-v4", "front-v4-2", "front-v4-3"], initialSlices.Select(slice => slice.Metadata.Name));
         Assert.Equal([1_000, 1_000, 500], initialSlices.Select(slice => slice.Endpoints!.Count));
 
@@ -152,24 +194,28 @@ public sealed class ExposureTests
         {
             Metadata = new() { Name = $"a-{number}" }, Status = new PodStatus(PodIPs: [new PodIP($"10.2.0.{number}")]),
         }));
-        var updatedSlices = BuildSlices(initialSlices);
+        var updatedSlices = BuildIPv4Slices(initialSlices);
         Assert.Equal([1_000, 1_000, 501], updatedSlices.Select(slice => slice.Endpoints!.Count));
         Assert.Equal(initialSlices[1].Endpoints!.Select(GetAddress), updatedSlices[1].Endpoints!.Select(GetAddress));
-        Assert.Equal(updatedSlices.Select(FormatAddresses), BuildSlices(updatedSlices).Select(FormatAddresses));
+        Assert.Equal(updatedSlices.Select(FormatAddresses), BuildIPv4Slices(updatedSlices).Select(FormatAddresses));
 
         // Endpoints that another client added to the slices are removed.
         var tampered = updatedSlices.Select(
             slice => slice with { Endpoints = [.. slice.Endpoints!, .. updatedSlices[0].Endpoints!] });
-        Assert.Equal(updatedSlices.Select(FormatAddresses), BuildSlices([.. tampered]).Select(FormatAddresses));
+        Assert.Equal(updatedSlices.Select(FormatAddresses), BuildIPv4Slices([.. tampered]).Select(FormatAddresses));
 
-        List<EndpointSlice> BuildSlices(IReadOnlyCollection<EndpointSlice> existing) =>
-            [.. SliceBuilder.Build(Gateway, Ports, pods, port => port, existing).Where(
+        List<EndpointSlice> BuildIPv4Slices(IReadOnlyCollection<EndpointSlice> existing) =>
+            [.. BuildSlices(pods, port => port, existing).Where(
                 slice => slice.AddressType == "IPv4")];
 
         static string GetAddress(Endpoint endpoint) => endpoint.Addresses![0];
 
         static string FormatAddresses(EndpointSlice slice) => string.Join(' ', slice.Endpoints!.Select(GetAddress));
     }
+
+    private IEnumerable<EndpointSlice> BuildSlices(
+        IReadOnlyCollection<Pod> pods, Func<int, int?> findProxyPort, IReadOnlyCollection<EndpointSlice> existing) =>
+        SliceBuilder.Build(Gateway, new("a", "front"), Ports, pods, findProxyPort, existing);
 
     private void AllocatePorts(ProxyPortAllocator allocator) => allocator.Allocate(cluster.Gateways.Select(gateway =>
         (gateway.Metadata.Key, ExposedPort.FromListeners(gateway.Spec.Listeners))));

@@ -101,7 +101,9 @@ public sealed class GatewaySettingsTests
         cluster.ModifyGateway(spec => spec with
         {
             Addresses = [.. scopes.Split(',').Select(scope => new GatewayAddress(null, value, scope))],
-        }).ModifyService("front", spec => spec with { ClusterIPs = ["10.96.0.7"] });
+        });
+        cluster.ModifyService(
+            GatewayService.GetKey(cluster.Gateways[0]).Name, spec => spec with { ClusterIPs = ["10.96.0.7"] });
         var service = GatewayService.Build(cluster.Gateways[0], []).Spec;
         Assert.Equal((type, value), (service.Type, service.ClusterIP));
         Assert.Equal(addresses, string.Join(',', Status.Addresses!.Select(item => $"{item.Value} {item.Routability}")));

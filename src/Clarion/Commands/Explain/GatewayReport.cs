@@ -19,7 +19,7 @@ internal static class GatewayReport
         if (!view.Gateways.Contains(gateway))
             return ReportUnmanaged(view, gateway);
         var service = dryRun.Services.FirstOrDefault(entry =>
-            entry.Object.Metadata.Key == GatewayService.GetKey(gateway)
+            entry.Object.Metadata.Key == GatewayService.FindKey(gateway, view.Objects.FindService)
             && GatewayService.IsOwnedBy(gateway, entry.Object.Metadata));
         Finding[] serviceFindings = service is null ? [] : [.. ServiceFindings.Find(service)];
         Finding[] findings =

@@ -31,8 +31,9 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
             return [];
         var ports = desired.Ports[key];
         var proxies = informers.Proxies.Store;
-        var existing = GetOwnedSlices(gateway);
-        informers.Services.Store.TryGet(GatewayService.GetKey(gateway), out var service);
+        var serviceKey = GatewayService.FindKey(gateway, FindService);
+        var existing = GetOwnedSlices(gateway, serviceKey);
+        var service = FindService(serviceKey);
         object?[] inputs =
             [service, proxies, .. existing, .. ports.Select(port => (port, desired.FindProxyPort(key, port.Number)))];
         if (upToDateInputs.TryGetValue(gateway, out var lastInputs) && lastInputs.SequenceEqual(inputs))
@@ -41,14 +42,15 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
         // A Gateway that is over budget has no ports. An existing Service is kept, so that the Gateway keeps its IP.
         if (ports.IsEmpty)
             return [.. existing.Select(slice => ApiWrite.Delete(client, Kinds.EndpointSlice, slice))];
-        List<ApiWrite> writes = [.. GetServiceWrites(gateway, GatewayService.Build(gateway, ports))];
+        List<ApiWrite> writes = [.. GetServiceWrites(gateway, GatewayService.Build(gateway, ports, serviceKey.Name))];
         if (service is not null && GatewayService.FindUnsavedAddressRecord(gateway, service) is { } record)
             writes.Add(CreateRecordWrite(gateway, record));
         // Never add slices to a Service that the Gateway does not own: they would send its traffic to the proxies.
         if (service is not null && GatewayService.IsOwnedBy(gateway, service.Metadata))
         {
             var desiredSlices = slices.Build(
-                gateway, ports, [.. proxies.Objects], port => desired.FindProxyPort(key, port), existing).ToList();
+                gateway, serviceKey, ports, [.. proxies.Objects], port => desired.FindProxyPort(key, port), existing)
+                .ToList();
             writes.AddRange(desiredSlices.SelectMany(slice => GetSliceWrites(gateway, slice)));
             writes.AddRange(
                 existing.ExceptBy(desiredSlices.Select(slice => slice.Metadata.Name), slice => slice.Metadata.Name)
@@ -60,6 +62,8 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
         return writes;
     }
 
+    private Service? FindService(ObjectKey key) => informers.Services.Store.TryGet(key, out var found) ? found : null;
+
     /// <summary>Creates the write that copies the address record of a Gateway's Service to the Gateway.</summary>
     private ApiWrite CreateRecordWrite(Api.Gateways.Gateway gateway, string record)
     {
@@ -68,9 +72,9 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
     }
 
     /// <summary>Returns the existing EndpointSlices that were created for a Gateway.</summary>
-    private List<EndpointSlice> GetOwnedSlices(Api.Gateways.Gateway gateway) =>
+    private List<EndpointSlice> GetOwnedSlices(Api.Gateways.Gateway gateway, ObjectKey service) =>
     [
-        .. informers.EndpointSlices.Store.Find(GatewayInformers.ServiceIndex, GatewayService.GetKey(gateway).ToString())
+        .. informers.EndpointSlices.Store.Find(GatewayInformers.ServiceIndex, service.ToString())
             .Where(
                 slice => ProxyEndpointSlices.IsProxySlice(slice) && GatewayService.IsOwnedBy(gateway, slice.Metadata)),
     ];
@@ -89,9 +93,10 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
     /// </summary>
     private IEnumerable<ApiWrite> GetCleanupWrites(Api.Gateways.Gateway gateway)
     {
-        var slices = GetOwnedSlices(gateway);
+        var serviceKey = GatewayService.FindKey(gateway, FindService);
+        var slices = GetOwnedSlices(gateway, serviceKey);
         // If Clarion has no slices for the Gateway, the other controller may have created the Service, so keep it.
-        if (slices.Count > 0 && informers.Services.Store.TryGet(GatewayService.GetKey(gateway), out var service)
+        if (slices.Count > 0 && FindService(serviceKey) is { } service
             && GatewayService.IsOwnedBy(gateway, service.Metadata))
             yield return ApiWrite.Delete(client, Kinds.Service, service);
         foreach (var slice in slices)

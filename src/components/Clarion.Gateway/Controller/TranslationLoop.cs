@@ -187,7 +187,7 @@ internal sealed class TranslationLoop(
             ports = new ProxyPortAllocator();
             foreach (var gateway in gateways)
             {
-                foreach (var slice in objects.GetEndpointSlices(GatewayService.GetKey(gateway)))
+                foreach (var slice in objects.GetEndpointSlices(GatewayService.FindKey(gateway, objects.FindService)))
                 {
                     if (Slices.HasValidSignature(gateway, slice))
                         ports.Restore(gateway.Metadata.Key, slice);

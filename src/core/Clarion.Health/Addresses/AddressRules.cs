@@ -134,7 +134,14 @@ internal sealed class AddressRules : HealthRules
             || cluster.Configuration.Pools.FirstOrDefault(pool => pool.Contains(address)) is not { } pool)
             return null;
         var family = service.Request.Families.First(family => family != address.Family);
-        var quantifier = pool.Ranges.Any(range => range.Family == family) ? "no free" : "no";
+        var poolHasFamily = pool.Ranges.Any(range => range.Family == family);
+
+        // A Gateway's Service prefers dual stack only to use what the pool offers. The user has not requested it.
+        var isForGateway = service.Resource.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway") == true;
+        if (isForGateway && !poolHasFamily && service.Request.FamilyPolicy == FamilyPolicy.PreferDualStack)
+            return null;
+
+        var quantifier = poolHasFamily ? "no free" : "no";
         return AddressHealthReason.FamilyMissing.ToFinding(Impact.Notice, CauseRank.Allocation,
             $"The Service has no {family} address because pool \"{pool.Name}\" has {quantifier} {family} addresses");
     }

@@ -45,7 +45,7 @@ internal sealed class GatewayState
                 RoutingReason.InvalidClientCertificateRef, objects);
         }
 
-        var serviceKey = GatewayService.GetKey(gateway);
+        var serviceKey = GatewayService.FindKey(gateway, objects.FindService);
         var service = objects.FindService(serviceKey);
         if (service is null)
         {
@@ -64,7 +64,7 @@ internal sealed class GatewayState
         {
             serviceError = (
                 $"Gateway {Key} cannot get an address because another Service {serviceKey} already exists.",
-                "Rename the Gateway or that Service.");
+                "Delete that Service or rename the Gateway.");
         }
     }
 

@@ -18,8 +18,9 @@ public static class GatewayService
     private const int MaxNameLength = 63;
 
     /// <summary>
-    /// Returns the key of a Gateway's Service. The Service has the Gateway's name if that is a valid Service name. A
-    /// name that is too long, contains a dot or starts with a digit is adjusted and gets a hash suffix.
+    /// Returns the key for a new Service of a Gateway. The name is the Gateway's name, adjusted to be a valid Service
+    /// name, followed by a hash of the original name. The hash keeps the name free for the application's own Service,
+    /// and distinguishes Gateways whose adjusted names are equal.
     /// </summary>
     public static ObjectKey GetKey(Gateway gateway)
     {
@@ -27,10 +28,28 @@ public static class GatewayService
         var name = gateway.Metadata.Name.Replace('.', '-');
         if (char.IsAsciiDigit(name[0]))
             name = $"gateway-{name}";
-        if (name.Length > MaxNameLength || name != gateway.Metadata.Name)
-            name =
-                $"{name[..Math.Min(name.Length, MaxNameLength - 9)].TrimEnd('-')}-{ComputeHash(gateway.Metadata.Name)}";
-        return new ObjectKey(gateway.Metadata.Namespace ?? "", name);
+        var suffix = $"-{ComputeHash(gateway.Metadata.Name)}";
+        var prefix = name[..Math.Min(name.Length, MaxNameLength - suffix.Length)].TrimEnd('-');
+        return new ObjectKey(gateway.Metadata.Namespace ?? "", prefix + suffix);
+    }
+
+    /// <summary>
+    /// Returns the key of the Service that a Gateway has or is to get. A Gateway whose Service has the Gateway's own
+    /// name keeps that name, because a renamed Service would lose its IPs.
+    /// </summary>
+    /// <param name="findService">Returns a Service, or null if it does not exist.</param>
+    public static ObjectKey FindKey(Gateway gateway, Func<ObjectKey, Service?> findService)
+    {
+        ArgumentNullException.ThrowIfNull(findService);
+        var key = GetKey(gateway);
+        if (findService(key) is { } service && IsOwnedBy(gateway, service.Metadata))
+            return key;
+
+        var ownKey = gateway.Metadata.Key;
+        var keepsOwnName = findService(ownKey) is { } namesake
+            ? IsOwnedBy(gateway, namesake.Metadata)
+            : GetAddressRecord(gateway.Metadata)?.StartsWith($"service={ownKey} ", StringComparison.Ordinal) == true;
+        return keepsOwnName ? ownKey : key;
     }
 
     /// <summary>
@@ -41,7 +60,8 @@ public static class GatewayService
         metadata.OwnerReferences?.Any(owner => owner.Uid == (gateway.Metadata.Uid ?? "")) == true;
 
     /// <summary>Builds the desired Service for a Gateway.</summary>
-    public static Service Build(Gateway gateway, IEnumerable<ExposedPort> ports)
+    /// <param name="name">The name from <see cref="FindKey"/>, or null for the name of a new Service.</param>
+    public static Service Build(Gateway gateway, IEnumerable<ExposedPort> ports, string? name = null)
     {
         var key = GetKey(gateway);
         var requested = new RequestedAddresses(gateway);
@@ -49,7 +69,7 @@ public static class GatewayService
         {
             Metadata = new ObjectMeta()
             {
-                Name = key.Name,
+                Name = name ?? key.Name,
                 Namespace = key.Namespace,
                 Labels = BuildLabels(gateway),
                 Annotations = BuildAnnotations(gateway, requested.LoadBalancerIPs),
@@ -85,7 +105,9 @@ public static class GatewayService
         if (GetAddressRecord(gateway.Metadata) is not { } record)
             return service;
         var annotations = service.Metadata.Annotations?.ToDictionary(StringComparer.Ordinal) ?? [];
-        annotations[Annotations.AddressRecord] = record;
+        // The record is valid only for the Service that it names, and another Service may have taken the former name.
+        annotations[Annotations.AddressRecord] = record.Replace(
+            $"service={gateway.Metadata.Key} ", $"service={service.Metadata.Key} ", StringComparison.Ordinal);
         return service with { Metadata = service.Metadata with { Annotations = annotations } };
     }
 
@@ -153,7 +175,9 @@ public static class GatewayService
             (gateway.Spec.Infrastructure?.Labels ?? ImmutableDictionary<string, string>.Empty).AsEnumerable(),
             StringComparer.Ordinal)
         {
-            [GatewayNameLabel] = GetKey(gateway).Name,
+            // A label value has the same length limit as a Service name.
+            [GatewayNameLabel] =
+                gateway.Metadata.Name.Length <= MaxNameLength ? gateway.Metadata.Name : GetKey(gateway).Name,
         };
 
     internal static OwnerReference CreateOwnerReference(Gateway gateway) => new()

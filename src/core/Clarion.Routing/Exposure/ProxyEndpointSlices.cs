@@ -1,6 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 
 namespace Clarion.Routing.Exposure;
@@ -39,18 +40,19 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
     }
 
     /// <summary>Builds the desired EndpointSlices for a Gateway.</summary>
+    /// <param name="service">The key of the Gateway's Service.</param>
     /// <param name="exposedPorts">The Gateway's ports.</param>
     /// <param name="proxies">All proxy pods.</param>
     /// <param name="findProxyPort">Returns the proxy port for a Gateway port, or null if there is none.</param>
     /// <param name="existingSlices">The existing slices. A pod stays in the slice that already contains it.</param>
     public IEnumerable<EndpointSlice> Build(
         Gateway gateway,
+        ObjectKey service,
         IEnumerable<ExposedPort> exposedPorts,
         IReadOnlyCollection<Pod> proxies,
         Func<int, int?> findProxyPort,
         IReadOnlyCollection<EndpointSlice> existingSlices)
     {
-        var service = GatewayService.GetKey(gateway);
         var labels = GatewayService.BuildLabels(gateway);
         labels[EndpointSlice.ServiceNameLabel] = service.Name;
         labels[ManagedByLabel] = ManagedBy;
@@ -81,7 +83,7 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
             {
                 yield return new EndpointSlice()
                 {
-                    Metadata = new Api.Meta.ObjectMeta()
+                    Metadata = new ObjectMeta()
                     {
                         Name = GetSliceName(sliceIndex),
                         Namespace = service.Namespace,

@@ -182,6 +182,11 @@ public sealed class DiagnosisTests
         Assert.Contains("The Service has no IPv6 address because pool \"first\" has no IPv6 addresses.",
             result.Output,
             StringComparison.Ordinal);
+
+        // The user of a Gateway has not requested dual stack.
+        api.Modify("Service", "web", service => service["metadata"]!["ownerReferences"] = JsonNode.Parse(
+            """[{"apiVersion": "gateway.networking.k8s.io/v1", "kind": "Gateway", "name": "web", "uid": "1"}]"""));
+        Assert.Empty(await GetWarningsAsync(api));
     }
 
     [Fact]
