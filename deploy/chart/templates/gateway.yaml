@@ -69,6 +69,13 @@ rules:
       - tlsroutes/status
       - udproutes/status
     verbs: [patch]
+  # Report that these policies have no effect.
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackendtrafficpolicies, xtelemetrypolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackendtrafficpolicies/status, xtelemetrypolicies/status]
+    verbs: [patch]
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, list, watch]

@@ -49,6 +49,7 @@ namespace Clarion.Api;
 [JsonSerializable(typeof(ObjectList<StreamRoute>))]
 [JsonSerializable(typeof(ObjectList<ListenerSet>))]
 [JsonSerializable(typeof(ObjectList<BackendTlsPolicy>))]
+[JsonSerializable(typeof(ObjectList<UnsupportedPolicy>))]
 [JsonSerializable(typeof(ObjectList<ReferenceGrant>))]
 [JsonSerializable(typeof(ObjectList<CaConfigMap>))]
 [JsonSerializable(typeof(ObjectList<ClusterTrustBundle>))]

@@ -106,6 +106,14 @@ public static class Kinds
         OlderVersions = ["v1alpha3"],
     };
 
+    public static ObjectKind<UnsupportedPolicy> BackendTrafficPolicy => field ??= new(
+        "gateway.networking.x-k8s.io", "v1alpha1", "XBackendTrafficPolicy", "xbackendtrafficpolicies", true,
+        ApiJson.Default.UnsupportedPolicy, ApiJson.Default.ObjectListUnsupportedPolicy);
+
+    public static ObjectKind<UnsupportedPolicy> TelemetryPolicy => field ??= new(
+        "gateway.networking.x-k8s.io", "v1alpha1", "XTelemetryPolicy", "xtelemetrypolicies", true,
+        ApiJson.Default.UnsupportedPolicy, ApiJson.Default.ObjectListUnsupportedPolicy);
+
     public static ObjectKind<ReferenceGrant> ReferenceGrant => field ??= new(
         GatewayGroup, "v1", "ReferenceGrant", "referencegrants", true,
         ApiJson.Default.ReferenceGrant, ApiJson.Default.ObjectListReferenceGrant)

@@ -240,9 +240,10 @@ public sealed class TranslatorTests
     }
 
     [Fact]
-    public void Gateway_does_not_adopt_an_unrelated_Service_with_its_name()
+    public void Gateway_does_not_adopt_an_unrelated_Service_with_the_generated_name()
     {
-        cluster.AddGateway("web", "80").AddService("web", "10.0.0.1");
+        var service = GatewayService.GetKey(cluster.AddGateway("web", "80").Gateways[0]);
+        cluster.AddService(service.Name, "10.0.0.1");
         var gateway = cluster.Translate().Gateways[new ObjectKey("a", "web")];
         Assert.Empty(gateway.Addresses!);
         Assert.Equal("Programmed False AddressNotAssigned", FormatCondition(gateway.Conditions![1]));
@@ -252,9 +253,10 @@ public sealed class TranslatorTests
     [Fact]
     public void Route_to_the_Service_of_a_Gateway_is_rejected_to_prevent_a_loop()
     {
-        cluster.AddGateway("front", "80").AddRoute("www", "front", [], CreateBackendRule("front"));
+        var service = GatewayService.GetKey(cluster.AddGateway("front", "80").Gateways[0]);
+        cluster.AddRoute("www", "front", [], CreateBackendRule(service.Name));
         cluster.AddSlice(
-            new ProxyEndpointSlices(text => text).Build(cluster.Gateways[0], [], [], _ => 20_000, []).First());
+            new ProxyEndpointSlices(text => text).Build(cluster.Gateways[0], service, [], [], _ => 20_000, []).First());
         Assert.Equal(
             "ResolvedRefs False InvalidKind",
             FormatCondition(

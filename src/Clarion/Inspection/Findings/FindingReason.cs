@@ -17,6 +17,7 @@ internal enum FindingReason
     KubeProxyDown,
     GatewayPodsDown,
     GatewayOutdated,
+    UnknownCondition,
     ParentNotFound,
     BackendWithoutPods,
 }
@@ -83,6 +84,9 @@ internal static class FindingReasons
         FindingReason.GatewayOutdated => (
             "The gateway controller has not processed the current generation of the Gateway.",
             "Wait a few seconds. If this persists, run kubectl -n clarion-gateway logs deploy/gateway-controller."),
+        FindingReason.UnknownCondition => (
+            "A condition of a Gateway API object reports a problem that this version of the CLI does not know.",
+            "Run kubectl describe on the object for details."),
         FindingReason.ParentNotFound => (
             "The route refers to a Gateway that does not exist.",
             "Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route."),

@@ -14,6 +14,9 @@ internal static class GatewayFindings
     public static IEnumerable<Finding> Find(GatewayView view) => view.Gateways.Count == 0 ? [] :
     [
         .. CheckPods(view),
+        .. from gatewayClass in view.Translation.Classes
+           from condition in GetProblemConditions(StatusConditions.CreateForClass(gatewayClass))
+           select FromCondition($"GatewayClass/{gatewayClass.Metadata.Name}", condition),
         .. view.Gateways.SelectMany(gateway => FindForGateway(view, gateway)),
         .. view.Objects.Routes.OrderBy(entry => entry.Route.Metadata.Key).SelectMany(
             entry => FindForRoute(view, entry.Kind, entry.Route)),
@@ -21,8 +24,7 @@ internal static class GatewayFindings
            from status in policy.Status.Ancestors ?? []
            where status.ControllerName == Translator.ControllerName
            from condition in GetProblemConditions(status.Conditions)
-           from finding in FromCondition($"BackendTLSPolicy/{policy.Metadata.Key}", condition)
-           select finding,
+           select FromCondition($"BackendTLSPolicy/{policy.Metadata.Key}", condition),
     ];
 
     public static IEnumerable<Finding> CheckPods(GatewayView view) =>
@@ -48,7 +50,9 @@ internal static class GatewayFindings
             .. isOutdated
                 ? [Finding.Create(FindingLevel.Problem, FindingReason.GatewayOutdated, subject, null)]
                 : (Finding[])[],
-            .. FromStatus(subject, gateway.Status.Conditions, gateway.Status.Listeners),
+            // The CRD's default status has the reason Pending, which GatewayOutdated already reports.
+            .. FromStatus(subject, gateway.Status.Conditions, gateway.Status.Listeners)
+                .Where(finding => !isOutdated || finding.Reason.Code != "Pending"),
             .. view.Objects.ListenerSets.Where(set => ListenerSetAttachment.GetParentKey(set) == gateway.Metadata.Key)
                 .SelectMany(set => FromStatus(
                     $"ListenerSet/{set.Metadata.Key}", set.Status.Conditions, set.Status.Listeners)),
@@ -65,8 +69,7 @@ internal static class GatewayFindings
             .OfType<Api.Gateways.Gateway>().Distinct()
         from condition in gateway.Status.Conditions ?? []
         where condition.Reason == nameof(RoutingReason.ProxyStale)
-        from finding in FromCondition($"Gateway/{gateway.Metadata.Key}", condition)
-        select finding;
+        select FromCondition($"Gateway/{gateway.Metadata.Key}", condition);
 
     public static IEnumerable<Finding> FindForRoute(GatewayView view, string kind, IRoute route)
     {
@@ -81,7 +84,7 @@ internal static class GatewayFindings
             .. view.Translation.Routes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key), [])
                 .SelectMany(parent => GetProblemConditions(parent.Conditions)).DistinctBy(
                     condition => condition.Message)
-                .SelectMany(condition => FromCondition(subject, condition)),
+                .Select(condition => FromCondition(subject, condition)),
             .. from name in view.Backends[subject].SelectMany(rule => rule).Select(backend => backend.Name).Distinct()
                where name is not null && view.Translation.Snapshot.Endpoints[name].Count == 0
                select Finding.Create(FindingLevel.Problem, FindingReason.BackendWithoutPods, subject,
@@ -89,38 +92,44 @@ internal static class GatewayFindings
         ];
     }
 
-    /// <summary>Returns the conditions that indicate a problem, one per reason.</summary>
+    /// <summary>Returns the conditions that indicate a problem, without repeating a message.</summary>
     public static IEnumerable<Condition> GetProblemConditions(IEnumerable<Condition>? conditions) => (conditions ?? [])
         .Where(condition => condition is { Type: "Accepted" or "ResolvedRefs" or "Programmed", Status: not "True" }
-            or { Type: "PartiallyInvalid", Status: "True" } or { Reason: nameof(RoutingReason.AnnotationIgnored) })
-        .DistinctBy(condition => condition.Reason);
+            or { Type: "PartiallyInvalid" or StatusConditions.SettingsIgnored, Status: "True" }
+            or { Reason: nameof(RoutingReason.AnnotationIgnored) })
+        .DistinctBy(condition => (condition.Reason, condition.Message));
 
     /// <summary>
-    /// Converts the conditions of a Gateway or ListenerSet and of its listeners. A listener condition is skipped if the
-    /// parent reports the same problem.
+    /// Converts the conditions of a Gateway or ListenerSet and of its listeners. A listener that is not programmed
+    /// for the same reason as its parent is skipped.
     /// </summary>
     private static IEnumerable<Finding> FromStatus(
         string subject, IReadOnlyList<Condition>? conditions, IReadOnlyList<ListenerStatus>? listeners)
     {
         var parentProblems = GetProblemConditions(conditions).ToList();
-        return parentProblems.SelectMany(condition => FromCondition(subject, condition)).Concat(
+        return parentProblems.Select(condition => FromCondition(subject, condition)).Concat(
             from listener in listeners ?? []
             from condition in GetProblemConditions(listener.Conditions)
-            where !parentProblems.Exists(parentCondition =>
-                parentCondition.Reason == condition.Reason && parentCondition.Message == condition.Message)
-            from finding in FromCondition(
-                subject, condition with { Message = $"Listener {listener.Name}: {condition.Message}" })
-            select finding);
+            where condition.Type != "Programmed"
+                || !parentProblems.Exists(parentCondition => parentCondition.Reason == condition.Reason)
+            select FromCondition(
+                subject, condition with { Message = $"Listener {listener.Name}: {condition.Message}" }));
     }
 
-    private static IEnumerable<Finding> FromCondition(string subject, Condition condition)
+    private static Finding FromCondition(string subject, Condition condition)
     {
-        // Skip unknown reasons, which a newer controller may report.
+        // A newer controller may report a reason that this version of the CLI does not know.
         if (!Enum.TryParse<RoutingReason>(condition.Reason, out var reason) || !Enum.IsDefined(reason))
-            yield break;
+        {
+            var generic = FindingReasons.Catalog[FindingReason.UnknownCondition];
+            return Finding.Create(
+                FindingLevel.Problem, subject, generic with { Code = condition.Reason ?? generic.Code },
+                condition.Message);
+        }
+
         var text = RoutingReasons.Catalog[reason];
         var message = condition.Message ?? "";
-        yield return new Finding(FindingLevel.Problem, subject, text, message)
+        return new Finding(FindingLevel.Problem, subject, text, message)
         {
             // A condition's message ends with its own fix. Only a bare catalog sentence needs the generic remedy.
             MessageIncludesRemedy = message.Length > 0 && !message.EndsWith(text.Sentence, StringComparison.Ordinal),

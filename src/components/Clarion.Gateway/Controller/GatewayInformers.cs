@@ -35,6 +35,11 @@ internal sealed class GatewayInformers
         ListenerSets = new Informer<ListenerSet>(client, Kinds.ListenerSet, InformerScope.All, time, logger);
         BackendTlsPolicies = new Informer<BackendTlsPolicy>(
             client, Kinds.BackendTlsPolicy, InformerScope.All, time, logger);
+        UnsupportedPolicies =
+        [
+            .. new[] { Kinds.BackendTrafficPolicy, Kinds.TelemetryPolicy }.Select(kind =>
+                new Informer<UnsupportedPolicy>(client, kind, InformerScope.All, time, logger) { IsOptional = true }),
+        ];
         ReferenceGrants = new Informer<ReferenceGrant>(client, Kinds.ReferenceGrant, InformerScope.All, time, logger);
         Namespaces = new Informer<Namespace>(client, Kinds.Namespace, InformerScope.All, time, logger);
         Services = new Informer<Service>(client, Kinds.Service, InformerScope.All, time, logger);
@@ -69,6 +74,9 @@ internal sealed class GatewayInformers
 
     public Informer<BackendTlsPolicy> BackendTlsPolicies { get; }
 
+    /// <summary>The policies that Clarion does not implement. They affect only their own status.</summary>
+    public IReadOnlyList<Informer<UnsupportedPolicy>> UnsupportedPolicies { get; }
+
     public Informer<ReferenceGrant> ReferenceGrants { get; }
 
     public Informer<Namespace> Namespaces { get; }
@@ -92,6 +100,7 @@ internal sealed class GatewayInformers
     [
         Classes, Gateways, ListenerSets, HttpRoutes, GrpcRoutes, TlsRoutes, TcpRoutes, UdpRoutes, BackendTlsPolicies,
         ReferenceGrants, Namespaces, Services, EndpointSlices, TlsSecrets, CaConfigMaps, TrustBundles, Proxies,
+        .. UnsupportedPolicies,
     ];
 
     /// <summary>
@@ -99,7 +108,7 @@ internal sealed class GatewayInformers
     /// because older Gateway API releases and the standard channel lack some CRDs. GatewayClass and Gateway are always
     /// required.
     /// </summary>
-    public IEnumerable<IInformer> Unsynced => All.Where(informer =>
+    public IEnumerable<IInformer> Unsynced => All.Except(UnsupportedPolicies).Where(informer =>
         !informer.IsSynced && !(informer.IsCrdMissing && informer != Classes && informer != Gateways));
 
     /// <summary>Subscribes to the inputs of the translation other than routes and EndpointSlices.</summary>
@@ -133,11 +142,13 @@ internal sealed class GatewayInformers
                 new RouteId(informer.Kind.Kind, change.Key), change.After, IsStatusOnlyChange(change))));
     }
 
-    /// <summary>Subscribes to status updates, most of which this controller writes itself.</summary>
+    /// <summary>Subscribes to the changes that can require a status write but no translation.</summary>
     public ChangeDetector WatchStatuses(Action notify)
     {
         var changes = WatchRoutes(notify, change => change.IsStatusOnly);
         WatchGatewaysAndPolicies(changes, statusOnly: true);
+        foreach (var informer in UnsupportedPolicies)
+            changes.Watch(informer);
         return changes;
     }
 

@@ -9,6 +9,7 @@ using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Routing;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Proxies;
 
 namespace Clarion.Gateway.Controller;
@@ -68,20 +69,17 @@ internal sealed class StatusReconciler : IDisposable
             .Concat(desired.Gateways.SelectMany(entry => GetGatewayWrites(entry.Key, entry.Value, proxies, now)))
             .Concat(GetRouteWrites(desired, now))
             .Concat(desired.ListenerSets.SelectMany(set => GetListenerSetWrites(set.Key, set.Value, now)))
-            .Concat(desired.Policies.SelectMany(policy => GetPolicyWrites(policy.Key, policy.Value, now)));
+            .Concat(desired.Policies.SelectMany(policy => GetPolicyWrites(policy.Key, policy.Value, now)))
+            .Concat(GetUnsupportedPolicyWrites(desired, now));
 
     private IEnumerable<ApiWrite> GetClassWrites(GatewayClass translatedClass, DateTimeOffset now)
     {
         var gatewayClass = informers.Classes.Store.TryGet(translatedClass.Metadata.Key, out var existing)
             ? existing
             : translatedClass;
-        var accepted = new Condition
-        {
-            Type = "Accepted", Status = "True", Reason = "Accepted", Message = "",
-            ObservedGeneration = gatewayClass.Metadata.Generation,
-        };
+        var conditions = StatusConditions.CreateForClass(gatewayClass);
         var desired = new GatewayClassStatus(
-            StatusMerger.MergeConditions(gatewayClass.Status.Conditions, [accepted], now),
+            StatusMerger.MergeConditions(gatewayClass.Status.Conditions, conditions, now),
             [.. SupportedFeatures.Select(name => new SupportedFeature(name))]);
         return CreatePatchIfChanged(
             Kinds.GatewayClass, gatewayClass, gatewayClass.Status, desired, ApiJson.Default.GatewayClassStatus);
@@ -160,15 +158,32 @@ internal sealed class StatusReconciler : IDisposable
             Kinds.ListenerSet, set, set.Status, StatusMerger.Merge(set.Status, desired, now),
             ApiJson.Default.ListenerSetStatus);
 
-    private IEnumerable<ApiWrite> GetPolicyWrites(ObjectKey key, PolicyStatus desired, DateTimeOffset now)
+    private IEnumerable<ApiWrite> GetPolicyWrites(ObjectKey key, PolicyStatus desired, DateTimeOffset now) =>
+        informers.BackendTlsPolicies.Store.TryGet(key, out var policy)
+            ? GetPolicyWrites(informers.BackendTlsPolicies.Kind, policy, policy.Status, desired, now)
+            : [];
+
+    private IEnumerable<ApiWrite> GetUnsupportedPolicyWrites(TranslationResult desired, DateTimeOffset now)
     {
-        if (!informers.BackendTlsPolicies.Store.TryGet(key, out var policy))
-            return [];
+        var routes = GetRoutes(informers.HttpRoutes).Concat(GetRoutes(informers.GrpcRoutes))
+            .Concat(new[] { informers.TlsRoutes, informers.TcpRoutes, informers.UdpRoutes }.SelectMany(GetRoutes));
+        var policies = new UnsupportedPolicies(desired, routes);
+        return informers.UnsupportedPolicies.SelectMany(informer => informer.Store.Objects.SelectMany(policy =>
+            GetPolicyWrites(
+                informer.Kind, policy, policy.Status, policies.CreateStatus(informer.Kind.Kind, policy), now)));
+
+        static IEnumerable<(string Kind, IRoute Route)> GetRoutes<T>(Informer<T> informer)
+            where T : class, IRoute => informer.Store.Objects.Select(route => (informer.Kind.Kind, (IRoute)route));
+    }
+
+    private IEnumerable<ApiWrite> GetPolicyWrites<T>(
+        ObjectKind<T> kind, T policy, PolicyStatus existing, PolicyStatus desired, DateTimeOffset now)
+        where T : class, IObject
+    {
         var isUnused = desired.Ancestors!.Count == 0
-            && (policy.Status.Ancestors ?? []).All(entry => entry.ControllerName != Translator.ControllerName);
+            && (existing.Ancestors ?? []).All(entry => entry.ControllerName != Translator.ControllerName);
         return isUnused ? [] : CreatePatchIfChanged(
-            informers.BackendTlsPolicies.Kind, policy, policy.Status, StatusMerger.Merge(policy.Status, desired, now),
-            ApiJson.Default.PolicyStatus);
+            kind, policy, existing, StatusMerger.Merge(existing, desired, now), ApiJson.Default.PolicyStatus);
     }
 
     private IEnumerable<ApiWrite> CreatePatchIfChanged<T, TStatus>(

@@ -24,6 +24,9 @@ public sealed record GatewaySpec
     public GatewayTls? Tls { get; init; }
 
     public AllowedListeners? AllowedListeners { get; init; }
+
+    /// <summary>All for a default Gateway (GEP-3793), or None. Clarion only reports the field.</summary>
+    public string? DefaultScope { get; init; }
 }
 
 /// <summary>gateway.networking.k8s.io/v1 Gateway <c>spec.tls</c>.</summary>
@@ -84,7 +87,11 @@ public sealed record ListenerFilters(IReadOnlyList<HttpRouteFilter>? Requests = 
 
 /// <summary>gateway.networking.k8s.io/v1 Gateway <c>spec.listeners[].tls</c>.</summary>
 /// <param name="Mode">Terminate (the default) or Passthrough.</param>
-public sealed record ListenerTls(string? Mode = null, IReadOnlyList<SecretObjectReference>? CertificateRefs = null);
+/// <param name="Options">Implementation-specific TLS options. Clarion defines none.</param>
+public sealed record ListenerTls(
+    string? Mode = null,
+    IReadOnlyList<SecretObjectReference>? CertificateRefs = null,
+    IReadOnlyDictionary<string, string>? Options = null);
 
 /// <summary>gateway.networking.k8s.io/v1 Gateway <c>spec.listeners[].tls.certificateRefs[]</c>.</summary>
 /// <param name="Group">The API group. Null means the core group.</param>
@@ -123,7 +130,7 @@ public sealed record GatewayInfrastructure(
     IReadOnlyDictionary<string, string>? Annotations = null,
     ParametersReference? ParametersRef = null);
 
-/// <summary>gateway.networking.k8s.io/v1 Gateway <c>spec.infrastructure.parametersRef</c>.</summary>
+/// <summary>gateway.networking.k8s.io/v1 <c>parametersRef</c> of a Gateway or GatewayClass.</summary>
 public sealed record ParametersReference(string? Group = null, string? Kind = null, string? Name = null);
 
 /// <summary>gateway.networking.k8s.io/v1 Gateway <c>status</c>.</summary>

@@ -11,7 +11,7 @@ public sealed record GatewayClass : ApiObject
 }
 
 /// <summary>gateway.networking.k8s.io/v1 GatewayClass <c>spec</c>.</summary>
-public sealed record GatewayClassSpec(string? ControllerName = null);
+public sealed record GatewayClassSpec(string? ControllerName = null, ParametersReference? ParametersRef = null);
 
 /// <summary>gateway.networking.k8s.io/v1 GatewayClass <c>status</c>.</summary>
 /// <param name="SupportedFeatures">The supported Gateway API features, sorted by name.</param>

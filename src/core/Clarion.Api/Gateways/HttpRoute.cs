@@ -12,12 +12,17 @@ public sealed record HttpRoute : ApiObject, IRoute
     IReadOnlyList<ParentReference> IRoute.ParentRefs => Spec.ParentRefs;
 
     IReadOnlyList<string> IRoute.Hostnames => Spec.Hostnames;
+
+    string? IRoute.UseDefaultGateways => Spec.UseDefaultGateways;
 }
 
 /// <summary>gateway.networking.k8s.io/v1 HTTPRoute <c>spec</c>.</summary>
 public sealed record HttpRouteSpec
 {
     public IReadOnlyList<ParentReference> ParentRefs { get; init => field = value ?? []; } = [];
+
+    /// <inheritdoc cref="IRoute.UseDefaultGateways"/>
+    public string? UseDefaultGateways { get; init; }
 
     /// <summary>The hostnames to match. If the list is empty, the listener's hostname applies.</summary>
     public IReadOnlyList<string> Hostnames { get; init => field = value ?? []; } = [];

@@ -11,6 +11,9 @@ public interface IRoute : IObject
     /// <summary>The hostnames to match. If the list is empty, the listener's hostname applies.</summary>
     IReadOnlyList<string> Hostnames { get; }
 
+    /// <summary>All to attach to the default Gateways (GEP-3793), or None. Clarion only reports it.</summary>
+    string? UseDefaultGateways { get; }
+
     RouteStatus Status { get; }
 }
 

@@ -15,12 +15,17 @@ public sealed record StreamRoute : ApiObject, IRoute
     IReadOnlyList<ParentReference> IRoute.ParentRefs => Spec.ParentRefs;
 
     IReadOnlyList<string> IRoute.Hostnames => Spec.Hostnames;
+
+    string? IRoute.UseDefaultGateways => Spec.UseDefaultGateways;
 }
 
 /// <summary>gateway.networking.k8s.io/v1 TLSRoute, TCPRoute or UDPRoute <c>spec</c>.</summary>
 public sealed record StreamRouteSpec
 {
     public IReadOnlyList<ParentReference> ParentRefs { get; init => field = value ?? []; } = [];
+
+    /// <inheritdoc cref="IRoute.UseDefaultGateways"/>
+    public string? UseDefaultGateways { get; init; }
 
     /// <summary>The TLS server names to match (SNI, RFC 6066, section 3). TLSRoute only.</summary>
     public IReadOnlyList<string> Hostnames { get; init => field = value ?? []; } = [];

@@ -185,7 +185,8 @@ public static class Annotations
     /// <summary>
     /// Makes an external authorization server allow or deny each HTTP request. If both a Gateway and a route have the
     /// annotation, a request must pass both checks. If the value is invalid or the Service does not exist, the
-    /// protected requests fail with status 500.
+    /// protected requests fail with status 500. TLS, TCP and UDP traffic cannot be authorized, so a listener or route
+    /// for these protocols is not served while the annotation applies to it.
     /// </summary>
     /// <value>
     /// <c>http://SERVICE[.NAMESPACE][:PORT][/PATH]</c>, or <c>grpc://SERVICE:PORT</c> for an Envoy ext_authz server. A

@@ -8,7 +8,7 @@ namespace Clarion.Routing.Attachment;
 internal static class ClientValidationReader
 {
     /// <returns>
-    /// The settings and the first error. The settings are null if validation is not configured or no CA is usable. If
+    /// The settings and all errors. The settings are null if validation is not configured or no CA is usable. If
     /// both values are set, only some of the CA references were resolved.
     /// </returns>
     public static (ClientValidation? Value, RoutingError? Error) Read(
@@ -18,26 +18,27 @@ internal static class ClientValidationReader
             return (null, null);
 
         var caCertificates = new List<string>();
-        RoutingError? firstError = null;
+        var errors = new List<RoutingError?>();
         foreach (var reference in validation.CaCertificateRefs ?? [])
         {
             var (pem, error) = ResolveCaReference(gateway, reference, objects);
-            firstError ??= error;
+            errors.Add(error);
             if (pem is not null)
                 caCertificates.Add(pem);
         }
 
+        var combinedError = RoutingError.Combine(errors);
         if (caCertificates.Count == 0)
         {
-            firstError ??= new RoutingError(
+            combinedError ??= new RoutingError(
                 RoutingReason.InvalidCACertificateRef,
                 $"The tls.frontend validation for port {port} has no caCertificateRefs.",
                 "Reference a ConfigMap or a ClusterTrustBundle that contains the CA certificates.");
-            return (null, firstError);
+            return (null, combinedError);
         }
 
         var allowsInsecureFallback = validation.Mode == "AllowInsecureFallback";
-        return (new ClientValidation(string.Join('\n', caCertificates), allowsInsecureFallback), firstError);
+        return (new ClientValidation(string.Join('\n', caCertificates), allowsInsecureFallback), combinedError);
     }
 
     /// <summary>Returns the settings that apply to a port, or null if clients are not validated.</summary>

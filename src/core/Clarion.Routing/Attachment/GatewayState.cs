@@ -2,6 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Backends;
 using Clarion.Routing.Exposure;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
 using Clarion.Routing.Settings;
 using Clarion.Routing.Snapshots;
@@ -30,7 +31,7 @@ internal sealed class GatewayState
         findProxyPort = objects.FindProxyPort;
         requestedAddresses = new RequestedAddresses(gateway);
         var gatewayClass = objects.Classes.First(candidate => candidate.Metadata.Name == gateway.Spec.GatewayClassName);
-        settings = new GatewaySettings(gateway, gatewayClass.Metadata);
+        settings = new GatewaySettings(gateway, gatewayClass);
         Listeners =
         [
             .. gateway.Spec.Listeners.Select(listener => new ListenerState(
@@ -133,6 +134,12 @@ internal sealed class GatewayState
                         + "validation mode AllowInsecureFallback.",
                 });
             }
+
+            var ignored = IgnoredGatewayFields.Find(gateway, [.. AllListeners.Select(entry => entry.Spec)], addresses);
+            // The Accepted condition has no room for this warning while it reports an error.
+            if (settings.Limits.Warning is { } limitWarning && accepted.Message != limitWarning.Message)
+                ignored = ignored.Append(limitWarning);
+            conditions.AddRange(StatusConditions.CreateSettingsIgnored(generation, ignored));
 
             return new GatewayStatus(
                 addresses,

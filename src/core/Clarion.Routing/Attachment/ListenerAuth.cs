@@ -54,7 +54,7 @@ internal sealed class ListenerAuth
 
     public List<Backend> Backends { get; } = [];
 
-    /// <summary>The error for the first server that cannot be called, or null if all servers were resolved.</summary>
+    /// <summary>The errors of the servers that cannot be called, or null if all servers were resolved.</summary>
     public RoutingError? Error { get; private set; }
 
     private static RuleViolation? ValidateFilter(HttpRouteFilter filter)
@@ -79,7 +79,7 @@ internal sealed class ListenerAuth
 
     private void DenyAll(RoutingError? error)
     {
-        Error ??= error;
+        Error = RoutingError.Combine([Error, error]);
         Servers.Add(DenyAllServer);
     }
 }

@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
 
 namespace Clarion.Routing.Attachment;
@@ -29,6 +30,8 @@ internal sealed class ListenerSetState(
             [
                 StatusConditions.Create("Accepted", generation, acceptanceError),
                 StatusConditions.Create("Programmed", generation, programmingError),
+                .. StatusConditions.CreateSettingsIgnored(
+                    generation, IgnoredAnnotations.Find("ListenerSet", set.Metadata)),
             ],
             [.. reportedListeners.Select(listener => listener.CreateStatus(generation, programmingError, listeners))]);
     }

@@ -2,6 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Model.Selectors;
 using Clarion.Routing.Backends;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 
@@ -11,6 +12,7 @@ namespace Clarion.Routing.Attachment;
 internal sealed class ListenerState
 {
     private readonly Listener listener;
+    private readonly Gateway gateway;
     private readonly NamespaceRule allowedNamespaces;
     private readonly ClientValidation? clientValidation;
     private readonly RoutingError? referenceError;
@@ -26,6 +28,7 @@ internal sealed class ListenerState
         BackendResolver backends)
     {
         this.listener = listener;
+        this.gateway = gateway;
         Auth = new ListenerAuth(listener, gateway, set, backends);
         Hostname = listener.Hostname?.ToLowerInvariant() ?? "";
         var qualifiedName = set is null ? listener.Name : $"{set.Metadata.Key}/{listener.Name}";
@@ -49,6 +52,7 @@ internal sealed class ListenerState
         referenceError = RoutingError.Combine([.. kindErrors, referenceError]);
 
         Error = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : conflict;
+        Error ??= UnenforceableControls.Find(listener, gateway, set);
         if (listener.Protocol != "HTTPS")
             return;
 
@@ -66,6 +70,8 @@ internal sealed class ListenerState
     }
 
     public ListenerId Id { get; }
+
+    public Listener Spec => listener;
 
     public string Name => listener.Name;
 
@@ -152,6 +158,7 @@ internal sealed class ListenerState
                 Message = conflict?.Message ?? "",
                 ObservedGeneration = generation,
             },
+            .. StatusConditions.CreateSettingsIgnored(generation, IgnoredGatewayFields.Find(listener, gateway)),
             .. siblings.Where(Overlaps).Take(1).Select(other => new Condition
             {
                 Type = "OverlappingTLSConfig",

@@ -2,6 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Backends;
 using Clarion.Routing.Budgets;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
 using Clarion.Routing.Rules;
 using Clarion.Routing.Snapshots;
@@ -31,6 +32,9 @@ internal sealed class RouteState
     /// <summary>The last result for each parentRef. The Gateway is null if Clarion does not manage it.</summary>
     private readonly (ObjectKey? Gateway, RoutingReason? FailureReason)[] outcomes;
 
+    /// <summary>The condition that lists the settings without effect, if there are any.</summary>
+    private readonly Condition[] ignoredSettings;
+
     private BackendResolver backends;
     private RouteCost? cost;
 
@@ -53,6 +57,10 @@ internal sealed class RouteState
         outcomes = new (ObjectKey?, RoutingReason?)[route.ParentRefs.Count];
         references = RouteReferences.Read(kind, route, backends);
         rules = references;
+        ignoredSettings =
+        [
+            .. StatusConditions.CreateSettingsIgnored(route.Metadata.Generation, IgnoredRouteFields.Find(kind, route)),
+        ];
     }
 
     public IRoute Route => route;
@@ -248,7 +256,8 @@ internal sealed class RouteState
         List<Condition> conditions =
         [
             rules.AnnotationWarning is null ? accepted : accepted.WithWarning(rules.AnnotationWarning),
-            StatusConditions.Create("ResolvedRefs", generation, rules.ReferenceError),
+            StatusConditions.Create("ResolvedRefs", generation, references.ReferenceError),
+            .. ignoredSettings,
         ];
         if (failureReason is null && rules.DroppedRulesError is { } droppedRulesError)
         {

@@ -10,6 +10,9 @@ internal sealed class BackendPolicies
 
     private readonly ILookup<(ObjectKey Service, string? Port), PolicyState> policiesByTarget;
 
+    /// <summary>The policies that name a port which the Service does not have. They need a status too.</summary>
+    private readonly ILookup<ObjectKey, PolicyState> unattachedPolicies;
+
     public BackendPolicies(GatewayObjects objects)
     {
         // If two policies have the same target, the older one takes precedence (GEP-713).
@@ -24,6 +27,8 @@ internal sealed class BackendPolicies
         ];
         policiesByTarget = states.SelectMany(state => state.Targets, (state, target) => (state, target))
             .ToLookup(entry => entry.target, entry => entry.state);
+        unattachedPolicies = states.SelectMany(state => state.MissingPorts, (state, target) => (state, target.Service))
+            .ToLookup(entry => entry.Service, entry => entry.state);
         foreach (var sameTarget in policiesByTarget)
         {
             foreach (var conflicted in sameTarget.Distinct().Skip(1))
@@ -42,7 +47,10 @@ internal sealed class BackendPolicies
     {
         var portPolicies = policiesByTarget[(service, port)];
         var servicePolicies = policiesByTarget[(service, null)];
-        IReadOnlyList<PolicyState> matchingPolicies = [.. portPolicies, .. servicePolicies];
-        return matchingPolicies.Count == 0 ? (null, []) : (matchingPolicies[0], matchingPolicies);
+        var effectivePolicy = portPolicies.Concat(servicePolicies).FirstOrDefault();
+        IReadOnlyList<PolicyState> all = [.. portPolicies, .. servicePolicies, .. unattachedPolicies[service]];
+
+        // The empty list is a shared instance, so that backends without policies are equal across translations.
+        return all.Count == 0 ? (null, []) : (effectivePolicy, all);
     }
 }

@@ -1,6 +1,8 @@
+using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Budgets;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 
@@ -30,6 +32,7 @@ internal sealed class PolicyState
     public PolicyState(BackendTlsPolicy policy, GatewayObjects objects, BudgetAccount account)
     {
         this.policy = policy;
+        var errors = new List<RoutingError>();
         var validation = policy.Spec.Validation;
         budgetError = account.TryAdd("BackendTLSPolicy",
         [
@@ -43,12 +46,17 @@ internal sealed class PolicyState
         foreach (var reference in validation.CaCertificateRefs ?? [])
         {
             if (GatewayObjects.GetCaCertificateKey(reference with { Namespace = null }, Key.Namespace) is not { } key)
-                referenceError ??= CaCertificateErrors.CreateUnsupportedKind(RoutingReason.InvalidKind, reference);
+                errors.Add(CaCertificateErrors.CreateUnsupportedKind(RoutingReason.InvalidKind, reference));
             else if (objects.FindCaCertificates(key) is { } pem)
                 caCertificates.Add(pem);
             else
-                referenceError ??= CaCertificateErrors.CreateNotFound(key);
+                errors.Add(CaCertificateErrors.CreateNotFound(key));
         }
+
+        MissingPorts = [.. Targets.Where(target => IsMissingPort(objects.FindService(target.Service), target.Port))];
+        errors.AddRange(MissingPorts.Select(target => new RoutingError(
+            RoutingReason.TargetNotFound, $"Service {target.Service} has no port named \"{target.Port}\".")));
+        referenceError = RoutingError.Combine(errors);
 
         if (caCertificates.Count > 0 || validation.WellKnownCACertificates is "System")
         {
@@ -69,6 +77,9 @@ internal sealed class PolicyState
         where target is { Group: null or "", Kind: "Service" }
         select (new ObjectKey(policy.Metadata.Namespace ?? "", target.Name), target.SectionName);
 
+    /// <summary>The targets that name a port which their Service does not have.</summary>
+    public IReadOnlyList<(ObjectKey Service, string? Port)> MissingPorts { get; } = [];
+
     /// <summary>The TLS settings, or null if the policy is over budget or has no usable CA certificate.</summary>
     public BackendTlsSettings? Settings { get; }
 
@@ -84,6 +95,7 @@ internal sealed class PolicyState
             [
                 StatusConditions.Create("Accepted", generation, FindAcceptanceError()),
                 StatusConditions.Create("ResolvedRefs", generation, referenceError),
+                .. StatusConditions.CreateSettingsIgnored(generation, FindIgnoredSettings()),
             ];
             return new PolicyStatus(
             [
@@ -103,6 +115,29 @@ internal sealed class PolicyState
             ancestors.Remove(gateway);
         else
             ancestors[gateway] = count;
+    }
+
+    private static bool IsMissingPort(Service? service, string? name) =>
+        name is not null && service is not null && service.Spec.Ports?.Any(port => port.Name == name) != true;
+
+    private IEnumerable<RoutingError> FindIgnoredSettings()
+    {
+        var options =
+            from option in (policy.Spec.Options?.AsEnumerable() ?? [])
+                .OrderBy(entry => entry.Key, StringComparer.Ordinal)
+            where option is not { Key: VerifyOption, Value: "none" }
+            select new RoutingError(
+                RoutingReason.FieldIgnored,
+                $"Option {RoutingError.Quote(option.Key)} with value {RoutingError.Quote(option.Value)} has no effect.",
+                $"Remove it. The only supported option is {VerifyOption}: none.");
+        var targets =
+            from target in policy.Spec.TargetRefs
+            where target is not { Group: null or "", Kind: "Service" }
+            select new RoutingError(
+                RoutingReason.FieldIgnored,
+                $"Target \"{target.Name}\" has unsupported kind \"{target.Kind}\" in group \"{target.Group}\".",
+                "Reference only Services in targetRefs.");
+        return IgnoredAnnotations.Find("BackendTLSPolicy", policy.Metadata).Concat(options).Concat(targets);
     }
 
     private RoutingError? FindAcceptanceError()

@@ -32,6 +32,9 @@ public enum RoutingReason
     ParentNotAccepted,
     Conflicted,
     AnnotationIgnored,
+    FieldIgnored,
+    TargetNotFound,
+    UnsupportedPolicy,
     BudgetExceeded,
 }
 
@@ -67,7 +70,16 @@ public static class RoutingReasons
             "No ReferenceGrant allows a reference to an object in another namespace.",
             "Create a ReferenceGrant in the namespace of the referenced object."),
         RoutingReason.AnnotationIgnored => (
-            "An annotation has an invalid value and is ignored.", "Correct or remove the annotation."),
+            "An annotation is ignored because it is unknown, is on the wrong kind of object or has an invalid value.",
+            "Correct or remove the annotation."),
+        RoutingReason.FieldIgnored => (
+            "A field has no effect, or only a part of its value is used.",
+            "Remove the field that the condition's message names."),
+        RoutingReason.TargetNotFound => (
+            "A policy targets a Service port that does not exist, so the policy does not apply.",
+            "Set sectionName to the name of a port, or omit it to target all ports."),
+        RoutingReason.UnsupportedPolicy => (
+            "Clarion does not implement this kind of policy, so the policy has no effect.", "Delete the policy."),
         _ => GetGatewayText(reason),
     };
 

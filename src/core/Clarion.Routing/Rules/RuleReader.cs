@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Attachment;
 using Clarion.Routing.Backends;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Reasons;
@@ -32,7 +33,6 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     private readonly List<RoutingError> ruleErrors = [];
     private readonly List<BackendLookup> lookups = [];
     private readonly HashSet<PolicyState> policies = [];
-    private readonly List<RoutingError> referenceErrors = [];
     private readonly SizeLimits limits = new(route.Metadata);
 
     private string RouteName { get; } = route.Metadata.Key.ToString();
@@ -120,17 +120,18 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         Session = session,
     };
 
-    /// <summary>Reads the first rule of a TLSRoute, TCPRoute or UDPRoute. Further rules are ignored.</summary>
+    /// <summary>Reads the first rule of a TLSRoute, TCPRoute or UDPRoute. Further rules are only reported.</summary>
     private RouteRules Read(IReadOnlyList<StreamRouteRule> rules)
     {
-        if (sourceRanges.Error is not null)
-            ruleErrors.Add(sourceRanges.Error);
+        var error = sourceRanges.Error ?? UnenforceableControls.FindOnStreamRoute(kind, route.Metadata);
+        if (error is not null)
+            ruleErrors.Add(error);
 
-        // Fail closed: with invalid source ranges, the rule has no backends and accepts no connections.
+        // Fail closed: with an unusable access control, the rule has no backends and accepts no connections.
         IReadOnlyList<StreamRule> streams =
         [
             .. rules.Take(1).Select(rule => new StreamRule(
-                RouteName, [], sourceRanges.Error is null ? ReadBackends(rule.BackendRefs ?? []) : [])
+                RouteName, [], error is null ? ReadBackends(rule.BackendRefs ?? []) : [])
             {
                 AllowedSources = AllowedSources,
             }),
@@ -160,7 +161,6 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         Http = rules,
         DroppedRulesError = RoutingError.Combine(ruleErrors),
         BackendLookups = lookups,
-        ReferenceError = RoutingError.Combine(referenceErrors),
         Policies = policies,
         AnnotationWarning = limits.Warning,
         HasNoUsableRules = ruleErrors.Count > 0 && rules.All(rule => rule.Backends.Count + rule.Filters.Count == 0),
@@ -217,13 +217,11 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         return servers.ToList() is { Count: > 0 } serverList ? serverList : null;
     }
 
-    /// <summary>Resolves a backend reference and records the lookup, its error and the backend's policies.</summary>
+    /// <summary>Resolves a backend reference and records the lookup and the backend's policies.</summary>
     private Backend? ResolveBackend(BackendReference reference, string field)
     {
         var resolution = backends.Resolve(kind, route.Metadata, reference, field);
         lookups.Add(new BackendLookup(reference, field, resolution));
-        if (resolution.Error is { } error)
-            referenceErrors.Add(error);
         policies.UnionWith(resolution.Backend?.Policies ?? []);
         return resolution.Backend;
     }

@@ -12,7 +12,7 @@ internal static class RuleValidator
     /// <summary>
     /// The longest enforced timeout. A longer timeout is treated as unlimited, because timers have a limited range.
     /// </summary>
-    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
+    public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
 
     /// <summary>The maximum for <c>retry.attempts</c>. It keeps one failing request from flooding a backend.</summary>
     public const int MaxRetryAttempts = 10;
@@ -48,13 +48,25 @@ internal static class RuleValidator
         }
 
         return rule.Filters.Concat(backendFilters).Select(Validate).OfType<RuleViolation>().FirstOrDefault()
-            ?? ValidateDuration("timeouts.request", rule.Timeouts?.Request)
-            ?? ValidateDuration("timeouts.backendRequest", rule.Timeouts?.BackendRequest)
-            ?? ValidateDuration("retry.backoff", rule.Retry?.Backoff)
-            ?? ValidateDuration("sessionPersistence.absoluteTimeout", rule.SessionPersistence?.AbsoluteTimeout)
-            ?? ValidateDuration("sessionPersistence.idleTimeout", rule.SessionPersistence?.IdleTimeout)
+            ?? FilterCombinations.Validate(rule)
+            ?? GetDurations(rule).Select(entry => ValidateDuration(entry.Field, entry.Text))
+                .OfType<RuleViolation>().FirstOrDefault()
             ?? (session is null ? null : SessionReader.Validate(session))
             ?? rule.Matches.Select(Validate).OfType<RuleViolation>().FirstOrDefault();
+    }
+
+    /// <summary>Returns the durations that a rule sets, with the paths of their fields.</summary>
+    public static IEnumerable<(string Field, string Text)> GetDurations(HttpRouteRule rule)
+    {
+        (string Field, string? Text)[] durations =
+        [
+            ("timeouts.request", rule.Timeouts?.Request),
+            ("timeouts.backendRequest", rule.Timeouts?.BackendRequest),
+            ("retry.backoff", rule.Retry?.Backoff),
+            ("sessionPersistence.absoluteTimeout", rule.SessionPersistence?.AbsoluteTimeout),
+            ("sessionPersistence.idleTimeout", rule.SessionPersistence?.IdleTimeout),
+        ];
+        return durations.Where(entry => entry.Text is not null).Select(entry => (entry.Field, entry.Text!));
     }
 
     /// <summary>Returns the first invalid or unsupported value in a match, or null if the match is valid.</summary>
@@ -97,9 +109,9 @@ internal static class RuleValidator
 
     public static bool IsValidPath(string path) => !path.AsSpan().ContainsAnyExcept(PathCharacters);
 
-    private static RuleViolation? ValidateDuration(string field, string? text)
+    private static RuleViolation? ValidateDuration(string field, string text)
     {
-        if (text is null || GoDuration.TryParse(text, out _))
+        if (GoDuration.TryParse(text, out _))
             return null;
 
         var prefix = $"has duration {RoutingError.Quote(text)} in {field}";

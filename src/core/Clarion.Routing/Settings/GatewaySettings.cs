@@ -14,18 +14,18 @@ internal sealed class GatewaySettings
 {
     private static readonly string[] AnnotationsForbiddenOnClass = [Annotations.SourceRanges, Annotations.ExternalAuth];
 
-    public GatewaySettings(Gateway gateway, ObjectMeta gatewayClass)
+    public GatewaySettings(Gateway gateway, GatewayClass gatewayClass)
     {
-        Limits = new SizeLimits(gateway.Metadata, gatewayClass);
+        Limits = new SizeLimits(gateway.Metadata, gatewayClass.Metadata);
 
-        var (trustedProxies, trustedProxiesError) = ReadTrustedProxies(gateway.Metadata, gatewayClass);
+        var (trustedProxies, trustedProxiesError) = ReadTrustedProxies(gateway.Metadata, gatewayClass.Metadata);
         TrustedProxies = trustedProxies?.Count > 0 ? trustedProxies : null;
 
         var (sources, sourcesError) = SourceRanges.ReadWithError(gateway.Metadata, RoutingReason.InvalidParameters);
         AllowedSources = sources?.Count > 0 ? sources : null;
 
         Error = ValidateParametersRef(gateway)
-            ?? sourcesError ?? trustedProxiesError ?? ValidateClassAnnotations(gatewayClass);
+            ?? sourcesError ?? trustedProxiesError ?? ValidateClass(gatewayClass);
     }
 
     public SizeLimits Limits { get; }
@@ -41,6 +41,17 @@ internal sealed class GatewaySettings
     /// unauthorized clients.
     /// </summary>
     public RoutingError? Error { get; }
+
+    /// <summary>Returns the error that disables all Gateways of a class, or null.</summary>
+    public static RoutingError? ValidateClass(GatewayClass gatewayClass)
+    {
+        if (gatewayClass.Spec.ParametersRef is null)
+            return ValidateClassAnnotations(gatewayClass.Metadata);
+        return new RoutingError(
+            RoutingReason.InvalidParameters,
+            $"GatewayClass {gatewayClass.Metadata.Name} sets parametersRef, which Clarion does not support.",
+            "Remove the field.");
+    }
 
     private static (IReadOnlyList<Prefix>? Ranges, RoutingError? Error) ReadTrustedProxies(
         ObjectMeta gateway, ObjectMeta gatewayClass)

@@ -61,6 +61,26 @@ public sealed class GatewayCommandTests
         Assert.Equal(1, run.ExitCode);
     }
 
+    [Fact]
+    public async Task Explain_command_shows_invalid_certificates_and_conditions_with_unknown_reasons()
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Add($"{{{ApiVersionField}, kind: GatewayClass, metadata: {{name: clarion}}, "
+            + "spec: {controllerName: clarion-lb.dev/gateway}}")
+            .Add($$$"""
+                {{{{ApiVersionField}}}, kind: Gateway, metadata: {name: front, namespace: shop},
+                 spec: {gatewayClassName: clarion, listeners: [{name: https, port: 443, protocol: HTTPS}]},
+                 status: {listeners: [{name: https, attachedRoutes: 0, supportedKinds: [], conditions: [
+                   {type: ResolvedRefs, status: 'False', reason: InvalidCertificateRef, message: shop/missing},
+                   {type: Programmed, status: 'False', reason: FromNewerVersion, message: unheard-of}]}]}}
+                """);
+
+        var run = await RecordedCli.RunAsync(api, "explain gateway/front -n shop");
+
+        Assert.Contains("Listener https: shop/missing", run.Output, StringComparison.Ordinal);
+        Assert.Contains("Listener https: unheard-of", run.Output, StringComparison.Ordinal);
+    }
+
     private static string CreateRouteYaml(string name, string match) => $$$"""
         {{{{ApiVersionField}}}, kind: HTTPRoute, metadata: {name: {{{name}}}, namespace: shop},
          spec: {parentRefs: [{name: front}], hostnames: [www.example.com],

@@ -1,0 +1,109 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing.Reasons;
+using Clarion.Routing.Rules;
+
+namespace Clarion.Routing.Ignored;
+
+/// <summary>Finds the settings of a route that have no effect, or of which only a part is used.</summary>
+internal static class IgnoredRouteFields
+{
+    /// <param name="kind">The route's kind, such as <c>HTTPRoute</c>.</param>
+    public static IEnumerable<RoutingError> Find(string kind, IRoute route)
+    {
+        foreach (var warning in IgnoredAnnotations.Find(kind, route.Metadata))
+            yield return warning;
+        if (route.UseDefaultGateways is not (null or "None"))
+        {
+            yield return new RoutingError(
+                RoutingReason.FieldIgnored,
+                "useDefaultGateways has no effect, because Clarion does not support default Gateways.",
+                "Remove the field, and name each Gateway in parentRefs.");
+        }
+
+        var violationsByRule = route switch
+        {
+            HttpRoute http => http.Spec.Rules.Select(FindInRule),
+            GrpcRoute grpc => grpc.Spec.Rules.Select(rule => FindInRule(new HttpRouteRule
+            {
+                Filters = rule.Filters, BackendRefs = rule.BackendRefs, SessionPersistence = rule.SessionPersistence,
+            })),
+            _ => ((StreamRoute)route).Spec.Rules.Select((_, index) => FindInStreamRule(kind, index)),
+        };
+        foreach (var (index, violations) in violationsByRule.Index())
+        {
+            foreach (var (predicate, remedy) in violations)
+                yield return new RoutingError(RoutingReason.FieldIgnored, $"rules[{index}] {predicate}.", remedy);
+        }
+    }
+
+    private static IEnumerable<RuleViolation> FindInStreamRule(string kind, int index) => index == 0 ? [] :
+    [
+        new RuleViolation($"is ignored, because a {kind} uses only its first rule", "List all backends in one rule."),
+    ];
+
+    private static IEnumerable<RuleViolation> FindInRule(HttpRouteRule rule)
+    {
+        var filters = rule.Filters.Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? []));
+        return FindLimitedValues(rule).Concat(FindOverriddenByRedirect(rule)).Concat(filters.SelectMany(FindInFilter));
+    }
+
+    private static IEnumerable<RuleViolation> FindLimitedValues(HttpRouteRule rule)
+    {
+        if (rule.Retry?.Attempts is > RuleValidator.MaxRetryAttempts and var attempts)
+        {
+            yield return new RuleViolation(
+                $"has retry.attempts {attempts}, but only {RuleValidator.MaxRetryAttempts} retries are made",
+                $"Use at most {RuleValidator.MaxRetryAttempts}.");
+        }
+
+        foreach (var (field, text) in RuleValidator.GetDurations(rule))
+        {
+            if (GoDuration.TryParse(text, out var duration) && duration.ToTimeSpan() > RuleValidator.MaxTimeout)
+            {
+                yield return new RuleViolation(
+                    $"has duration {RoutingError.Quote(text)} in {field}, which is too long to be enforced",
+                    "Use at most 720h (30 days).");
+            }
+        }
+    }
+
+    /// <summary>Finds the settings that apply only to forwarded requests in a rule that redirects.</summary>
+    private static IEnumerable<RuleViolation> FindOverriddenByRedirect(HttpRouteRule rule)
+    {
+        if (rule.Filters.All(filter => filter.RequestRedirect is null))
+            return [];
+
+        string?[] fields =
+        [
+            rule.BackendRefs.Count > 0 ? "backendRefs" : null,
+            rule.Timeouts is null ? null : "timeouts",
+            rule.Retry is null ? null : "retry",
+            rule.SessionPersistence is null ? null : "sessionPersistence",
+            .. from filter in rule.Filters
+               where filter.Type is "RequestHeaderModifier" or "URLRewrite" or "RequestMirror" or "ExternalAuth"
+               select $"the {filter.Type} filter",
+        ];
+        return fields.OfType<string>().Select(field => new RuleViolation(
+            $"redirects every request, so {field} has no effect", "Move the setting to a rule that has backends."));
+    }
+
+    private static IEnumerable<RuleViolation> FindInFilter(HttpRouteFilter filter)
+    {
+        // Gateway API forbids only identical names, but header names are case-insensitive.
+        var modifier = filter.RequestHeaderModifier ?? filter.ResponseHeaderModifier;
+        var sameNames = (modifier?.Set ?? []).GroupBy(header => header.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var headers in sameNames.Where(headers => headers.Count() > 1))
+        {
+            yield return new RuleViolation(
+                $"sets header {RoutingError.Quote(headers.Key)} several times, but only one value is used",
+                "Set the header once, and append further values with add.");
+        }
+
+        if (filter.Cors is { AllowCredentials: true, ExposeHeaders: { } exposed } && exposed.Contains("*"))
+        {
+            yield return new RuleViolation(
+                "has \"*\" in cors.exposeHeaders, which exposes no headers if allowCredentials is true",
+                "List the headers by name.");
+        }
+    }
+}
