@@ -1,4 +1,7 @@
+using System.Net;
+using System.Text.Json.Nodes;
 using Clarion.Gateway.Controller;
+using Clarion.Gateway.Proxy;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
@@ -95,6 +98,70 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Surviving_controller_reports_a_stale_proxy_and_removes_a_dead_one()
+    {
+        const string GetReadiness = "get endpointslice -o jsonpath={..conditions.ready} "
+            + "-l endpointslice.kubernetes.io/managed-by=gateway.clarion-lb.dev";
+        await RunKubectlAsync("patch gateway one --type merge -p 'spec: {addresses: [{routability: Cluster}]}'");
+        await RunKubectlAsync("apply -f -", "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: default}");
+        await RunKubectlAsync("run proxy --image none --labels app=metallb,component=gateway-proxy");
+        await SetProxyReadinessAsync("True");
+        await using var leaderNetwork = TcpProxy.Start(server.Port);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        List<Task> tasks = [RunControllerAsync("first", leaderNetwork.Port, FreePorts.Take(1)[0], stop.Token)];
+        try
+        {
+            await WaitForOutputAsync("true", GetReadiness);
+            var port = FreePorts.Take(1)[0];
+            tasks.Add(RunControllerAsync("second", server.Port, port, stop.Token));
+            tasks.Add(RunRejectingProxyAsync(port, stop.Token));
+            await RunKubectlAsync("wait gateway/one --for condition=Programmed=True --timeout 1m");
+
+            // The leader's node dies, so the leader does not release its Lease.
+            leaderNetwork.RefusesConnections = true;
+            leaderNetwork.Freeze();
+            await RunKubectlAsync("wait gateway/one --for condition=Programmed=False --timeout 2m");
+            await WaitForOutputAsync("rejected the configuration: Broken.", "get gateway one -o jsonpath={..message}");
+
+            await SetProxyReadinessAsync("False");
+            await WaitForOutputAsync("false", GetReadiness);
+            await RunKubectlAsync("wait gateway/one --for condition=Programmed=True --timeout 1m");
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await Task.WhenAll(tasks).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    private Task<string> SetProxyReadinessAsync(string status) => RunKubectlAsync(
+        "patch pod proxy --subresource status --type merge -p 'status: {podIP: 192.0.2.7, podIPs: [{ip: 192.0.2.7}], "
+        + $"conditions: [{{type: Ready, status: \"{status}\"}}]}}'");
+
+    private async Task RunRejectingProxyAsync(int port, CancellationToken cancellationToken)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(server.Folder, "proxy")).FullName;
+        await WaitForOutputAsync("tls.key", "get secret clarion-gateway-proxy --ignore-not-found -o jsonpath={.data}");
+        var data = await RunKubectlAsync("get secret clarion-gateway-proxy -o jsonpath={.data}");
+        foreach (var (name, value) in JsonNode.Parse(data)!.AsObject())
+        {
+            await File.WriteAllBytesAsync(
+                Path.Combine(folder, name), Convert.FromBase64String((string)value!), cancellationToken);
+        }
+
+        var connector = new ControllerConnector(new DnsEndPoint("127.0.0.1", port), folder, TimeProvider.System);
+        var client = new SnapshotClient(connector, "proxy", TimeProvider.System, NullLogger.Instance);
+        await client.RunAsync(Reject, cancellationToken);
+
+        Task<bool> Reject(Routing.Snapshots.SnapshotChange? _)
+        {
+            client.Reject(new InvalidOperationException("Broken."));
+            return Task.FromResult(false);
+        }
+    }
+
     private async Task VerifyTrustBundleAsync()
     {
         await WaitForOutputAsync("NoValidCACertificate", "get backendtlspolicy one -o jsonpath={..reason}");
@@ -121,12 +188,16 @@ public sealed class GatewayControllerTests : IAsyncLifetime
             RunKubectlAsync($"patch gateway one --type merge -p 'spec: {{addresses: [{{{address}}}]}}'");
     }
 
-    private async Task RunControllerAsync(string pod, CancellationToken cancellationToken)
+    private Task RunControllerAsync(string pod, CancellationToken cancellationToken) =>
+        RunControllerAsync(pod, server.Port, FreePorts.Take(1)[0], cancellationToken);
+
+    private async Task RunControllerAsync(string pod, int apiPort, int proxyPort, CancellationToken cancellationToken)
     {
         await using var client = KubernetesClient.Connect(
-            server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
+            server.CreateConfiguration() with { Server = new Uri($"https://127.0.0.1:{apiPort}") }, TimeProvider.System,
+            NullLoggerFactory.Instance);
         using var controller = new GatewayController(
-            pod, "default", FreePorts.Take(1)[0], client, TimeProvider.System, NullLoggerFactory.Instance);
+            pod, "default", proxyPort, client, TimeProvider.System, NullLoggerFactory.Instance);
         await controller.RunAsync(cancellationToken);
     }
 
