@@ -61,6 +61,16 @@ metadata:
   labels:
     app: metallb
 ---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gateway-viewer
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -154,10 +164,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch]
-  # The certificates for mutual TLS between the gateway controllers and the proxies.
+  # The certificates for mutual TLS between the gateway controllers and the proxies, and the token for clarion explain.
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [clarion-gateway-authority, clarion-gateway-proxy]
+    resourceNames: [clarion-gateway-authority, clarion-gateway-proxy, clarion-gateway-viewer]
     verbs: [patch]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -297,6 +307,7 @@ spec:
               - {key: ca.crt, path: ca.crt}
               - {key: tls.crt, path: tls.crt}
               - {key: tls.key, path: tls.key}
+              - {key: viewer-token.sha256, path: viewer-token.sha256}
         # The snapshot contains private keys, so it is kept in memory like a Secret volume.
         - name: snapshot
           emptyDir:

@@ -18,6 +18,7 @@ metadata:
 {{- end }}
 {{ include "clarion.emptySecret" (list "clarion-gateway-authority" .Values.gateway.namespace) }}
 {{ include "clarion.emptySecret" (list "clarion-gateway-proxy" .Values.gateway.namespace) }}
+{{ include "clarion.emptySecret" (list "clarion-gateway-viewer" .Values.gateway.namespace) }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -130,10 +131,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch]
-  # The certificates for mutual TLS between the gateway controllers and the proxies.
+  # The certificates for mutual TLS between the gateway controllers and the proxies, and the token for clarion explain.
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [clarion-gateway-authority, clarion-gateway-proxy]
+    resourceNames: [clarion-gateway-authority, clarion-gateway-proxy, clarion-gateway-viewer]
     verbs: [patch]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -352,6 +353,7 @@ spec:
               - {key: ca.crt, path: ca.crt}
               - {key: tls.crt, path: tls.crt}
               - {key: tls.key, path: tls.key}
+              - {key: viewer-token.sha256, path: viewer-token.sha256}
         # The snapshot contains private keys, so it is kept in memory like a Secret volume.
         - name: snapshot
           emptyDir:

@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Api.Views;
 using Clarion.Gateway.Proxy;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Metrics;
@@ -100,8 +101,9 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         using var shutdown = new CancellationTokenSource();
         // The liveness check always passes. A proxy that receives no configuration updates still serves requests, and a
         // restart would drop its connections.
-        var healthTask = new HealthServer(() => null, () => proxy.NotReadyReason, logger, metrics)
-            .RunAsync(null, parsed.GetValue(healthProbePort), "", shutdown.Token);
+        var healthServer = new HealthServer(() => null, () => proxy.NotReadyReason, logger, metrics);
+        healthServer.Handlers[ProxyFailuresView.Path] = proxy.FailuresHandler;
+        var healthTask = healthServer.RunAsync(null, parsed.GetValue(healthProbePort), "", shutdown.Token);
         await proxy.RunAsync(cancellationToken);
         await shutdown.CancelAsync();
         await healthTask;

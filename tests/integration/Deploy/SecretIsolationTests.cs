@@ -25,6 +25,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     private const string Password = "metallb-system/bgp-password";
     private const string Authority = "clarion-gateway/clarion-gateway-authority";
     private const string ProxyCredentials = "clarion-gateway/clarion-gateway-proxy";
+    private const string ViewerToken = "clarion-gateway/clarion-gateway-viewer";
     private const string TenantKey = "default/site";
 
     private const string Manifests = "-f deploy/manifests/clarion-native.yaml -f deploy/manifests/clarion-gateway.yaml";
@@ -40,7 +41,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
         """;
 
     private static readonly string[] Accounts = [Controller, Speaker, Viewer, GatewayController, Proxy];
-    private static readonly string[] ShippedSecrets = [Gossip, Webhook, Authority, ProxyCredentials];
+    private static readonly string[] ShippedSecrets = [Gossip, Webhook, Authority, ProxyCredentials, ViewerToken];
     private static readonly string[] Secrets = [.. ShippedSecrets, Password, TenantKey];
     private static readonly string[] Namespaces = ["metallb-system", "clarion-gateway", "default"];
 
@@ -50,7 +51,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     [InlineData(Controller, Gossip, Webhook)]
     [InlineData(Speaker, Gossip, Webhook, Password)]
     [InlineData(Viewer)]
-    [InlineData(GatewayController, Gossip, Webhook, Authority, ProxyCredentials, Password, TenantKey)]
+    [InlineData(GatewayController, Gossip, Webhook, Authority, ProxyCredentials, ViewerToken, Password, TenantKey)]
     [InlineData(Proxy)]
     public async Task Component_reads_only_the_documented_Secrets(string account, params string[] expected)
     {
@@ -76,7 +77,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     [InlineData(Controller, Gossip, Webhook)]
     [InlineData(Speaker)]
     [InlineData(Viewer)]
-    [InlineData(GatewayController, Authority, ProxyCredentials)]
+    [InlineData(GatewayController, Authority, ProxyCredentials, ViewerToken)]
     [InlineData(Proxy)]
     public async Task Component_writes_only_its_own_Secrets_and_deletes_none(string account, params string[] expected)
     {

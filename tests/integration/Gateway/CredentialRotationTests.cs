@@ -40,7 +40,7 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
     {
         client = await api.CreateClientAsync();
         ns = await api.CreateNamespaceAsync(Cancellation);
-        foreach (var name in (string[])[AuthoritySecret, ProxySecret])
+        foreach (var name in (string[])[AuthoritySecret, ProxySecret, Api.Views.ProxyFailuresView.TokenSecret])
             await SendAsync(HttpMethod.Post, "", $$"""{"metadata": {"name": "{{name}}"} }""");
         replicas = [CreateReplica(), CreateReplica()];
         await ReconcileAllAsync();
@@ -84,7 +84,9 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
     [Fact]
     public async Task Proxy_Secret_has_no_CA_key_and_its_certificate_cannot_act_as_a_controller()
     {
-        Assert.Equal(["ca.crt", "tls.crt", "tls.key"], volume.GetFiles().Select(file => file.Name).Order());
+        Assert.Equal(
+            ["ca.crt", "tls.crt", "tls.key", "viewer-token.sha256"],
+            volume.GetFiles().Select(file => file.Name).Order());
         var cas = new X509Certificate2Collection();
         cas.ImportFromPem(ReadFile(ProxyTrust.CaFile));
         using var stolen =

@@ -105,7 +105,8 @@ internal static class ExplainCommand
         return ambiguityError ?? match switch
         {
             Api.Gateways.Gateway gateway => GatewayReport.Create(dryRun, view, gateway),
-            IRoute route => RouteReport.Create(dryRun, view, subject.Kind, route),
+            IRoute route => await RouteReport.CreateAsync(
+                session, dryRun, view, subject.Kind, route, cancellationToken),
             _ => CommandOutcome.Failed($"{subject} not found.", ExitCode.ProblemFound),
         };
     }

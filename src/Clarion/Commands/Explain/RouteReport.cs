@@ -6,16 +6,23 @@ using Clarion.Inspection.Findings;
 namespace Clarion.Commands.Explain;
 
 /// <summary>
-/// Builds the <c>clarion explain</c> report for a route: its status on each parent Gateway, its backends and
-/// recommended actions.
+/// Builds the <c>clarion explain</c> report for a route: its status on each parent Gateway, its backends, the
+/// recent failures of its traffic and recommended actions.
 /// </summary>
 internal static class RouteReport
 {
     private static readonly Column[] ParentColumns =
         [new Column("GATEWAY", "gateway"), new Column("LISTENER", "listener"), new Column("STATE", "state")];
 
-    public static CommandOutcome Create(DryRun dryRun, GatewayView view, string kind, IRoute route)
+    public static async Task<CommandOutcome> CreateAsync(
+        ClusterSession session,
+        DryRun dryRun,
+        GatewayView view,
+        string kind,
+        IRoute route,
+        CancellationToken cancellationToken)
     {
+        var failures = await QueryFailuresAsync(session, view, kind, route, cancellationToken);
         Finding[] findings =
         [
             .. GatewayFindings.CheckPods(view),
@@ -43,8 +50,9 @@ internal static class RouteReport
                     EmptyText = "The route has no parentRefs, so it is not attached to any Gateway.",
                 },
                 CreateBackendsTable(view, $"{kind}/{route.Metadata.Key}"),
+                CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
                 new TextSection("whatToDo", [.. ServiceReport.GetAdvice(dryRun, findings)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection(view.ReadErrors)),
+                dryRun.CreateNotCheckedSection([.. view.ReadErrors, .. failures.Errors])),
             findings.Any(finding => finding.Level == FindingLevel.Problem));
     }
 
@@ -62,6 +70,41 @@ internal static class RouteReport
                    .. CreateParentRow(view, entry.Kind, entry.Route, parent),
                ],
         ]);
+
+    /// <summary>
+    /// Queries the failures of a route. They include those of its Gateways, whose authorization servers are queried
+    /// before a route is selected.
+    /// </summary>
+    private static Task<ProxyFailures> QueryFailuresAsync(
+        ClusterSession session, GatewayView view, string kind, IRoute route, CancellationToken cancellationToken)
+    {
+        var gateways = route.ParentRefs.Select(parent => view.FindParent(route, parent)).OfType<Api.Gateways.Gateway>()
+            .Where(view.Gateways.Contains).Select(gateway => $"Gateway/{gateway.Metadata.Key}").Distinct().ToList();
+        // The proxies record no failures for UDP.
+        if (gateways.Count == 0 || kind == "UDPRoute")
+            return Task.FromResult(ProxyFailures.None);
+        string[] objects = kind is "HTTPRoute" or "GRPCRoute" ? [.. gateways] : [];
+        return ProxyFailures.QueryAsync(
+            session, view.Pods, [$"{kind}/{route.Metadata.Key}", .. objects], cancellationToken);
+    }
+
+    private static TableSection CreateFailuresTable(ProxyFailures failures, DateTimeOffset now) => new(
+        "recentFailures",
+        [
+            new Column("CAUSE", "cause"), new Column("TOTAL", "total") { IsNumber = true }, new Column("LAST", "last"),
+            new Column("ENDPOINT", "endpoint"), new Column("DETAIL", "detail"),
+        ],
+        [
+            .. failures.Failures.Select(failure => new Cell[]
+            {
+                ((Cell)failure.Cause).WithTone(Tone.Warning), failure.Count,
+                Cell.FromAge(now.AddSeconds(-failure.AgeSeconds), now), failure.Endpoint, failure.Detail,
+            }),
+        ])
+    {
+        Title = "Recent failures",
+        EmptyText = failures.RespondingProxies > 0 ? "The queried proxies report no failures in the last hour." : null,
+    };
 
     private static Cell[] CreateParentRow(GatewayView view, string kind, IRoute route, ParentReference parent)
     {

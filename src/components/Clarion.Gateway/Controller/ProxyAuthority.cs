@@ -2,12 +2,14 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api.Core;
+using Clarion.Api.Views;
 using Clarion.Gateway.Distribution;
+using Clarion.Gateway.Proxy.Failures;
 
 namespace Clarion.Gateway.Controller;
 
 /// <summary>
-/// Represents the CAs for mutual TLS with the proxies, and computes the contents of the two credential Secrets.
+/// Represents the CAs for mutual TLS with the proxies, and computes the contents of the credential Secrets.
 /// </summary>
 /// <remarks>
 /// A CA is rotated in three steps. They depend only on the time, so the replicas need no coordination.
@@ -86,8 +88,19 @@ internal sealed class ProxyAuthority
             [ProxyTrust.CaFile] = Encode(cas.Select(ca => ca.ExportCertificatePem())),
             [ProxyTrust.CertificateFile] = Encode([certificate.ExportCertificatePem()]),
             [ProxyTrust.KeyFile] = Encode([ExportKey(certificate)]),
+            [FailuresEndpoint.TokenHashFile] = Convert.ToBase64String(FailuresEndpoint.HashToken(GetViewerToken())),
         };
     }
+
+    /// <summary>Returns the entries of the Secret with which the CLI authenticates to the proxies.</summary>
+    public Dictionary<string, string> GetViewerData() => new()
+    {
+        [ProxyFailuresView.TokenEntry] = Convert.ToBase64String(Encoding.ASCII.GetBytes(GetViewerToken())),
+    };
+
+    /// <summary>Derives the token, so that all replicas agree on it. It reveals nothing about the key.</summary>
+    private string GetViewerToken() => Convert.ToHexStringLower(
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, SigningKey, SigningKeyBytes, info: "viewer token"u8.ToArray()));
 
     private static bool IsUsableCa(X509Certificate2 ca, DateTimeOffset now) =>
         ca.NotBefore <= now && now < ca.NotAfter

@@ -3,6 +3,7 @@ using System.Text;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
+using Clarion.Api.Views;
 using Clarion.Gateway.Distribution;
 using Clarion.Kubernetes.Client;
 using Microsoft.Extensions.Logging;
@@ -12,7 +13,8 @@ namespace Clarion.Gateway.Controller;
 /// <summary>
 /// Fills and rotates the two Secrets for mutual TLS between controllers and proxies. One holds the CAs and is read only
 /// by controllers. The other holds the proxies' credentials and is mounted into the proxy pods. Every replica runs the
-/// provisioner. Each write has a resourceVersion precondition, so one replica wins and the others use its result.
+/// provisioner. Each write has a resourceVersion precondition, so one replica wins and the others use its result. A
+/// third Secret holds the token with which the CLI queries the proxies.
 /// </summary>
 internal sealed class ProxyCredentialProvisioner(
     KubernetesClient client, string gatewayNamespace, TimeProvider time, ILogger logger)
@@ -59,7 +61,7 @@ internal sealed class ProxyCredentialProvisioner(
         return text => Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text)));
     }
 
-    /// <summary>Updates both Secrets and <see cref="Server"/> once.</summary>
+    /// <summary>Updates the Secrets and <see cref="Server"/> once.</summary>
     /// <returns>The error of the first request that failed, or null.</returns>
     internal async Task<ApiError?> ReconcileAsync(CancellationToken cancellationToken)
     {
@@ -79,7 +81,15 @@ internal sealed class ProxyCredentialProvisioner(
 
         signingKey ??= authority.SigningKey;
         Server.Update(authority.Issuer, authority.TrustedCas);
-        return await WriteAsync(ProxySecretName, proxySecret, authority.GetProxyData(proxySecret), cancellationToken);
+        return await WriteAsync(ProxySecretName, proxySecret, authority.GetProxyData(proxySecret), cancellationToken)
+            ?? await WriteViewerTokenAsync(authority, cancellationToken);
+    }
+
+    private async Task<ApiError?> WriteViewerTokenAsync(ProxyAuthority authority, CancellationToken cancellationToken)
+    {
+        var (secret, error) = await ReadAsync(ProxyFailuresView.TokenSecret, cancellationToken);
+        return error
+            ?? await WriteAsync(ProxyFailuresView.TokenSecret, secret, authority.GetViewerData(), cancellationToken);
     }
 
     /// <summary>Reads a Secret. A missing Secret is not an error.</summary>

@@ -1,8 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Clarion.Gateway.Distribution;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Proxy;
@@ -48,6 +50,10 @@ public sealed class GatewayProxy(
         Volatile.Read(ref hasSnapshot) ? null : "waiting for the first snapshot from a controller";
 
     public Meter Meter => statistics.Meter;
+
+    /// <summary>The handler that serves the recent failures to <c>clarion explain</c>.</summary>
+    public RequestDelegate FailuresHandler =>
+        new FailuresEndpoint(statistics.Failures, credentialsDirectory).HandleAsync;
 
     public void Dispose() => statistics.Dispose();
 

@@ -36,6 +36,9 @@ public sealed class HealthServer(
     private const string LivenessPath = "/healthz";
     private const string ReadinessPath = "/readyz";
 
+    /// <summary>Gets the handlers of further paths. Each handler must authorize its requests.</summary>
+    public Dictionary<string, RequestDelegate> Handlers { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Serves requests until canceled. Retries if the port cannot be bound.</summary>
     /// <param name="address">
     /// The address to bind, or null for all addresses. A speaker uses loopback because it runs in the host's network
@@ -99,6 +102,8 @@ public sealed class HealthServer(
     {
         if (publicMetrics is not null && context.Request.Path.Value == MetricsServer.Path)
             return MetricsServer.WriteMetricsAsync(context, publicMetrics);
+        if (Handlers.TryGetValue(context.Request.Path.Value ?? "", out var handler))
+            return handler(context);
         var (code, text) = context.Request.Path.Value switch
         {
             LivenessPath => CreateResponse(checkLiveness()),

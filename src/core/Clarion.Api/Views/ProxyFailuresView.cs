@@ -2,7 +2,20 @@ namespace Clarion.Api.Views;
 
 /// <summary>The recent failures that a Gateway proxy serves to <c>clarion explain</c>.</summary>
 /// <param name="Failures">One entry for each cause, newest first.</param>
-public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures);
+public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures)
+{
+    /// <summary>The URL path on the proxy's health port.</summary>
+    public const string Path = "/failures";
+
+    /// <summary>The query parameter that selects a route or Gateway, as KIND/NAMESPACE/NAME. It can repeat.</summary>
+    public const string ObjectParameter = "object";
+
+    /// <summary>The Secret in the proxies' namespace that contains the token for the query.</summary>
+    public const string TokenSecret = "clarion-gateway-viewer";
+
+    /// <summary>The key of the token in <see cref="TokenSecret"/>.</summary>
+    public const string TokenEntry = "token";
+}
 
 /// <summary>The failures of one route that have the same cause.</summary>
 /// <param name="Cause">The cause, as in the <c>cause</c> label of the proxy's metrics.</param>

@@ -167,6 +167,8 @@ internal sealed class RecordedApiServer : IAsyncDisposable
         var kind = context.Request.Path.Value!.EndsWith(BgpView.Path, StringComparison.Ordinal)
             ? nameof(BgpView)
             : nameof(Layer2View);
+        if (context.Request.Query[ProxyFailuresView.ObjectParameter].Contains("HTTPRoute/shop/www"))
+            kind = nameof(ProxyFailuresView);
         // The "node" field of a recorded view selects the speaker that serves the view. The optional "saidBy" field
         // selects another speaker, to simulate a speaker that reports the wrong node name.
         var view = objects.SingleOrDefault(item => (string)item["kind"]! == kind

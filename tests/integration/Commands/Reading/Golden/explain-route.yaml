@@ -20,6 +20,17 @@ backends:
   readyPods: 2
 - backend: shop/cart:80
   readyPods: 0
+recentFailures:
+- cause: ConnectionRefused
+  total: 31
+  last: "2025-12-31T23:59:55Z"
+  endpoint: "10.0.0.1:8080"
+  detail: "Cannot connect: Connection refused."
+- cause: NoEndpoints
+  total: 4
+  last: "2025-12-31T23:58:30Z"
+  endpoint: null
+  detail: Backend shop/cart:80 has no ready endpoints.
 whatToDo:
 - "HTTPRoute/shop/www: Parent Gateway \"fornt\" not found. Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route."
 - "HTTPRoute/shop/www: Service shop/old not found. Service shop/older not found. Create the Service or correct the route's backendRefs."

@@ -138,3 +138,12 @@ items:
   layer2:
     addresses:
     - {address: 192.0.2.1, interfaces: [eth0]}
+- kind: Secret
+  metadata: {name: clarion-gateway-viewer, namespace: metallb-system}
+  data: {token: YS10b2tlbg==}
+- kind: ProxyFailuresView
+  metadata: {name: n1}
+  node: n1
+  failures:
+  - {cause: NoEndpoints, count: 4, ageSeconds: 90, detail: "Backend shop/cart:80 has no ready endpoints."}
+  - {cause: ConnectionRefused, count: 31, ageSeconds: 5, endpoint: "10.0.0.1:8080", detail: "Cannot connect: Connection refused."}

@@ -1,0 +1,83 @@
+using System.Text;
+using Clarion.Api;
+using Clarion.Api.Meta;
+using Clarion.Api.Views;
+using Clarion.Hosting.Http;
+using Clarion.Kubernetes.Client;
+
+namespace Clarion.Inspection;
+
+/// <summary>The recent failures that the proxies report through the API server's pod proxy.</summary>
+/// <param name="Failures">One entry for each cause, summed over all proxies, newest first.</param>
+/// <param name="RespondingProxies">The number of proxies that responded.</param>
+/// <param name="Errors">A message for each query that failed.</param>
+internal sealed record ProxyFailures(
+    IReadOnlyList<ProxyFailureView> Failures, int RespondingProxies, IReadOnlyList<string> Errors)
+{
+    /// <summary>The timeout per request, so that an unreachable node does not hold up the command.</summary>
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>The result if no query is necessary.</summary>
+    public static ProxyFailures None { get; } = new([], 0, []);
+
+    /// <summary>Reads the token, and then sends one request to each running proxy.</summary>
+    /// <param name="gatewayPods">The pods of the Gateway components, or null if they could not be listed.</param>
+    /// <param name="objects">The routes and Gateways whose failures to return, as KIND/NAMESPACE/NAME.</param>
+    public static async Task<ProxyFailures> QueryAsync(
+        ClusterSession session,
+        IReadOnlyList<ComponentPod>? gatewayPods,
+        IEnumerable<string> objects,
+        CancellationToken cancellationToken)
+    {
+        if (gatewayPods is null)
+            return CreateNotQueried("their pods cannot be listed");
+        var pods = gatewayPods.Where(pod => pod is { Component: "gateway-proxy", Object.Status.Phase: "Running" })
+            .ToList();
+        if (pods.Count == 0)
+            return CreateNotQueried("no proxy is running");
+        session.Progress.Report("querying the proxies");
+        var secretKey = new ObjectKey(pods[0].Object.Metadata.Namespace ?? "", ProxyFailuresView.TokenSecret);
+        var secretResult = await session.Client.GetAsync(Kinds.Secret, secretKey, cancellationToken);
+        if (!secretResult.TryGet(out var secret, out var error))
+            return CreateNotQueried(error);
+        if (secret.Data?.GetValueOrDefault(ProxyFailuresView.TokenEntry) is not { } token)
+            return CreateNotQueried($"the gateway controller has not filled Secret {secretKey} yet");
+        var headers = new Dictionary<string, string>
+        {
+            [ViewerAuthorizer.TokenHeader] = Encoding.ASCII.GetString(Convert.FromBase64String(token)),
+        };
+        var query = string.Join(
+            '&', objects.Select(name => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(name)}"));
+        var results = await Task.WhenAll(pods.Select(pod => session.Client.GetFromPodAsync(
+            (pod.Object.Metadata.Key, pod.StatusPort), $"{ProxyFailuresView.Path}?{query}", headers,
+            ViewJson.Default.ProxyFailuresView, QueryTimeout, cancellationToken)));
+        return Combine(pods, results);
+    }
+
+    private static ProxyFailures Combine(List<ComponentPod> pods, ApiResult<ProxyFailuresView>[] results)
+    {
+        var failures = new List<ProxyFailureView>();
+        var errors = new List<string>();
+        foreach (var (pod, result) in pods.Zip(results))
+        {
+            if (result.TryGet(out var view, out var error))
+                failures.AddRange(view.Failures ?? []);
+            else if (error.Reason == ApiErrorReason.Forbidden)
+                return CreateNotQueried(error);
+            else
+                errors.Add($"The proxy on {pod.Node} was not queried for recent failures: {error.Message}");
+        }
+
+        var byCause = failures.OrderBy(failure => failure.AgeSeconds).GroupBy(failure => failure.Cause)
+            .Select(cause => cause.First() with { Count = cause.Sum(failure => failure.Count) });
+        return new ProxyFailures([.. byCause], pods.Count - errors.Count, errors);
+    }
+
+    private static ProxyFailures CreateNotQueried(ApiError error) => CreateNotQueried(
+        error.Reason == ApiErrorReason.Forbidden
+            ? $"{error.Message}. See docs/operations/cli.md for the required Role"
+            : error.Message);
+
+    private static ProxyFailures CreateNotQueried(string cause) =>
+        new ProxyFailures([], 0, [$"The proxies were not queried for recent failures: {cause}"]);
+}

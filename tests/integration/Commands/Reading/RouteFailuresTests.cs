@@ -1,0 +1,41 @@
+namespace Clarion.Tests.Integration.Commands.Reading;
+
+/// <summary>Tests that <c>clarion explain</c> reports the proxies that it cannot query for recent failures.</summary>
+public sealed class RouteFailuresTests
+{
+    private const string Command = "explain httproute/shop/www";
+
+    [Theory]
+    [InlineData("secrets")]
+    [InlineData("pods/proxy")]
+    public async Task Missing_permission_is_reported(string resource)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        var output = (await RecordedCli.RunAsync(api.Forbid(resource), Command)).ToString();
+        Assert.Contains("The proxies were not queried for recent failures: ", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("no failures", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Failures_are_summed_and_an_unreachable_proxy_is_reported()
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        foreach (var node in (string[])["n2", "n3"])
+        {
+            api.Add($$"""
+                kind: Pod
+                metadata: {name: {{node}}, namespace: metallb-system, labels: {app: metallb, component: gateway-proxy} }
+                spec: {nodeName: {{node}} }
+                status: {phase: Running}
+                """);
+        }
+
+        api.Add("""
+            {kind: ProxyFailuresView, metadata: {name: n2}, node: n2,
+             failures: [{cause: NoEndpoints, count: 3, ageSeconds: 1, detail: newest}]}
+            """);
+        var output = (await RecordedCli.RunAsync(api, Command)).ToString();
+        Assert.Matches("NoEndpoints +7 .* newest", output);
+        Assert.Contains("The proxy on n3 was not queried for recent failures: ", output, StringComparison.Ordinal);
+    }
+}
