@@ -120,6 +120,7 @@ nav:
           - Serve HTTPS: guides/gateway-https.md
           - Use TLS to backends: guides/gateway-backend-tls.md
           - Share a Gateway between teams: guides/gateway-sharing.md
+          - Set namespace budgets: guides/gateway-budgets.md
           - Restrict access to a Gateway: guides/gateway-restrict-clients.md
           - Run a Gateway behind another proxy: guides/gateway-trusted-proxies.md
           - External authentication: guides/external-auth.md

@@ -149,6 +149,13 @@ gateway:
     # Create a PodDisruptionBudget that allows the eviction of one gateway controller at a time. The budget is omitted
     # if `singleNode` is set.
     enabled: true
+  # Limits on what the Gateways and routes of one namespace can use. The budgets are `configBytes`, `routeBytes`,
+  # `regexCompileCost`, `regexMatchCost`, `endpoints`, `listeners`, `proxyPorts` and `certificates`.
+  budgets:
+    # Limits that replace the built-in ones in every namespace, such as `{proxyPorts: 16}`.
+    defaults: {}
+    # Limits for individual namespaces, such as `{shop: {configBytes: 67108864}}`.
+    namespaces: {}
   # The gateway controller, which translates Gateway API resources into the proxies' configuration.
   controller:
     # Additional command-line options for `clarion gateway-controller`.

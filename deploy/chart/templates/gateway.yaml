@@ -227,6 +227,18 @@ spec:
           args:
             - gateway-controller
             - --port={{ .Values.prometheus.metricsPort }}
+            {{- $budgets := list }}
+            {{- range $name, $limit := .Values.gateway.budgets.defaults }}
+            {{- $budgets = append $budgets (printf "%s=%d" $name (int64 $limit)) }}
+            {{- end }}
+            {{- range $tenant, $limits := .Values.gateway.budgets.namespaces }}
+            {{- range $name, $limit := $limits }}
+            {{- $budgets = append $budgets (printf "%s/%s=%d" $tenant $name (int64 $limit)) }}
+            {{- end }}
+            {{- end }}
+            {{- with $budgets }}
+            - --budgets={{ join "," . }}
+            {{- end }}
             {{- range .Values.gateway.controller.extraArgs }}
             - {{ . | quote }}
             {{- end }}

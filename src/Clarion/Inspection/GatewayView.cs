@@ -37,7 +37,7 @@ internal sealed record GatewayView(
 
     public static GatewayView Create(
         GatewayObjects objects, IEnumerable<ComponentPod>? pods, IReadOnlyList<string> readErrors) =>
-        new GatewayView(objects, Translator.Translate(objects), pods?.ToList(), readErrors);
+        new GatewayView(objects, RecordedBudgetVerdicts.Translate(objects), pods?.ToList(), readErrors);
 
     /// <summary>
     /// Returns the Gateway that a parentRef refers to, directly or through a ListenerSet, or null if it does not exist.

@@ -114,6 +114,12 @@ public sealed record GatewayObjects
     /// </summary>
     internal IReadOnlyDictionary<(string Kind, ObjectKey Key), RoutingError>? BudgetErrors { get; init; }
 
+    /// <summary>
+    /// The ReferenceGrants of each namespace, so that one namespace's grants do not slow down the checks for another.
+    /// Null before <see cref="GatewayAdmission"/>.
+    /// </summary>
+    internal ILookup<string, ReferenceGrant>? GrantsByNamespace { get; init; }
+
     /// <summary>The ListenerSets of each Gateway. Null before <see cref="GatewayAdmission"/>.</summary>
     internal ILookup<ObjectKey?, ListenerSet>? ListenerSetsByParent { get; init; }
 }

@@ -11,12 +11,12 @@ namespace Clarion.Routing;
 internal static class ReferenceGrantValidator
 {
     /// <summary>Checks a reference from a Gateway API object to an object in the core API group.</summary>
-    /// <param name="grants">The ReferenceGrants of all namespaces.</param>
     /// <param name="from">The kind and namespace of the object that contains the reference.</param>
     /// <returns>A RefNotPermitted error, or null if the reference is allowed.</returns>
     public static RoutingError? Validate(
-        IEnumerable<ReferenceGrant> grants, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
+        GatewayObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
     {
+        var grants = objects.GrantsByNamespace?[target.Namespace] ?? objects.ReferenceGrants;
         if (target.Namespace == from.Namespace || grants.Any(grant => Allows(grant, from, targetKind, target)))
             return null;
 

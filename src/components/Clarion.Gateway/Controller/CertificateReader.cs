@@ -13,17 +13,12 @@ internal sealed class CertificateReader
     /// <summary>The maximum number of certificates in a chain. A typical chain has one or two intermediates.</summary>
     private const int MaxChainLength = 10;
 
-    /// <summary>
-    /// The maximum length of a PEM private key in characters. The longest RSA keys in use have about 13,000.
-    /// </summary>
-    private const int MaxKeyLength = 16 * 1024;
-
     private readonly ConditionalWeakTable<Secret, TlsCertificate?> certificateCache = [];
 
     private readonly ConditionalWeakTable<string, string?> caCache = [];
 
     /// <summary>
-    /// Returns the CA certificates in a PEM bundle, or null if it contains no certificate or an invalid one.
+    /// Returns the CA certificates in a PEM bundle, or null if it contains none, too many or an invalid one.
     /// </summary>
     public string? ReadCaCertificates(string? text) =>
         text is null ? null : caCache.GetValue(text, ParseCaCertificates);
@@ -42,6 +37,8 @@ internal sealed class CertificateReader
 
     private static string? ParseCaCertificates(string text)
     {
+        if (!CertificateLimits.AllowsBundle(text))
+            return null;
         var certificates = new X509Certificate2Collection();
         try
         {
@@ -71,10 +68,12 @@ internal sealed class CertificateReader
         {
             var chainPem = DecodeBase64(encodedChain);
             var keyPem = DecodeBase64(encodedKey);
+            if (!CertificateLimits.AllowsChain(chainPem) || !CertificateLimits.AllowsPrivateKey(keyPem))
+                return null;
 
             // Validate the whole chain, because the proxies load all of it.
             chain.ImportFromPem(chainPem);
-            if (chain.Count > MaxChainLength || keyPem.Length > MaxKeyLength)
+            if (chain.Count is 0 or > MaxChainLength || !CertificateLimits.AllowsPublicKey(chain[0]))
                 return null;
             // Loading the leaf certificate verifies that the key matches it.
             using var leaf = X509Certificate2.CreateFromPem(chainPem, keyPem);

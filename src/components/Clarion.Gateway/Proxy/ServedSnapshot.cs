@@ -34,6 +34,9 @@ internal sealed class ServedSnapshot
         this.certificates = certificates.Update(snapshot);
         if (this.certificates.Values.Contains(null))
             errors.AddRange(GetCertificateErrors(snapshot, certificates));
+        TrustedCas.Preload(snapshot.Ports.SelectMany(port => port.Listeners)
+            .Select(listener => listener.ClientValidation?.CaCertificates)
+            .Concat(snapshot.BackendTls.Values.Select(tls => tls.CaCertificates)));
         endpointPools = backends.UpdateEndpointPools(snapshot);
         upstreams = backends.UpdateUpstreams(snapshot, this.certificates);
         cleartextUpstream = backends.CleartextUpstream;

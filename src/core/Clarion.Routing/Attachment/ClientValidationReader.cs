@@ -58,7 +58,7 @@ internal static class ClientValidationReader
 
         // A ClusterTrustBundle has no namespace and needs no ReferenceGrant.
         if (key.Namespace.Length > 0
-            && ReferenceGrantValidator.Validate(objects.ReferenceGrants, ("Gateway", ns), "ConfigMap", key)
+            && ReferenceGrantValidator.Validate(objects, ("Gateway", ns), "ConfigMap", key)
                 is { } error)
             return (null, error);
 

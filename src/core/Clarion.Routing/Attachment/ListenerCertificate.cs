@@ -50,7 +50,7 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
         }
 
         var secretKey = new ObjectKey(reference.Namespace ?? owner.Namespace, reference.Name);
-        if (ReferenceGrantValidator.Validate(objects.ReferenceGrants, owner, "Secret", secretKey) is { } error)
+        if (ReferenceGrantValidator.Validate(objects, owner, "Secret", secretKey) is { } error)
             return (null, error);
         if (objects.FindCertificate(secretKey) is { } certificate)
             return (new ListenerCertificate(secretKey.ToString(), certificate), null);
@@ -60,7 +60,8 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
             return (null, new RoutingError(
                 invalidReason,
                 $"Secret {secretKey} does not contain a usable certificate and private key.",
-                "Store a PEM certificate chain in tls.crt and the matching private key in tls.key."));
+                "Store a PEM chain of at most 10 certificates in tls.crt, and the matching ECDSA key or RSA key of at "
+                    + "most 4096 bits in tls.key."));
         }
 
         return (null, new RoutingError(

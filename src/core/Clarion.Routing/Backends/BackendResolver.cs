@@ -113,7 +113,7 @@ internal sealed class BackendResolver
 
         var ns = referrer.Namespace ?? "";
         var key = new ObjectKey(reference.Namespace ?? ns, reference.Name);
-        if (ReferenceGrantValidator.Validate(objects.ReferenceGrants, (kind, ns), "Service", key) is { } error)
+        if (ReferenceGrantValidator.Validate(objects, (kind, ns), "Service", key) is { } error)
             return new BackendResolution(null, error);
 
         var protocol = kind == "UDPRoute" ? "UDP" : "TCP";

@@ -15,7 +15,7 @@ internal static class CertificateCharges
     {
         // Without a grant, the Secret is not used, and its size must not appear in a message.
         var key = new ObjectKey(reference.Namespace ?? owner.Namespace, reference.Name);
-        if (ReferenceGrantValidator.Validate(objects.ReferenceGrants, owner, "Secret", key) is not null)
+        if (ReferenceGrantValidator.Validate(objects, owner, "Secret", key) is not null)
             return [];
         var name = $"Secret {key}";
         return
@@ -34,7 +34,7 @@ internal static class CertificateCharges
             || objects.FindCaBundleText(key) is not { } text)
             return [];
         if (key.Namespace.Length > 0
-            && ReferenceGrantValidator.Validate(objects.ReferenceGrants, owner, "ConfigMap", key) is not null)
+            && ReferenceGrantValidator.Validate(objects, owner, "ConfigMap", key) is not null)
             return [];
         var count = CountsByBundle.GetValue(text, pem => new StrongBox<int>(pem.AsSpan().Count("-----BEGIN")));
         return

@@ -32,6 +32,12 @@ public sealed class GatewayAdmission
         if (objects.BudgetErrors is not null)
             return objects;
 
+        objects = objects with
+        {
+            GrantsByNamespace = objects.ReferenceGrants.ToLookup(
+                grant => grant.Metadata.Key.Namespace, StringComparer.Ordinal),
+            ListenerSetsByParent = objects.ListenerSets.ToLookup(ListenerSetAttachment.GetParentKey),
+        };
         var admission = new GatewayAdmission(objects);
         admission.FindErrors();
         List<ListenerSet> sets =
@@ -50,13 +56,9 @@ public sealed class GatewayAdmission
 
     private void FindErrors()
     {
-        var indexed = objects with
-        {
-            ListenerSetsByParent = objects.ListenerSets.ToLookup(ListenerSetAttachment.GetParentKey),
-        };
         var candidates =
             from gateway in gateways.Values
-            from set in ListenerSetAttachment.GetListenerSets(gateway, indexed)
+            from set in ListenerSetAttachment.GetListenerSets(gateway, objects)
                 .Where(entry => entry.IsAllowed).Select(entry => (ListenerSet?)entry.Set).Prepend(null)
             let metadata = set?.Metadata ?? gateway.Metadata
             orderby metadata.CreationTimestamp, set is not null, metadata.Key

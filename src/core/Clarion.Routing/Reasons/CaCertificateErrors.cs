@@ -21,12 +21,12 @@ internal static class CaCertificateErrors
             return new RoutingError(
                 RoutingReason.InvalidCACertificateRef,
                 $"ClusterTrustBundle {key} does not exist or has no valid CA certificates.",
-                "Store PEM certificates in its spec.trustBundle or correct caCertificateRefs.");
+                "Store at most 500 PEM certificates in its spec.trustBundle or correct caCertificateRefs.");
         }
 
         return new RoutingError(
             RoutingReason.InvalidCACertificateRef,
             $"ConfigMap {key} does not exist or has no valid CA certificates.",
-            "Store PEM certificates in its ca.crt key or correct caCertificateRefs.");
+            "Store at most 500 PEM certificates in its ca.crt key or correct caCertificateRefs.");
     }
 }

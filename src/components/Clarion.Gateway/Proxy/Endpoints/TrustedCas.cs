@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
@@ -12,14 +13,31 @@ internal static class TrustedCas
     private static readonly ConditionalWeakTable<string, X509Certificate2Collection> ParsedBundles = new();
 
     /// <param name="certificates">A PEM bundle, or null to use the system trust store.</param>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">The bundle is invalid.</exception>
+    /// <exception cref="CryptographicException">The bundle is invalid.</exception>
     public static X509ChainPolicy CreateChainPolicy(string? certificates) => CreateChainPolicy(
-        certificates is null ? null : ParsedBundles.GetValue(certificates, static text =>
+        certificates is null ? null : ParsedBundles.GetValue(certificates, Parse));
+
+    /// <summary>
+    /// Parses the bundles that are not cached yet, so that no handshake has to do so on a socket thread. Bundles with
+    /// the same text are parsed once.
+    /// </summary>
+    public static void Preload(IEnumerable<string?> bundles)
+    {
+        var unparsed = bundles.OfType<string>().Where(text => !ParsedBundles.TryGetValue(text, out _));
+        foreach (var copies in unparsed.GroupBy(text => text, StringComparer.Ordinal))
         {
-            var bundle = new X509Certificate2Collection();
-            bundle.ImportFromPem(text);
-            return bundle;
-        }));
+            try
+            {
+                var bundle = Parse(copies.Key);
+                foreach (var copy in copies)
+                    ParsedBundles.TryAdd(copy, bundle);
+            }
+            catch (CryptographicException)
+            {
+                // CreateChainPolicy throws the same exception, which then affects only the users of this bundle.
+            }
+        }
+    }
 
     /// <param name="certificates">The trusted CA certificates, or null to use the system trust store.</param>
     public static X509ChainPolicy CreateChainPolicy(X509Certificate2Collection? certificates)
@@ -35,5 +53,12 @@ internal static class TrustedCas
         policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         policy.CustomTrustStore.AddRange(certificates);
         return policy;
+    }
+
+    private static X509Certificate2Collection Parse(string text)
+    {
+        var bundle = new X509Certificate2Collection();
+        bundle.ImportFromPem(text);
+        return bundle;
     }
 }

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -17,6 +18,9 @@ internal sealed class Exchange
     public DefaultHttpContext Context { get; } = new();
 
     public RoutableRequest RoutableRequest => field ??= new(Context.Request);
+
+    /// <summary>Limits the work of <see cref="RuleSelector"/> for this request.</summary>
+    public MatchMeter MatchMeter { get; } = new(0);
 
     public Attempt Attempt => field ??= new(this);
 

@@ -36,6 +36,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 {
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly Action<Exchange> onCompleted;
+    private readonly RuleSelector ruleSelector = new();
     private readonly Authorizer authorizer = new();
     private readonly RetryingForwarder forwarder = new();
 
@@ -52,7 +53,11 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     /// </summary>
     public bool IsDraining { get; set; }
 
-    public void Dispose() => forwarder.Dispose();
+    public void Dispose()
+    {
+        forwarder.Dispose();
+        ruleSelector.Dispose();
+    }
 
     public Exchange CreateContext(IFeatureCollection contextFeatures)
     {
@@ -110,12 +115,28 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 
     private Task RouteAsync(Exchange exchange, RouteTable table)
     {
+        var selection = ruleSelector.SelectAsync(exchange, table);
+        return selection.IsCompletedSuccessfully
+            ? ApplySelectionAsync(exchange, selection.Result)
+            : AwaitSelectionAsync(exchange, selection);
+    }
+
+    private async Task AwaitSelectionAsync(Exchange exchange, ValueTask<RuleSelection> selection) =>
+        await ApplySelectionAsync(exchange, await selection);
+
+    private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection) => selection switch
+    {
+        RuleSelection.Selected => CheckRuleAsync(exchange, exchange.Rule!),
+        RuleSelection.NoRoute => Reject(exchange, StatusCodes.Status404NotFound, LocalReplyReason.NoRoute),
+        RuleSelection.UnsafePath => Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
+        RuleSelection.TooExpensive =>
+            Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive),
+        _ => Reject(exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull),
+    };
+
+    private Task CheckRuleAsync(Exchange exchange, HttpRule rule)
+    {
         var request = exchange.Context.Request;
-        exchange.Rule = table.Find(exchange.RoutableRequest);
-        if (exchange.Rule is not { } rule)
-            return Reject(exchange, StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
-        if (!PathGuard.TrySelectTarget(exchange, table, rule))
-            return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         if (!SourceRanges.IsAllowed(rule.AllowedSources, exchange.Client.Value))
             return Reject(exchange, StatusCodes.Status403Forbidden, LocalReplyReason.SourceNotAllowed);
         return request.ContentLength > exchange.MaxBodyLength

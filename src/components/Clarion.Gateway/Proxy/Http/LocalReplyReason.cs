@@ -15,6 +15,12 @@ internal static class LocalReplyReason
     /// <summary>No route rule matches the request.</summary>
     public const string NoRoute = "NoRoute";
 
+    /// <summary>Matching the request against the rules exceeded the limit for one request.</summary>
+    public const string MatchTooExpensive = "MatchTooExpensive";
+
+    /// <summary>Too many requests that are expensive to match are waiting for the routes of one namespace.</summary>
+    public const string MatchQueueFull = "MatchQueueFull";
+
     /// <summary>The client address is outside the allowed source ranges.</summary>
     public const string SourceNotAllowed = "SourceNotAllowed";
 

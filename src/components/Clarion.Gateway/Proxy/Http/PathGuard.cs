@@ -67,7 +67,7 @@ internal static class PathGuard
             if (PathNormalizations.LeavesRoot(normalization))
                 return false;
             request.Target = string.Concat(prefix, normalization, query);
-            if (request.Target != exchange.Target && !ReferenceEquals(table.Find(request), rule))
+            if (request.Target != exchange.Target && !ReferenceEquals(table.Find(request, exchange.MatchMeter), rule))
                 return false;
         }
 

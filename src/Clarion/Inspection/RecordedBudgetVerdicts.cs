@@ -1,0 +1,38 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing;
+using Clarion.Routing.Budgets;
+using Clarion.Routing.Reasons;
+
+namespace Clarion.Inspection;
+
+/// <summary>
+/// Takes from the status of each route whether it is over budget. The CLI cannot compute that, because it knows neither
+/// the gateway controller's options nor the sizes of certificates.
+/// </summary>
+internal static class RecordedBudgetVerdicts
+{
+    /// <summary>Translates the objects. A route that is over budget has no rules and keeps its status.</summary>
+    public static TranslationResult Translate(GatewayObjects objects)
+    {
+        var result = Translator.Translate(objects with
+        {
+            Budgets = NamespaceBudgets.Unlimited,
+            HttpRoutes = objects.HttpRoutes.Where(IsWithinBudget),
+            GrpcRoutes = objects.GrpcRoutes.Where(IsWithinBudget),
+            TlsRoutes = objects.TlsRoutes.Where(IsWithinBudget),
+            TcpRoutes = objects.TcpRoutes.Where(IsWithinBudget),
+            UdpRoutes = objects.UdpRoutes.Where(IsWithinBudget),
+        });
+        var routes = result.Routes.ToDictionary();
+        foreach (var (kind, route) in objects.Routes.Where(entry => !IsWithinBudget(entry.Route)))
+            routes[new RouteId(kind, route.Metadata.Key)] = [.. GetParentStatuses(route)];
+        return result with { Routes = routes };
+    }
+
+    private static bool IsWithinBudget(IRoute route) => !GetParentStatuses(route)
+        .SelectMany(parent => parent.Conditions)
+        .Any(condition => condition.Reason == nameof(RoutingReason.BudgetExceeded));
+
+    private static IEnumerable<RouteParentStatus> GetParentStatuses(IRoute route) =>
+        (route.Status.Parents ?? []).Where(parent => parent.ControllerName == Translator.ControllerName);
+}

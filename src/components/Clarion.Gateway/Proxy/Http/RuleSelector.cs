@@ -1,0 +1,93 @@
+using System.Threading.RateLimiting;
+using Clarion.Routing.Matching;
+
+namespace Clarion.Gateway.Proxy.Http;
+
+/// <summary>
+/// Selects the rule for a request without blocking a socket thread. The cost of matching depends on the tenant's routes
+/// and on the length of the client's path, query and headers.
+/// </summary>
+/// <remarks>
+/// Matching starts on the socket thread with a small limit, which ordinary requests do not reach. At that limit, it
+/// starts again on the thread pool with a larger limit. Each namespace matches one such request at a time, so it cannot
+/// occupy more than one thread.
+/// </remarks>
+internal sealed class RuleSelector : IDisposable
+{
+    /// <summary>The limit on a socket thread, in <see cref="MatchMeter"/> steps.</summary>
+    internal const int MaxInlineSteps = 50_000;
+
+    /// <summary>The limit on the thread pool, in <see cref="MatchMeter"/> steps.</summary>
+    private const int MaxSteps = 5_000_000;
+
+    /// <summary>The number of requests per namespace that can wait for the thread pool.</summary>
+    private const int MaxQueuedRequests = 128;
+
+    private static readonly ConcurrencyLimiterOptions QueueOptions =
+        new() { PermitLimit = 1, QueueLimit = MaxQueuedRequests };
+
+    /// <summary>The queue of each namespace. It is created on first use, because it runs a timer.</summary>
+    private readonly Lazy<PartitionedRateLimiter<string>> queues = new(() =>
+        PartitionedRateLimiter.Create<string, string>(
+            ns => RateLimitPartition.GetConcurrencyLimiter(ns, _ => QueueOptions), StringComparer.Ordinal));
+
+    /// <summary>Sets <see cref="Exchange.Rule"/> and <see cref="Exchange.ForwardedTarget"/>.</summary>
+    /// <returns>A completed task, unless matching is expensive.</returns>
+    public ValueTask<RuleSelection> SelectAsync(Exchange exchange, RouteTable table)
+    {
+        var selection = Select(exchange, table, MaxInlineSteps);
+        return selection == RuleSelection.TooExpensive
+            ? SelectOnThreadPoolAsync(exchange, table)
+            : ValueTask.FromResult(selection);
+    }
+
+    public void Dispose()
+    {
+        if (queues.IsValueCreated)
+            queues.Value.Dispose();
+    }
+
+    private static RuleSelection Select(Exchange exchange, RouteTable table, int steps)
+    {
+        var forwardedTarget = exchange.ForwardedTarget;
+        exchange.MatchMeter.Reset(steps);
+        exchange.Rule = table.Find(exchange.RoutableRequest, exchange.MatchMeter);
+        var isSafe = exchange.Rule is { } rule && PathGuard.TrySelectTarget(exchange, table, rule);
+        if (exchange.MatchMeter.IsExhausted)
+        {
+            // Fail closed: the undecided rule could be the one with the access controls.
+            exchange.Rule = null;
+            exchange.ForwardedTarget = forwardedTarget;
+            return RuleSelection.TooExpensive;
+        }
+
+        if (exchange.Rule is null)
+            return RuleSelection.NoRoute;
+        return isSafe ? RuleSelection.Selected : RuleSelection.UnsafePath;
+    }
+
+    private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange, RouteTable table)
+    {
+        var ns = exchange.MatchMeter.ExhaustingRoute!.Split('/')[0];
+        using var lease = await queues.Value.AcquireAsync(ns);
+        if (!lease.IsAcquired || exchange.Context.RequestAborted.IsCancellationRequested)
+            return RuleSelection.QueueFull;
+        return await Task.Run(() => Select(exchange, table, MaxSteps));
+    }
+}
+
+/// <summary>The result of <see cref="RuleSelector.SelectAsync"/>.</summary>
+internal enum RuleSelection
+{
+    Selected,
+    NoRoute,
+
+    /// <summary>A backend could interpret the path as that of another rule.</summary>
+    UnsafePath,
+
+    /// <summary>Matching exceeded its limit.</summary>
+    TooExpensive,
+
+    /// <summary>Too many expensive requests were waiting, or the client stopped waiting.</summary>
+    QueueFull,
+}

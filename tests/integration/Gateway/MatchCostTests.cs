@@ -1,0 +1,82 @@
+using Clarion.Api.Gateways;
+using Clarion.Gateway.Proxy.Http;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>Tests the limits on the work of matching one request against the rules.</summary>
+public sealed class MatchCostTests : ProxyTest
+{
+    [Theory]
+    [InlineData(10, 403)]
+    [InlineData(1_000, 403)]
+    [InlineData(60_000, 400)]
+    public async Task Long_path_never_skips_an_expensive_rule_with_an_access_control(int length, int status)
+    {
+        await ServeAsync(CreatePort(CreateExpensiveRule() with { AllowedSources = [] }, CreateRule()));
+
+        using var response = await GetAsync($"/{new string('a', length)}");
+
+        Assert.Equal(status, (int)response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Many_query_matches_against_a_long_query_are_limited()
+    {
+        var matches = Enumerable.Range(0, 128)
+            .Select(i => new HttpRouteMatch(QueryParams: [new HttpValueMatch($"q{i}", "1")]));
+        await ServeAsync(CreatePort(CreateRule() with { Matches = [.. matches] }, CreateRule()));
+
+        using var ordinary = await GetAsync($"/?{new string('a', 2_000)}");
+        using var hostile = await GetAsync($"/?{new string('a', 60_000)}");
+
+        Assert.Equal(200, (int)ordinary.StatusCode);
+        Assert.Equal(400, (int)hostile.StatusCode);
+    }
+
+    [Fact]
+    public async Task Expensive_match_leaves_the_calling_thread_and_a_cheap_match_does_not()
+    {
+        using var selector = new RuleSelector();
+        var table = new RouteTable(CreatePort(CreateExpensiveRule()));
+        var cheap = CreateExchange("/a");
+        var expensive = CreateExchange($"/{new string('a', 1_000)}");
+        using var release = new ManualResetEventSlim();
+        var headers = new BlockingHeaders(Environment.CurrentManagedThreadId, release);
+        expensive.Context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.Headers = headers;
+
+        var cheapSelection = selector.SelectAsync(cheap, table).AsTask();
+        var expensiveSelection = selector.SelectAsync(expensive, table).AsTask();
+        var completed = (cheapSelection.IsCompleted, expensiveSelection.IsCompleted);
+        release.Set();
+
+        Assert.Equal((true, false), completed);
+        Assert.Equal(RuleSelection.Selected, await expensiveSelection);
+    }
+
+    private static HttpRule CreateExpensiveRule() => CreateRule() with
+    {
+        Matches = [new HttpRouteMatch(new HttpPathMatch("RegularExpression", "/(.*){100}"))],
+    };
+
+    private static Exchange CreateExchange(string target) => new() { Target = target, ForwardedTarget = target };
+
+    /// <summary>Makes other threads wait when they read the host, so that they cannot finish early.</summary>
+    private sealed class BlockingHeaders(int ownerThread, ManualResetEventSlim release)
+        : HeaderDictionary, IHeaderDictionary
+    {
+        Microsoft.Extensions.Primitives.StringValues IHeaderDictionary.Host
+        {
+            get
+            {
+                if (Environment.CurrentManagedThreadId != ownerThread)
+                    release.Wait(Cancellation);
+                return "a.example";
+            }
+
+            set => throw new NotSupportedException();
+        }
+    }
+}

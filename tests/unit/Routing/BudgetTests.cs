@@ -1,0 +1,265 @@
+using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
+using Clarion.Routing;
+using Clarion.Routing.Budgets;
+using Clarion.Routing.Matching;
+using static Clarion.Tests.Unit.Routing.RouteTableTests;
+using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
+
+namespace Clarion.Tests.Unit.Routing;
+
+public sealed class BudgetTests
+{
+    private const string Accepted = "Accepted True Accepted";
+    private const string Rejected = "Accepted False BudgetExceeded";
+    private const string Regex = "RegularExpression";
+
+    private static readonly Dictionary<string, string> Restricted = new() { [Annotations.SourceRanges] = "10.0.0.0/8" };
+
+    private readonly RoutingTestCluster cluster = new RoutingTestCluster()
+        .AddGateway("front", new AllowedRoutes(new RouteNamespaces("All")), "80")
+        .AddService("web", "10.0.0.1");
+
+    [Fact]
+    public void Route_that_may_not_attach_reports_its_references_and_adds_nothing_to_the_snapshot()
+    {
+        cluster.AddRoute("stray", "front", ["a.example"], CreateBackendRule("web"))
+            .ModifyListeners(listener => listener with { Hostname = "b.example" });
+
+        var result = cluster.Translate();
+
+        Assert.Equal(
+            ["Accepted False NoMatchingListenerHostname", "ResolvedRefs True ResolvedRefs"],
+            GetConditions(result, "stray").Select(FormatCondition));
+        Assert.Empty(result.Snapshot.Endpoints);
+    }
+
+    [Fact]
+    public void Expression_with_many_different_characters_is_served_with_little_memory()
+    {
+        var text = string.Concat(Enumerable.Range(0x100, 150).Select(code => (char)code));
+        cluster.AddRoute("wide", "front", [], CreateBackendRule("web", $"/.{text}", Regex));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var route = FindRoute(cluster.Translate(), $"/x{text}");
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8 * 1024 * 1024);
+        Assert.Equal("a/wide", route);
+    }
+
+    [Fact]
+    public void Oversized_route_is_rejected_and_not_sent_to_the_proxies()
+    {
+        var headers = Enumerable.Range(0, 200).Select(i => new HttpHeader($"x-{i}", new string('+', 4096))).ToList();
+        var filter = new HttpRouteFilter("RequestHeaderModifier", new HttpHeaderFilter(headers));
+        cluster.AddRoute("big", "front", [], new HttpRouteRule { Filters = [filter] }, ageDays: 1)
+            .AddRoute("small", "front", [], CreateBackendRule("web"));
+
+        var result = cluster.Translate();
+
+        Assert.Equal(Rejected, FormatCondition(GetConditions(result, "big")[0]));
+        Assert.Equal("a/small", Assert.Single(result.Snapshot.Ports[0].Listeners[0].Rules).Route);
+    }
+
+    [Theory]
+    [InlineData("configBytes=1000")]
+    [InlineData("regexCompileCost=150")]
+    [InlineData("regexMatchCost=150")]
+    [InlineData("endpoints=1")]
+    public void Newer_route_is_rejected_until_the_older_one_is_deleted(string budget)
+    {
+        var translator = new Translator();
+        cluster.Budgets = NamespaceBudgets.Parse($"a/{budget}");
+        cluster.AddService("second", "10.0.0.2")
+            .AddRoute("old", "front", [], CreateBackendRule("web", "/old.{100}", Regex), ageDays: 1);
+        cluster.Translate(translator);
+        cluster.AddRoute("new", "front", [], CreateBackendRule("second", "/new.{100}", Regex))
+            .AddRoute("neighbor", "front", [], CreateBackendRule("web", "/b.{100}", Regex), ns: "b");
+
+        var result = cluster.Translate(translator);
+
+        Assert.Equal(Accepted, FormatCondition(GetConditions(result, "old")[0]));
+        Assert.Equal(Rejected, FormatCondition(GetConditions(result, "new")[0]));
+        Assert.Contains(budget.Split('=')[0], GetConditions(result, "new")[0].Message, StringComparison.Ordinal);
+        Assert.Equal(Accepted, FormatCondition(GetConditions(result, "neighbor", "b")[0]));
+        Assert.Equal(["a/web:80"], result.Snapshot.Endpoints.Keys);
+
+        cluster.Routes.RemoveAt(0);
+        Assert.Equal("a/new", FindRoute(cluster.Translate(translator), $"/new{new string('x', 100)}"));
+    }
+
+    [Fact]
+    public void Condition_names_the_budget_the_usage_and_the_fix()
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("regexMatchCost=150");
+        cluster.AddRoute("old", "front", ["a.example"], CreateBackendRule("web", "/.{89}", Regex), ageDays: 1)
+            .AddRoute("new", "front", ["a.example"], CreateBackendRule("web", "/.{99}", Regex))
+            .AddRoute("elsewhere", "front", ["b.example"], CreateBackendRule("web", "/.{99}", Regex));
+
+        var result = cluster.Translate();
+
+        Assert.Equal(
+            "The HTTPRoute needs 100 of the regexMatchCost budget of namespace a, but the limit for hostname a.example "
+                + "is 150 and older objects use 60% of it. Use fewer or simpler regular expressions on this hostname, "
+                + "or ask the cluster operator to raise the budget.",
+            GetConditions(result, "new")[0].Message);
+        Assert.Equal(Accepted, FormatCondition(GetConditions(result, "elsewhere")[0]));
+    }
+
+    [Fact]
+    public void Route_is_rejected_when_its_Service_grows_beyond_the_budget()
+    {
+        var translator = new Translator();
+        cluster.Budgets = NamespaceBudgets.Parse("endpoints=2");
+        cluster.AddRoute("www", "front", [], CreateBackendRule("web")).Translate(translator);
+
+        var result = cluster.AddService("web", "10.0.0.2", "10.0.0.3").Translate(translator);
+
+        Assert.Equal(Rejected, FormatCondition(GetConditions(result, "www")[0]));
+        Assert.Empty(result.Snapshot.Endpoints);
+    }
+
+    [Theory]
+    [InlineData("/admin", "PathPrefix")]
+    [InlineData("/admin/.*", Regex)]
+    [InlineData("/admin/.{1,900}", Regex)]
+    public void Requests_for_a_rejected_route_with_an_access_control_do_not_fall_through(string path, string type)
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
+        cluster.AddService("admin", "10.0.0.2")
+            .AddRoute("open", "front", [], CreateBackendRule("web", "/.*x", Regex), ageDays: 2)
+            .AddRoute("rest", "front", [], CreateBackendRule("web"), ageDays: 1)
+            .AddRoute("admin", "front", [], CreateBackendRule("admin", path, type));
+        cluster.Routes[^1] = Restrict(cluster.Routes[^1]);
+
+        var result = cluster.Translate();
+
+        var guard = new RouteTable(result.Snapshot.Ports[0]).Find(new FakeRequest("x", "/admin/users"))!;
+        Assert.Equal(Rejected, FormatCondition(GetConditions(result, "admin")[0]));
+        Assert.Equal("a/admin", guard.Route);
+        Assert.Empty(guard.Backends);
+        Assert.Equal("a/rest", FindRoute(result, "/shop"));
+    }
+
+    [Fact]
+    public void Namespace_serves_nothing_if_its_rejected_routes_have_too_many_access_controls_to_guard()
+    {
+        var metadata = new ObjectMeta();
+        var ledger = new RouteLedger(NamespaceBudgets.Default);
+        var open = new RouteId("HTTPRoute", new ObjectKey("a", "open"));
+        var neighbor = new RouteId("HTTPRoute", new ObjectKey("b", "open"));
+        ledger.Set(open, metadata, new BudgetClaim([]));
+        ledger.Set(neighbor, metadata, new BudgetClaim([]));
+        ledger.Set(
+            open with { Kind = "GRPCRoute" }, metadata,
+            new BudgetClaim([new Charge(Budget.ConfigBytes, int.MaxValue)], GuardBytes: int.MaxValue));
+
+        Assert.Contains(open, ledger.Settle());
+        Assert.NotNull(ledger.FindRejection(open));
+        Assert.Null(ledger.FindRejection(neighbor));
+    }
+
+    [Theory]
+    [InlineData("proxyPorts=2")]
+    [InlineData("listeners=2")]
+    [InlineData("certificates=1")]
+    public void Gateway_over_budget_gets_no_ports_and_no_certificates(string budget)
+    {
+        cluster.Budgets = NamespaceBudgets.Parse(budget);
+        cluster.AddGateway("greedy", "443", "444").ModifyListeners(listener => listener with
+        {
+            Protocol = "HTTPS",
+            Tls = new ListenerTls(CertificateRefs: [new SecretObjectReference(listener.Name)]),
+        });
+        cluster.Certificates[new ObjectKey("a", "l0")] = new("chain", "key");
+
+        var result = cluster.Translate();
+
+        Assert.Equal(Rejected, FormatCondition(result.Gateways[new ObjectKey("a", "greedy")].Conditions![0]));
+        Assert.Empty(result.Ports[new ObjectKey("a", "greedy")]);
+        Assert.Empty(result.Snapshot.Certificates);
+        Assert.Equal("a/front", Assert.Single(result.Snapshot.Ports).Gateway);
+    }
+
+    [Fact]
+    public void ListenerSet_over_budget_adds_no_port_and_blocks_its_protected_hostname()
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("b/proxyPorts=0");
+        var auth = new HttpRouteFilter("ExternalAuth", ExternalAuth: new("HTTP", new BackendReference("login")));
+        var listener = new Listener { Name = "admin", Protocol = "HTTP", Port = 80, Hostname = "admin.example" };
+        cluster.ModifyGateway(spec => spec with { AllowedListeners = new(new RouteNamespaces("All")) })
+            .AddRoute("open", "front", [], CreateBackendRule("web"))
+            .ListenerSets.Add(new ListenerSet
+            {
+                Metadata = new ObjectMeta { Namespace = "b", Name = "set" },
+                Spec = new ListenerSetSpec
+                {
+                    ParentRef = new ParentReference("front", Namespace: "a"),
+                    Listeners = [listener with { Filters = new([auth]) }, listener with { Name = "x", Port = 81 }],
+                },
+            });
+
+        var result = cluster.Translate();
+
+        Assert.Equal(Rejected, FormatCondition(result.ListenerSets[new ObjectKey("b", "set")].Conditions![0]));
+        Assert.Equal(80, Assert.Single(result.Ports[new ObjectKey("a", "front")]).Number);
+        Assert.Null(FindRoute(result, "/", "admin.example"));
+        Assert.Equal("a/open", FindRoute(result, "/"));
+    }
+
+    [Fact]
+    public void Backend_of_a_BackendTLSPolicy_over_budget_is_not_used_without_TLS()
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("certificates=1");
+        cluster.CaCertificates[new ObjectKey("a", "ca")] = "-----BEGIN one -----BEGIN two";
+        cluster.AddRoute("www", "front", [], CreateBackendRule("web")).Policies.Add(new BackendTlsPolicy
+        {
+            Metadata = new ObjectMeta { Namespace = "a", Name = "tls" },
+            Spec = new BackendTlsPolicySpec
+            {
+                TargetRefs = [new PolicyTargetReference("", "Service", "web")],
+                Validation = new BackendTlsValidation("web.example", [new CaCertificateReference("ca")]),
+            },
+        });
+
+        var result = cluster.Translate();
+
+        Assert.Equal(Rejected, FormatCondition(result.Policies[new ObjectKey("a", "tls")].Ancestors![0].Conditions[0]));
+        Assert.Null(result.Snapshot.Ports[0].Listeners[0].Rules[0].Backends[0].Name);
+    }
+
+    [Fact]
+    public void Default_budgets_allow_5000_ordinary_routes_in_one_namespace()
+    {
+        cluster.AddGateway("wide", "80", "8080");
+        for (var i = 0; i < 5_000; i++)
+        {
+            var rule = CreateBackendRule("web", $"/api/v[0-9]+/orders-{i}/.*", Regex);
+            cluster.AddRoute($"route-{i}", "wide", [$"app-{i}.example.com", $"www.app-{i}.example.com"], rule);
+        }
+
+        var listeners = cluster.Translate().Gateways[new ObjectKey("a", "wide")].Listeners!;
+
+        Assert.Equal([5_000, 5_000], listeners.Select(listener => listener.AttachedRoutes));
+    }
+
+    [Theory]
+    [InlineData("ports=1")]
+    [InlineData("proxyPorts")]
+    [InlineData("proxyPorts=-1")]
+    [InlineData("/proxyPorts=1")]
+    [InlineData("Shop/proxyPorts=1")]
+    [InlineData("proxyPorts=1,proxyPorts=2")]
+    public void Invalid_budget_option_is_rejected(string text) =>
+        Assert.Throws<FormatException>(() => NamespaceBudgets.Parse(text));
+
+    private static HttpRoute Restrict(HttpRoute route) =>
+        route with { Metadata = route.Metadata with { Annotations = Restricted } };
+
+    private static IReadOnlyList<Condition> GetConditions(TranslationResult result, string name, string ns = "a") =>
+        result.Routes[new RouteId("HTTPRoute", new ObjectKey(ns, name))][0].Conditions;
+
+    private static string? FindRoute(TranslationResult result, string path, string host = "x") =>
+        new RouteTable(result.Snapshot.Ports[0]).Find(new FakeRequest(host, path))?.Route;
+}
