@@ -9,6 +9,9 @@ namespace Clarion.Routing;
 /// <summary>Creates the status conditions of Gateway API objects.</summary>
 public static class StatusConditions
 {
+    /// <summary>The characters for one condition type across all parents or listeners of an object.</summary>
+    private const int MaxTotalMessageLength = 64 * 1024;
+
     /// <summary>
     /// The type of the condition that lists the settings of an object that have no effect. The condition exists only
     /// while there are such settings.
@@ -50,5 +53,21 @@ public static class StatusConditions
         if (condition.Status != "True")
             return condition;
         return condition with { Reason = warning.Reason.ToString(), Message = warning.Message };
+    }
+
+    /// <summary>Truncates long messages, so that a status stays far below the size limit of an object.</summary>
+    /// <param name="siblingCount">The number of parents or listeners in the status, from 1 to 64.</param>
+    internal static IReadOnlyList<Condition> Shorten(IEnumerable<Condition> conditions, int siblingCount)
+    {
+        var maxLength = MaxTotalMessageLength / Math.Max(siblingCount, 1);
+        return [.. conditions.Select(condition => Shorten(condition, maxLength))];
+    }
+
+    private static Condition Shorten(Condition condition, int maxLength)
+    {
+        if (condition.Message is not { } message || message.Length <= maxLength)
+            return condition;
+        var length = char.IsHighSurrogate(message[maxLength - 1]) ? maxLength - 1 : maxLength;
+        return condition with { Message = $"{message[..length]}..." };
     }
 }

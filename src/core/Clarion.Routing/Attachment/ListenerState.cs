@@ -145,7 +145,7 @@ internal sealed class ListenerState
         long? generation, RoutingError? parentError, IReadOnlyCollection<ListenerState> siblings)
     {
         var conflict = Error?.Reason is RoutingReason.HostnameConflict or RoutingReason.ProtocolConflict ? Error : null;
-        return new ListenerStatus(Name, SupportedKinds, AttachedRouteCount,
+        List<Condition> conditions =
         [
             StatusConditions.Create("Accepted", generation, Error),
             StatusConditions.Create("ResolvedRefs", generation, RoutingError.Combine([referenceError, Auth.Error])),
@@ -168,7 +168,9 @@ internal sealed class ListenerState
                     + "wrong listener receives a 421 response, which makes browsers open a new connection.",
                 ObservedGeneration = generation,
             }),
-        ]);
+        ];
+        return new ListenerStatus(
+            Name, SupportedKinds, AttachedRouteCount, StatusConditions.Shorten(conditions, siblings.Count));
     }
 
     private static RoutingError CreateUnsupportedProtocolError(Listener listener)

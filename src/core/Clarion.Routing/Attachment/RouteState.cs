@@ -274,7 +274,7 @@ internal sealed class RouteState
 
         return new RouteParentStatus(
             parent with { Group = parent.Group ?? Translator.Group, Kind = parent.Kind ?? "Gateway" },
-            Translator.ControllerName, conditions);
+            Translator.ControllerName, StatusConditions.Shorten(conditions, route.ParentRefs.Count));
     }
 
     private RoutingError CreateAttachmentError(ParentReference parent, RoutingReason reason)
