@@ -156,7 +156,9 @@ internal sealed class HostileTenant
                 Rules = Repeat(ruleCount, _ => new HttpRouteRule
                 {
                     Matches = Repeat(matchCount, _ => new HttpRouteMatch(
-                        new HttpPathMatch(Regex, $"/{CreatePattern()}"), CreateValueMatches(headerCount))),
+                        new HttpPathMatch(Regex, $"/{CreatePattern()}"),
+                        CreateValueMatches(Size(headerCount), CreateAsciiPattern),
+                        CreateValueMatches(Size(headerCount), CreatePattern))),
                     Filters = [CreateFilter(valueLength)],
                     BackendRefs = CreateBackends(),
                 }),
@@ -174,7 +176,8 @@ internal sealed class HostileTenant
             Rules = Repeat(Size(8), _ => new GrpcRouteRule
             {
                 Matches = Repeat(Size(4), _ => new GrpcRouteMatch(
-                    new GrpcMethodMatch(Regex, CreatePattern(), CreatePattern()), CreateValueMatches(Size(4)))),
+                    new GrpcMethodMatch(Regex, CreatePattern(), CreatePattern()),
+                    CreateValueMatches(Size(4), CreateAsciiPattern))),
                 BackendRefs = CreateBackends(),
             }),
         },
@@ -191,13 +194,15 @@ internal sealed class HostileTenant
         },
     };
 
-    private List<HttpValueMatch> CreateValueMatches(int count) =>
-        Repeat(count, index => new HttpValueMatch($"x-{index}", CreatePattern(), Regex));
+    private static List<HttpValueMatch> CreateValueMatches(int count, Func<string> createPattern) =>
+        Repeat(count, index => new HttpValueMatch($"x-{index}", createPattern(), Regex));
 
-    /// <summary>Returns many different characters, or a construct that is expensive for some regex engine.</summary>
+    /// <summary>Returns many different characters, or a construct that is expensive for some engine.</summary>
     private string CreatePattern() => random.Next(8) == 0
         ? string.Concat(Repeat(Size(500), index => (char)(0x100 + index)))
-        : Pick("a.*", "a.*", Pick(PatternParts));
+        : CreateAsciiPattern();
+
+    private string CreateAsciiPattern() => Pick("a.*", "a.*", Pick(PatternParts));
 
     private HttpRouteFilter CreateFilter(int valueLength)
     {
