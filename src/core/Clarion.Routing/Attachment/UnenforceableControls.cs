@@ -34,9 +34,9 @@ internal static class UnenforceableControls
         if (!isHttp && listener.Filters?.Requests?.Count > 0)
             return Create(listener, $"filters cannot protect protocol {listener.Protocol}", "Remove the filters.");
 
-        // With passthrough, the backend performs the handshake and can validate clients itself.
-        var skipsValidation =
-            listener is { Protocol: "HTTP" or "TCP" } or { Protocol: "TLS", Tls.Mode: not "Passthrough" };
+        // With passthrough, the backend can validate clients itself. For a listener without TLS, the Gateway API
+        // conformance suite requires that the settings have no effect.
+        var skipsValidation = listener is { Protocol: "TLS", Tls: not { Mode: "Passthrough" } };
         var portSettings = gateway.Spec.Tls?.Frontend?.PerPort?.FirstOrDefault(entry => entry.Port == listener.Port);
         if (skipsValidation && portSettings?.Tls?.Validation is not null)
         {

@@ -22,7 +22,7 @@ internal sealed record RoutingError(RoutingReason Reason, string Detail, string?
     public string Message { get; private init; } = $"{Detail} {GetRemedy(Reason, Remedy)}";
 
     /// <summary>The errors that this error combines, or null if it is a single error.</summary>
-    private IReadOnlyList<RoutingError>? Parts { get; init; }
+    private List<RoutingError>? Parts { get; init; }
 
     /// <summary>
     /// Combines errors into one message, with the reason of the first error. A remedy that applies to several errors

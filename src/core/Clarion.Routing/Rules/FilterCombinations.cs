@@ -50,7 +50,7 @@ internal static class FilterCombinations
         for (var i = 0; i + 1 < path.Length; i++)
         {
             if (path[i] == '$' && char.IsAsciiDigit(path[i + 1]))
-                return path.Substring(i, 2);
+                return path[i..(i + 2)];
         }
 
         return Array.Find(NginxVariables, variable => path.Contains(variable, StringComparison.Ordinal));

@@ -69,7 +69,6 @@ public sealed class IgnoredSettingsTests
     [InlineData("UDPRoute", "udproutes.metadata.annotations", AuthAnnotation, "UDPRoute")]
     [InlineData("TLSRoute", "gateways.metadata.annotations", AuthAnnotation, "Listener")]
     [InlineData("TCPRoute", "gateways.spec.listeners.2.filters", $"{{requests: [{Auth}]}}", "Listener")]
-    [InlineData("TCPRoute", "gateways.spec.tls", PerPort + "port: 25}]}}", "Listener")]
     [InlineData("HTTPRoute", $"{Rule}.filters", $"[{Auth}, {Redirect}]", "HTTPRoute")]
     [InlineData("HTTPRoute", "gatewayclasses.spec.parametersRef", "{name: policy}", "GatewayClass")]
     public void Access_control_that_cannot_be_enforced_fails_closed(
@@ -80,6 +79,21 @@ public sealed class IgnoredSettingsTests
         AssertCondition(result, $"{rejectedKind} Accepted=False", "");
         Assert.Equal(0, CountServedRules(result, routeKind));
         Assert.NotEqual(0, CountServedRules(Translator.Translate(new ExampleCluster().ToGatewayObjects()), routeKind));
+    }
+
+    [Theory]
+    [InlineData("protocol: TLS, tls: {certificateRefs: [{name: web}]}", false)]
+    [InlineData("protocol: TLS, tls: {mode: Passthrough}", true)]
+    [InlineData("protocol: HTTP", true)]
+    public void Client_validation_for_a_port_disables_only_a_TLS_listener_that_terminates(string fields, bool isServed)
+    {
+        var cluster = new ExampleCluster()
+            .Set(Https.Split('.'), ExampleCluster.Parse($"{{name: a, port: 1, {fields}}}"))
+            .Set(["gateways", "spec", "tls"], ExampleCluster.Parse(PerPort + "port: 1}]}}"));
+
+        var ports = Translator.Translate(cluster.ToGatewayObjects()).Snapshot.Ports;
+
+        Assert.Equal(isServed, ports.Any(port => port.Port == 1));
     }
 
     [Theory]
