@@ -19,6 +19,7 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
         NullLoggerFactory.Instance);
 
     private readonly GatewayInformers informers;
+    private int lastVersion;
 
     public IncrementalStatusTests()
     {
@@ -102,16 +103,16 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
     }
 
     /// <summary>Creates metadata with a new resource version, so that the informer accepts it as a change.</summary>
-    private static ObjectMeta CreateMetadata(string name) =>
-        new() { Namespace = "a", Name = name, Uid = name, Generation = 1, ResourceVersion = $"{Guid.NewGuid()}" };
+    private ObjectMeta CreateMetadata(string name) =>
+        new() { Namespace = "a", Name = name, Uid = name, Generation = 1, ResourceVersion = $"{++lastVersion}" };
 
-    private static HttpRoute CreateRoute(string name) => new()
+    private HttpRoute CreateRoute(string name) => new()
     {
         Metadata = CreateMetadata(name),
         Spec = new HttpRouteSpec { ParentRefs = [new ParentReference("front")], Rules = [new HttpRouteRule()] },
     };
 
-    private static EndpointSlice CreateSlice(string manager) => new()
+    private EndpointSlice CreateSlice(string manager) => new()
     {
         Metadata = CreateMetadata("web-1") with
         {

@@ -195,8 +195,9 @@ public sealed class IncrementalTranslationTests
         changes.Routes[id] = null;
         if (random.Next(4) == 0)
             return;
+        var parent = random.Next(2) == 0 ? "g0" : gateway;
         cluster.AddRoute(
-            name, random.Next(2) == 0 ? "g0" : gateway, host.Length == 0 ? [] : [host],
+            name, parent, host.Length == 0 ? [] : [host],
             CreateBackendRule($"n{random.Next(NameCount)}", $"/{random.Next(2)}"), id.Key.Namespace, random.Next(3));
         changes.Routes[id] = cluster.Routes[^1];
     }

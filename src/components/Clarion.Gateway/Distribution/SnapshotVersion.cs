@@ -16,8 +16,8 @@ internal sealed class SnapshotVersion(string name, long number)
     public long Number => number;
 
     /// <summary>
-    /// Completes with the next version and the encoded delta to it. The delta is null if the next version was not derived
-    /// from this one.
+    /// Completes with the next version and the encoded delta to it. The delta is null if the next version was not
+    /// derived from this one.
     /// </summary>
     public Task<(byte[]? Delta, SnapshotVersion Version)> Next => next.Task;
 

@@ -11,6 +11,8 @@ namespace Clarion.Gateway.Proxy;
 internal sealed class CertificateCache
 {
     private Dictionary<TlsCertificate, (ServedCertificate? Certificate, string? Error)> parsed = [];
+    private IReadOnlyDictionary<string, TlsCertificate>? lastCertificates;
+    private Dictionary<string, ServedCertificate?> byName = [];
 
     /// <summary>
     /// Returns the snapshot's certificates by name, and evicts all other certificates from the cache. An unusable
@@ -18,10 +20,14 @@ internal sealed class CertificateCache
     /// </summary>
     public IReadOnlyDictionary<string, ServedCertificate?> Update(RoutingSnapshot snapshot)
     {
+        if (ReferenceEquals(snapshot.Certificates, lastCertificates))
+            return byName;
         parsed = snapshot.Certificates.Values.Distinct().ToDictionary(
             certificate => certificate,
             certificate => parsed.TryGetValue(certificate, out var cached) ? cached : Parse(certificate));
-        return snapshot.Certificates.ToDictionary(entry => entry.Key, entry => parsed[entry.Value].Certificate);
+        byName = snapshot.Certificates.ToDictionary(entry => entry.Key, entry => parsed[entry.Value].Certificate);
+        lastCertificates = snapshot.Certificates;
+        return byName;
     }
 
     /// <summary>Returns why a certificate of the last snapshot is unusable, or null if it is usable.</summary>
