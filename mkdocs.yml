@@ -140,6 +140,7 @@ nav:
       - Configuration: reference/configuration.md
       - CLI: reference/cli.md
       - Gateway API support: reference/gateway-api.md
+      - Gateway HTTP behavior: reference/gateway-http.md
       - Metrics: reference/metrics.md
       - Reasons: reference/reasons.md
   - Operations:

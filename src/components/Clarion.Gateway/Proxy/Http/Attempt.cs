@@ -15,8 +15,8 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>The TLS settings and the HTTP/2 client for the endpoint.</summary>
     public Upstream Upstream { get; set; } = null!;
 
-    /// <summary>Whether the request asks the endpoint to switch protocols.</summary>
-    public bool IsUpgrade => exchange.IsWebSocket;
+    /// <summary>The protocol upgrade that the client requests, or null for an ordinary request.</summary>
+    public ProtocolUpgrade? Upgrade => exchange.Upgrade;
 
     /// <summary>The login whose private connections the request uses, or null for shared connections.</summary>
     public ConnectionLogin? Login { get; set; }

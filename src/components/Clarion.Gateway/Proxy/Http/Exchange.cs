@@ -46,7 +46,8 @@ internal sealed class Exchange
     /// <summary>The headers that authorization servers have set, or null if no server has been queried.</summary>
     public HashSet<string>? TrustedHeaders { get; set; }
 
-    public bool IsWebSocket { get; set; }
+    /// <summary>The protocol upgrade that the client requests, or null for an ordinary request.</summary>
+    public ProtocolUpgrade? Upgrade { get; set; }
 
     /// <summary>The tracing span, or null if the request is not traced.</summary>
     public Activity? Span { get; set; }
@@ -112,6 +113,7 @@ internal sealed class Exchange
         Snapshot = null!;
         Port = null!;
         Span = null;
+        Upgrade = null;
         TrustedHeaders = null;
         Attempt.Replay = null;
         Attempt.Upstream = null!;

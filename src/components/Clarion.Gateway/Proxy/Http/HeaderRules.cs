@@ -21,7 +21,7 @@ internal static class HeaderRules
     private static readonly FrozenSet<string> HopByHop = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authenticate", "Proxy-Authorization", "TE", "Trailer",
-        "Transfer-Encoding", "Upgrade");
+        "Transfer-Encoding", "Upgrade", "HTTP2-Settings");
 
     /// <summary>The connection options of a message that has no <c>Connection</c> header.</summary>
     public static readonly IReadOnlySet<string> NoConnectionOptions = ImmutableHashSet<string>.Empty;
@@ -81,7 +81,7 @@ internal static class HeaderRules
     public static void SanitizeRequest(Exchange exchange)
     {
         var headers = exchange.Context.Request.Headers;
-        exchange.IsWebSocket = WebSocketRelay.IsWebSocketRequest(exchange.Context);
+        exchange.Upgrade = ProtocolUpgrade.Read(exchange.Context);
         var isTrusted = exchange.Port.TrustedProxies is { } trustedProxies
             && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
         var connectionOptions = headers.Connection is [] or ["keep-alive"]
@@ -98,8 +98,7 @@ internal static class HeaderRules
                 headers.Remove(name);
         }
 
-        if (exchange.IsWebSocket)
-            WebSocketRelay.AddUpgradeHeaders(headers);
+        exchange.Upgrade?.SetRequestHeaders();
         ForwardedHeaders.Set(exchange, isTrusted);
     }
 
@@ -120,7 +119,10 @@ internal static class HeaderRules
     /// Returns whether a header name is valid. An HTTP/2 name can contain characters that start a new line in HTTP/1.1,
     /// which would allow request smuggling (RFC 9113, section 10.3).
     /// </summary>
-    private static bool IsValidName(string name) => name[0] == ':' || !name.AsSpan().ContainsAnyExcept(TokenCharacters);
+    private static bool IsValidName(string name) => name[0] == ':' || IsToken(name);
+
+    /// <summary>Returns whether text is a token (RFC 9110, section 5.6.2).</summary>
+    public static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);
 
     private static bool IsSetCookie(string name) => name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase);
 

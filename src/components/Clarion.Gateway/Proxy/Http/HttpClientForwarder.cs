@@ -79,7 +79,7 @@ internal static class HttpClientForwarder
     /// <summary>Returns whether the request can have a body.</summary>
     public static bool HasBody(HttpContext context) =>
         context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true
-        && context.Request.ContentLength != 0 && !WebSocketRelay.IsWebSocketRequest(context);
+        && context.Request.ContentLength != 0 && !ProtocolUpgrade.IsHandshake(context);
 
     /// <summary>
     /// Returns whether a method is idempotent (RFC 9110, section 9.2.2). Only idempotent requests may be resent
@@ -91,7 +91,7 @@ internal static class HttpClientForwarder
     /// <summary>
     /// Returns whether the exception is a connect failure, which means that the endpoint received nothing.
     /// </summary>
-    private static bool IsConnectFailure(Exception exception) =>
+    public static bool IsConnectFailure(Exception exception) =>
         exception.GetBaseException() is UpstreamException { IsConnectFailure: true };
 
     private static void CopyHeaders(HttpContext context, HttpRequestMessage message, Func<string, bool>? headerFilter)
@@ -112,24 +112,33 @@ internal static class HttpClientForwarder
             message.Headers.TE.Add(new("trailers"));
     }
 
+    /// <summary>Copies the status code and the end-to-end headers of an upstream response.</summary>
+    /// <returns>The header names that the response's <c>Connection</c> header lists.</returns>
+    public static IReadOnlySet<string> CopyResponseHeaders(HttpResponseMessage source, HttpResponse destination)
+    {
+        destination.StatusCode = (int)source.StatusCode;
+        var connectionOptions = HeaderRules.ParseConnectionOptions(source.Headers.Connection);
+        foreach (var (name, values) in source.Headers.NonValidated.Concat(source.Content.Headers.NonValidated))
+        {
+            if (HeaderRules.IsEndToEnd(name, connectionOptions))
+                destination.Headers[name] = new Microsoft.Extensions.Primitives.StringValues([.. values]);
+        }
+
+        return connectionOptions;
+    }
+
     /// <summary>Streams an upstream response, including its trailers, to the client.</summary>
     public static async Task CopyResponseAsync(
         HttpContext context, HttpResponseMessage response, CancellationToken deadlineToken)
     {
-        context.Response.StatusCode = (int)response.StatusCode;
-        var connectionOptions = HeaderRules.ParseConnectionOptions(response.Headers.Connection);
-        foreach (var (name, values) in response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated))
-        {
-            if (HeaderRules.IsEndToEnd(name, connectionOptions))
-                context.Response.Headers[name] = new Microsoft.Extensions.Primitives.StringValues([.. values]);
-        }
+        var connectionOptions = CopyResponseHeaders(response, context.Response);
 
         // A 204 response has no body, and Kestrel rejects it if it has a Content-Length (RFC 9110, section 8.6).
         if (response.StatusCode == HttpStatusCode.NoContent)
             context.Response.ContentLength = null;
         await using var body = await response.Content.ReadAsStreamAsync(deadlineToken);
         // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
-        if (response.IsSuccessStatusCode && WebSocketRelay.IsExtendedConnect(context))
+        if (response.IsSuccessStatusCode && ProtocolUpgrade.IsExtendedConnect(context))
             throw new IOException($"The endpoint responded to an upgrade with status {(int)response.StatusCode}.");
 
         var output = context.Response.BodyWriter;

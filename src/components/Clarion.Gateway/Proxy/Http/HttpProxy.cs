@@ -86,7 +86,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
             context.Response.Headers.Connection = "close";
         if (HttpMethods.IsConnect(context.Request.Method))
         {
-            if (!WebSocketRelay.IsExtendedConnect(context))
+            if (!ProtocolUpgrade.IsExtendedConnect(context))
                 return Reject(exchange, StatusCodes.Status405MethodNotAllowed, LocalReplyReason.BadRequest);
             // Routes match a WebSocket handshake as a GET request, as in HTTP/1.1.
             context.Request.Method = HttpMethods.Get;

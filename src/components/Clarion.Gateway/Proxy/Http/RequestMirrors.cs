@@ -42,7 +42,8 @@ internal sealed class RequestMirrors
         var message = HttpClientForwarder.CreateRequest(
             exchange.Context, upstream, endpoint, HttpClientForwarder.GetHttpVersion(mirror.UsesHttp2),
             exchange.Attempt.Target,
-            replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes));
+            replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes),
+            name => !ProtocolUpgrade.IsHttp1Header(name));
         if (Interlocked.Increment(ref inFlightCount) <= MaxInFlight)
         {
             _ = SendAsync(upstream, message);

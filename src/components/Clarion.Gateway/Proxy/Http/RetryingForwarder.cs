@@ -116,8 +116,25 @@ internal sealed class RetryingForwarder : IDisposable
         return true;
     }
 
-    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend) =>
-        backend.UsesHttp2 ? HttpClientForwarder.ForwardAsync(attempt) : http1.ForwardAsync(attempt);
+    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend)
+    {
+        if (!backend.UsesHttp2)
+            return http1.ForwardAsync(attempt);
+        return attempt.Upgrade is { } upgrade
+            ? UpgradeHttp2EndpointAsync(attempt, upgrade)
+            : HttpClientForwarder.ForwardAsync(attempt);
+    }
+
+    /// <summary>
+    /// Uses extended CONNECT for a WebSocket if the endpoint supports it. Otherwise the upgrade uses HTTP/1.1, which
+    /// most HTTP/2 servers accept on the same port.
+    /// </summary>
+    private async ValueTask<AttemptResult> UpgradeHttp2EndpointAsync(Attempt attempt, ProtocolUpgrade upgrade)
+    {
+        if (upgrade.IsWebSocket && await ExtendedConnectForwarder.TryForwardAsync(attempt, upgrade) is { } result)
+            return result;
+        return await http1.ForwardAsync(attempt);
+    }
 
     private static bool CanRetry(Exchange exchange, AttemptResult result)
     {

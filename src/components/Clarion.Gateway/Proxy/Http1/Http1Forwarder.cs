@@ -64,17 +64,18 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             if (body is not null)
                 bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, isChunked));
             ResponseStatusLine statusLine;
-            while (!TryReadFinalHeaders(connection, attempt.IsUpgrade, out statusLine))
+            while (!TryReadFinalHeaders(connection, attempt.Upgrade is not null, out statusLine))
                 connection.CommitReceived(await connection.ReceiveAsync());
             if (attempt.RetriableStatusCodes?.Contains(statusLine.Status) == true
                 && body is not { IsReplayable: false })
                 return AttemptResult.RetriableStatus;
             // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
-            if (attempt.IsUpgrade && statusLine.Status is >= 200 and < 300 && WebSocketRelay.IsExtendedConnect(context))
+            if (attempt.Upgrade is not null && statusLine.Status is >= 200 and < 300
+                && ProtocolUpgrade.IsExtendedConnect(context))
                 throw new IOException($"The endpoint responded to an upgrade request with status {statusLine.Status}.");
             var framing = ResponseFraming.CopyHeaders(context, connection, statusLine);
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
-                return await RelayUpgradeAsync(context, connection);
+                return await RelayUpgradeAsync(attempt.Upgrade!, connection);
             hasResponseBody = framing.Length != 0;
             await ResponseBody.CopyAsync(context, connection, framing);
             isReusable = framing.IsReusable && bodyUpload.IsCompletedSuccessfully && connection.Unread.Length == 0;
@@ -114,11 +115,11 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         return result == AttemptResult.Failed && isSafeToResend ? AttemptResult.StaleConnection : result;
     }
 
-    private static async Task<AttemptResult> RelayUpgradeAsync(HttpContext context, Http1Connection connection)
+    private static async Task<AttemptResult> RelayUpgradeAsync(ProtocolUpgrade upgrade, Http1Connection connection)
     {
         connection.ClearDeadline();
         await using var endpoint = new UpgradedStream(connection);
-        await WebSocketRelay.RunAsync(context, endpoint);
+        await upgrade.RelayHttp1Async(connection.LastHeaders, endpoint);
         return AttemptResult.Completed;
     }
 

@@ -34,6 +34,8 @@ internal sealed class UpgradedStream(Http1Connection connection) : Stream
         connection.SendAsync(buffer, cancellationToken);
 
     /// <summary>Does nothing, because the stream does not buffer.</summary>
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     public override void Flush()
     {
     }

@@ -50,6 +50,8 @@ internal static class StreamRelay
                     if (length == 0)
                         return;
                     await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
+                    // An HTTP/2 stream to an endpoint holds data back until it is flushed.
+                    await destination.FlushAsync(cancellationToken);
                 }
                 // A large read suggests that more data follows, so keep the buffer.
                 while (length > BufferLength / 4);
