@@ -178,8 +178,14 @@ gateway:
   proxy:
     # Additional command-line options for `clarion gateway-proxy`, such as `--access-log`.
     extraArgs: []
-    # Resource requests and limits of the proxy container.
-    resources: *resources
+    # Resource requests and limits of the proxy container. The proxy derives its capacity from the memory limit, and
+    # sheds load before it reaches that limit.
+    resources:
+      requests:
+        cpu: 100m
+        memory: 64Mi
+      limits:
+        memory: 1Gi
     # Pod security context of the proxy pods.
     securityContext: *unprivileged
     # Node selector for the proxy pods, in addition to `kubernetes.io/os: linux`.

@@ -266,6 +266,8 @@ spec:
         - name: gateway-proxy
           image: ghcr.io/clarion-lb/clarion:0.1.0
           resources:
+            limits:
+              memory: 1Gi
             requests:
               cpu: 100m
               memory: 64Mi

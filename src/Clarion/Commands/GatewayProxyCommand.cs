@@ -88,6 +88,9 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         // Run socket continuations inline to avoid a thread pool hop per request. This is safe because the proxy's
         // continuations never block.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
+        // The HTTP/2 client buffers a response up to its flow-control window, which otherwise grows to 16 MiB.
+        Environment.SetEnvironmentVariable(
+            "DOTNET_SYSTEM_NET_HTTP_SOCKETSHTTPHANDLER_FLOWCONTROL_MAXSTREAMWINDOWSIZE", "262144");
         using var proxy = new GatewayProxy(
             controllerEndpoint, parsed.GetRequiredValue(credentials),
             parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, parsed.GetValue(accessLog),

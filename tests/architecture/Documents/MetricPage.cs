@@ -11,8 +11,10 @@ internal static class MetricPage
     [
         ("clarion_address_health", ["ip", "service", "state", "reason"]),
         ("clarion_dead_nodes", ["reason"]),
+        ("clarion_gateway_capacity_", ["budget"]),
         ("clarion_gateway_connection_errors_total", ["reason"]),
         ("clarion_gateway_failures_total", ["route", "reason", "cause"]),
+        ("clarion_gateway_load_shed_total", ["reason"]),
         ("clarion_gateway_proxy_stale", ["proxy", "cause"]),
         ("clarion_gateway_requests_total", ["route", "code"]),
         ("clarion_gossip_dropped_datagrams_total", ["reason"]),

@@ -18,17 +18,16 @@ public sealed class FloodTests() : ProxyTest(maxConnections: 50)
         for (var i = 0; i < 100; i++)
             await SendRawAsync("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
         Assert.DoesNotContain("too_many_connections", Statistics.Errors.Keys);
-        using var otherClient = await ConnectFromAsync("127.0.0.2");
+        using var otherClient = await LoopbackClient.ConnectAsync("127.0.0.2", Port);
         await otherClient.SendAsync(
-            "POST / HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\nContent-Length: 4\r\n\r\n"u8.ToArray(),
-            Cancellation);
+            "GET / HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\n"u8.ToArray(), Cancellation);
         var flood = new List<Socket>();
         for (var i = 0; i < FloodSize; i++)
-            flood.Add(await ConnectFromAsync("127.0.0.3"));
+            flood.Add(await LoopbackClient.ConnectAsync("127.0.0.3", Port));
         // Connections are accepted in order, so this response proves that the flood has been processed.
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
         Assert.InRange(Statistics.Errors["too_many_connections"], FloodSize - 50, FloodSize);
-        await otherClient.SendAsync("body"u8.ToArray(), Cancellation);
+        await otherClient.SendAsync("\r\n"u8.ToArray(), Cancellation);
         await using var stream = new NetworkStream(otherClient);
         using var reader = new StreamReader(stream);
         Assert.StartsWith("HTTP/1.1 200", await reader.ReadToEndAsync(Cancellation), StringComparison.Ordinal);
@@ -75,13 +74,5 @@ public sealed class FloodTests() : ProxyTest(maxConnections: 50)
         await backend.SendToAsync(buffer.AsMemory(0, received.ReceivedBytes), received.RemoteEndPoint, Cancellation);
         Assert.Equal("hello", Encoding.ASCII.GetString(buffer, 0, await client.ReceiveAsync(buffer, Cancellation)));
         return received.RemoteEndPoint;
-    }
-
-    private async Task<Socket> ConnectFromAsync(string sourceAddress)
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Parse(sourceAddress), 0));
-        await socket.ConnectAsync(IPAddress.Loopback, Port, Cancellation);
-        return socket;
     }
 }

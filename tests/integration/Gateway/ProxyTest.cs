@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Clarion.Gateway.Proxy;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Tests.Integration.Controller;
@@ -12,8 +13,15 @@ namespace Clarion.Tests.Integration.Gateway;
 public abstract class ProxyTest : IAsyncLifetime
 {
     /// <param name="maxConnections">The connection limit, or <c>null</c> for the default.</param>
-    protected ProxyTest(int? maxConnections = null) =>
-        Proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true, maxConnections);
+    /// <param name="memoryBytes">The memory budget, or <c>null</c> for the default. Requests get a quarter.</param>
+    protected ProxyTest(int? maxConnections = null, long? memoryBytes = null)
+    {
+        var defaults = ProxyLimits.CreateForProcess();
+        var limits = new ProxyLimits(
+            maxConnections ?? defaults.MaxConnections, memoryBytes ?? defaults.MemoryBytes,
+            (memoryBytes / 4) ?? defaults.RequestBytes);
+        Proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true, limits);
+    }
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

@@ -103,7 +103,7 @@ public sealed class ProxyTests : ProxyTest
         await ServeAsync(CreateRule());
         Assert.Equal(200, (int)(await GetAsync("/")).StatusCode);
         await ServeAsync(CreatePort(CreateRule()) with { Gateway = "b/other", AllowedSources = [] });
-        Assert.Equal(404, (int)(await GetAsync("/")).StatusCode);
+        await Assert.ThrowsAsync<HttpRequestException>(() => GetAsync("/"));
         using var newClient = new HttpClient();
         await Assert.ThrowsAsync<HttpRequestException>(
             () => newClient.GetAsync($"http://127.0.0.1:{Port}/", Cancellation));

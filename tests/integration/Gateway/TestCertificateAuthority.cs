@@ -10,10 +10,10 @@ internal sealed class TestCertificateAuthority : IDisposable
     private readonly X509Certificate2 root;
     private byte lastSerial = 1;
 
-    public TestCertificateAuthority()
+    public TestCertificateAuthority(string name = "authority")
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=authority", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         root = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(99));
     }

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Access;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Streams;
@@ -20,9 +22,6 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// </summary>
     private const int DefaultMaxHeaderBytes = 64 * 1024;
 
-    /// <summary>The session limit of a UDP port is the connection limit divided by this value.</summary>
-    private const int ConnectionsPerUdpSession = 10;
-
     private readonly CertificateCache certificates = new();
     private readonly BackendCache backends = new();
     private readonly Dictionary<(int Port, bool IsUdp), IAsyncDisposable> listeners = [];
@@ -30,7 +29,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly StreamProxy streams;
     private readonly RequestStatistics statistics;
     private readonly KestrelErrorListener errorListener;
-    private readonly ClientConnections connections;
+    private readonly ProxyCapacity capacity;
     private readonly HttpProxy proxy;
     private readonly ConnectionDispatcher dispatcher;
 
@@ -41,18 +40,16 @@ internal sealed class ProxyServer : IAsyncDisposable
 
     /// <param name="statistics">The metrics to update.</param>
     /// <param name="isAccessLogEnabled">Whether to log every request.</param>
-    /// <param name="maxConnections">
-    /// The limit on client connections, or null to derive it from the file descriptor limit.
-    /// </param>
+    /// <param name="limits">The capacity, or null to derive it from the limits of the process.</param>
     public ProxyServer(
-        ILogger logger, RequestStatistics statistics, bool isAccessLogEnabled = false, int? maxConnections = null)
+        ILogger logger, RequestStatistics statistics, bool isAccessLogEnabled = false, ProxyLimits? limits = null)
     {
         this.statistics = statistics;
         streams = new StreamProxy(statistics.Failures, logger);
         errorListener = new KestrelErrorListener(statistics.CountError);
-        connections = new ClientConnections(maxConnections, statistics.CountError);
+        capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, logger);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
-        proxy = new HttpProxy(GetSnapshot, exchange =>
+        proxy = new HttpProxy(GetSnapshot, capacity, exchange =>
         {
             statistics.RecordRequest(exchange);
             statistics.Failures.Record(logger, exchange);
@@ -60,7 +57,7 @@ internal sealed class ProxyServer : IAsyncDisposable
                 AccessLog.Write(logger, exchange);
         });
         dispatcher = new ConnectionDispatcher(
-            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, connections, statistics.CountError);
+            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, capacity, statistics.CountError);
     }
 
     /// <summary>The ports and certificates of the active snapshot that are not in effect.</summary>
@@ -71,11 +68,12 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         foreach (var maxHeaderBytes in snapshot.Ports.Select(GetMaxHeaderBytes).Except(servers.Keys))
         {
-            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, connections);
+            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, capacity.Connections);
             await servers[maxHeaderBytes].StartAsync(proxy);
         }
 
         Volatile.Write(ref currentSnapshot, new ServedSnapshot(snapshot, certificates, backends, currentSnapshot));
+        await Task.Run(CloseRevokedConnections);
         await ReconcilePortsAsync();
     }
 
@@ -130,17 +128,25 @@ internal sealed class ProxyServer : IAsyncDisposable
         foreach (var server in servers.Values)
             server.Dispose();
         proxy.Dispose();
-        connections.Dispose();
+        capacity.Dispose();
         errorListener.Dispose();
     }
 
+    /// <summary>Closes the connections, requests and UDP sessions that the active snapshot does not allow.</summary>
+    private void CloseRevokedConnections()
+    {
+        new AccessReview(GetSnapshot()).Run(capacity.Connections.All);
+        foreach (var udpPort in listeners.Values.OfType<DatagramProxy>())
+            udpPort.CloseRevokedSessions();
+    }
+
     private DatagramProxy OpenUdpPort(int port) =>
-        new DatagramProxy(port, GetSnapshot, connections.Limit / ConnectionsPerUdpSession, statistics.CountError);
+        new DatagramProxy(port, GetSnapshot, capacity, statistics.CountError);
 
     // File descriptors can run out below the connection limit, because one HTTP/2 connection can need many upstream
     // connections. The listener then evicts idle connections.
     private PortListener OpenTcpPort(int port) =>
-        new PortListener(port, client => dispatcher.DispatchAsync(client, port), connections.EvictIdleConnections);
+        new PortListener(port, client => dispatcher.DispatchAsync(client, port), capacity.Connections);
 
     private ServedSnapshot GetSnapshot() => Volatile.Read(ref currentSnapshot);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Hosting.Metrics;
@@ -26,6 +27,7 @@ internal sealed class RequestStatistics : IDisposable
     public RequestStatistics()
     {
         Meter = CreateMeter();
+        Capacity = new CapacityMetrics(Meter);
         durations = Meter.CreateHistogram(
             "clarion_gateway_request_duration_seconds", "s",
             "Time from receiving the request headers until the end of the response.",
@@ -37,6 +39,8 @@ internal sealed class RequestStatistics : IDisposable
 
     /// <summary>The failed requests and backend connections, by route and cause.</summary>
     public FailureLog Failures { get; } = new(TimeProvider.System);
+
+    public CapacityMetrics Capacity { get; }
 
     /// <summary>The number of rejected or aborted connections, by reason.</summary>
     public IReadOnlyDictionary<string, long> Errors => errors;

@@ -11,15 +11,10 @@ namespace Clarion.Gateway.Proxy.Auth;
 /// Runs external authorization (the HTTPRoute <c>externalAuth</c> filter). It fails closed: a request proceeds only if
 /// every authorization server explicitly allows it.
 /// </summary>
-internal sealed class Authorizer
+internal static class Authorizer
 {
     /// <summary>The maximum number of attempts to send one authorization request.</summary>
     private const int MaxAttempts = 3;
-
-    /// <summary>
-    /// The limit on the total size of request bodies buffered for authorization servers, across all requests.
-    /// </summary>
-    private const long MaxBufferedBytes = 256 * 1024 * 1024;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -30,11 +25,9 @@ internal sealed class Authorizer
 
     private static readonly GrpcAuth GrpcProtocol = new();
 
-    private long bufferedBytes;
-
     /// <summary>Queries the servers in order, and calls <c>next</c> if all of them allow the request.</summary>
     /// <param name="state">The argument for <c>next</c>. It avoids allocating a closure for each request.</param>
-    public async Task RunAsync<T>(
+    public static async Task RunAsync<T>(
         Exchange exchange, IReadOnlyList<AuthServer> servers, Func<Exchange, T, Task> next, T state)
     {
         var headers = exchange.Context.Request.Headers;
@@ -42,38 +35,18 @@ internal sealed class Authorizer
         foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
             HttpAuth.RemoveSpoofedHeaders(headers, server.Settings.Http, exchange.TrustedHeaders);
         var originalHeaders = headers.ToDictionary(StringComparer.OrdinalIgnoreCase);
-        // The body stays in memory until it has been sent to an endpoint.
-        long reservedBytes = 0;
-        if (HttpClientForwarder.HasBody(exchange.Context))
+        foreach (var server in servers)
         {
-            var maxSize = servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0);
-            reservedBytes = Math.Min(maxSize, exchange.Context.Request.ContentLength ?? long.MaxValue);
-        }
-        try
-        {
-            if (Interlocked.Add(ref bufferedBytes, reservedBytes) > MaxBufferedBytes)
-            {
-                Reject(exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.AuthFailed);
+            if (!await AuthorizeAsync(exchange, server))
                 return;
-            }
-
-            foreach (var server in servers)
-            {
-                if (!await AuthorizeAsync(exchange, server))
-                    return;
-            }
-
-            // Trust the headers that a server set or replaced. A header that a server only appended to still starts
-            // with the client's value, so it is not trusted.
-            exchange.TrustedHeaders.UnionWith(headers.Keys.Where(name =>
-                !originalHeaders.TryGetValue(name, out var original)
-                || !headers[name].ToString().StartsWith(original.ToString(), StringComparison.Ordinal)));
-            await next(exchange, state);
         }
-        finally
-        {
-            Interlocked.Add(ref bufferedBytes, -reservedBytes);
-        }
+
+        // Trust the headers that a server set or replaced. A header that a server only appended to still starts with
+        // the client's value, so it is not trusted.
+        exchange.TrustedHeaders.UnionWith(headers.Keys.Where(name =>
+            !originalHeaders.TryGetValue(name, out var original)
+            || !headers[name].ToString().StartsWith(original.ToString(), StringComparison.Ordinal)));
+        await next(exchange, state);
     }
 
     /// <returns>True if the request is allowed. Otherwise the response has been set.</returns>

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Access;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Streams;
 using Clarion.Routing.Matching;
@@ -13,13 +15,13 @@ namespace Clarion.Gateway.Proxy.Connections;
 /// </summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 /// <param name="getHttpServer">Returns the HTTP server for a port.</param>
-/// <param name="connections">The registry of open client connections.</param>
+/// <param name="capacity">The limits on connections and on the work in flight.</param>
 /// <param name="onClosed">Called with the reason when a connection is closed before it is dispatched.</param>
 internal sealed class ConnectionDispatcher(
     Func<ServedSnapshot> getSnapshot,
     Func<GatewayPort, HttpServer> getHttpServer,
     StreamProxy streams,
-    ClientConnections connections,
+    ProxyCapacity capacity,
     Action<string> onClosed)
 {
     /// <summary>
@@ -36,10 +38,12 @@ internal sealed class ConnectionDispatcher(
     public async Task DispatchAsync(Socket client, int port)
     {
         var isHandedOver = false;
+        ClientConnection? connection = null;
         try
         {
-            connections.Add(client);
-            isHandedOver = await ServeAsync(client, port);
+            connection = capacity.Connections.Add(client);
+            ClientConnection.Current = connection;
+            isHandedOver = await ServeAsync(connection, port);
         }
         catch (OperationCanceledException)
         {
@@ -54,26 +58,34 @@ internal sealed class ConnectionDispatcher(
         {
             if (!isHandedOver)
             {
-                connections.Remove(client);
+                if (connection is not null)
+                    capacity.Connections.Remove(connection);
                 client.Dispose();
             }
         }
     }
 
     /// <returns>True if the HTTP server now owns the connection, or false if the connection is finished.</returns>
-    private async Task<bool> ServeAsync(Socket client, int port)
+    private async Task<bool> ServeAsync(ClientConnection connection, int port)
     {
+        var client = connection.Socket;
         var snapshot = getSnapshot();
         if (snapshot.FindPort(port) is not { Port: var gateway, Table: var table })
             return false;
         using var timeoutSource = new CancellationTokenSource(FirstBytesTimeout, TimeProvider.System);
-        var peer = ((IPEndPoint)client.RemoteEndPoint!).Address;
+        var peer = connection.Client.Value;
+        connection.Owner = gateway.Gateway;
         if (!SourceRanges.IsAllowed(gateway.AllowedSources, peer))
             return false;
         var proxyHeader = SourceRanges.IsAllowed(gateway.TrustedProxies ?? [], peer)
             ? await ReadProxyHeaderAsync(client, gateway.Protocol)
             : default;
-        peer = proxyHeader.Client ?? peer;
+        var grant = new ConnectionGrant(port, gateway.Gateway, gateway.Protocol, peer)
+        {
+            ProxiedClient = proxyHeader.Client,
+        };
+        if (proxyHeader.Client is not null)
+            connection.Client = new ClientAddress(proxyHeader.Client);
         // If the port has only HTTP listeners with at most one certificate each, the HTTP server reads the SNI itself.
         ClientHello? hello = null;
         if (gateway.Listeners.Any(listener => listener.Streams is not null || listener.Certificates?.Count > 1))
@@ -85,13 +97,21 @@ internal sealed class ConnectionDispatcher(
                 return false;
             if (listener.Streams is not null)
             {
-                if (table.FindStream(serverName) is { } rule && SourceRanges.IsAllowed(rule.AllowedSources, peer))
-                    await streams.ServeAsync(client, snapshot, gateway, listener, rule, hello);
+                if (table.FindStream(serverName) is { } rule
+                    && SourceRanges.IsAllowed(rule.AllowedSources, connection.Client.Value)
+                    && AccessReview.TryGrant(connection, grant with { StreamHost = serverName }, getSnapshot))
+                {
+                    await RelayAsync(connection, rule, terminatesTls: hello is not null && !listener.IsPassthrough,
+                        () => streams.ServeAsync(client, snapshot, gateway, listener, rule, hello));
+                }
+
                 return false;
             }
         }
 
-        var downstream = new DownstreamConnection(port, gateway.Gateway, new ClientAddress(peer))
+        if (!AccessReview.TryGrant(connection, grant, getSnapshot))
+            return false;
+        var downstream = new DownstreamConnection(port, gateway.Gateway, connection)
         {
             Hello = hello,
             DestinationPort = proxyHeader.DestinationPort ?? gateway.Port,
@@ -99,6 +119,25 @@ internal sealed class ConnectionDispatcher(
         };
         await getHttpServer(gateway).HandOverAsync(client, downstream, gateway.Protocol, timeoutSource.Token);
         return true;
+    }
+
+    /// <summary>Runs a relay if its route and its client have capacity left.</summary>
+    private async Task RelayAsync(ClientConnection connection, StreamRule rule, bool terminatesTls, Func<Task> relay)
+    {
+        connection.Owner = rule.Route;
+        // The route stands in for its backends, because the relay has not selected one yet.
+        if (!capacity.TryAcquire(rule.Route, rule.Route, connection.Client.Key, MemoryCosts.Request, out var permit))
+            return;
+        try
+        {
+            // If the proxy terminates TLS, it may also use TLS to the backend.
+            connection.Charge(MemoryCosts.Request + (terminatesTls ? 2 * MemoryCosts.Tls : 0));
+            await relay();
+        }
+        finally
+        {
+            capacity.Release(permit);
+        }
     }
 
     /// <returns>The PROXY header. If the connection has none, the result contains no client address.</returns>

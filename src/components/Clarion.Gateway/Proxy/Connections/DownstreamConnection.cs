@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Http;
 
 namespace Clarion.Gateway.Proxy.Connections;
@@ -12,10 +13,13 @@ namespace Clarion.Gateway.Proxy.Connections;
 /// The Gateway that owned the port when the connection was accepted. The connection can outlive the Gateway, and must
 /// not be served by a later owner of the port.
 /// </param>
-/// <param name="Peer">The remote address, or the client address from a trusted PROXY protocol header.</param>
-internal sealed record DownstreamConnection(int ProxyPort, string Gateway, ClientAddress Peer)
+/// <param name="Connection">The state that connections of all protocols have.</param>
+internal sealed record DownstreamConnection(int ProxyPort, string Gateway, ClientConnection Connection)
 {
     private ConnectionLogins? logins;
+
+    /// <summary>The remote address, or the client address from a trusted PROXY protocol header.</summary>
+    public ClientAddress Peer => Connection.Client;
 
     /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
     public ClientHello? Hello { get; init; }
@@ -53,4 +57,19 @@ internal sealed class ClientAddress(IPAddress address)
     public IPAddress Value { get; } = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     public string Text => field ??= Value.ToString();
+
+    /// <summary>
+    /// Identifies the client for limits: its IPv4 address, or its IPv6 /64 prefix, because an IPv6 host can choose any
+    /// address in that prefix.
+    /// </summary>
+    public IPAddress Key => field ??= GetKey(Value);
+
+    private static IPAddress GetKey(IPAddress client)
+    {
+        if (client.AddressFamily == AddressFamily.InterNetwork)
+            return client;
+        var bytes = client.GetAddressBytes();
+        bytes.AsSpan(bytes.Length / 2).Clear();
+        return new IPAddress(bytes);
+    }
 }

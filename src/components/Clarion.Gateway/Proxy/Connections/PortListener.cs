@@ -11,23 +11,22 @@ internal sealed class PortListener : IAsyncDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly Func<Socket, Task> onAccepted;
-    private readonly Action onOutOfFileDescriptors;
+    private readonly ClientConnections connections;
     private readonly CancellationTokenSource stopSource = new();
     private readonly Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
     private readonly Task acceptLoop;
 
     /// <param name="onAccepted">Called for each accepted connection, and takes ownership of the socket.</param>
-    /// <param name="onOutOfFileDescriptors">
-    /// Called when accepting fails because the process is out of file descriptors.
-    /// </param>
+    /// <param name="connections">The open connections, which share memory and file descriptors with new ones.</param>
     /// <exception cref="SocketException">The port is in use.</exception>
-    public PortListener(int port, Func<Socket, Task> onAccepted, Action onOutOfFileDescriptors)
+    public PortListener(int port, Func<Socket, Task> onAccepted, ClientConnections connections)
     {
         this.onAccepted = onAccepted;
-        this.onOutOfFileDescriptors = onOutOfFileDescriptors;
+        this.connections = connections;
         socket.DualMode = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         socket.EnableKeepAlive();
+        socket.LimitUnsentData();
         try
         {
             socket.Bind(new IPEndPoint(IPAddress.IPv6Any, port));
@@ -58,6 +57,9 @@ internal sealed class PortListener : IAsyncDisposable
         {
             try
             {
+                // New connections wait in the kernel's accept queue until eviction has caught up.
+                while (connections.Budget.IsExhausted)
+                    await Task.Delay(RetryDelay, TimeProvider.System, stopSource.Token);
                 var client = await socket.AcceptAsync(stopSource.Token);
                 client.NoDelay = true;
                 _ = onAccepted(client);
@@ -69,7 +71,7 @@ internal sealed class PortListener : IAsyncDisposable
             catch (SocketException exception) when (!stopSource.IsCancellationRequested)
             {
                 if (exception.SocketErrorCode == SocketError.TooManyOpenSockets)
-                    onOutOfFileDescriptors();
+                    connections.EvictIdleConnections();
                 // Other errors mean that the client disconnected before it was accepted.
                 await Task.Delay(RetryDelay, TimeProvider.System);
             }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Connections;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
 
@@ -74,6 +75,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
         SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
         SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbeCount);
         SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        this.LimitUnsentData();
         if (supportsRtoMax)
             LimitRetransmissionInterval();
         SilenceMonitor.Add(this);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
@@ -37,6 +38,18 @@ internal sealed class Exchange
     public ServedSnapshot Snapshot { get; set; } = null!;
 
     public GatewayPort Port { get; set; } = null!;
+
+    /// <summary>The listener that serves the request, or null if none has been selected.</summary>
+    public GatewayListener? Listener { get; set; }
+
+    /// <summary>The <c>Host</c> value that selected the listener, before any rewrite.</summary>
+    public string Host { get; set; } = "";
+
+    /// <summary>The memory that the request line and the headers occupied on arrival, in bytes.</summary>
+    public long HeaderBytes { get; set; }
+
+    /// <summary>The capacity that the request holds. It is the default value until the request is admitted.</summary>
+    public Permit Permit { get; set; }
 
     /// <summary>
     /// The request body size limit, in bytes. It is <see cref="long.MaxValue"/> if there is no limit.
@@ -112,6 +125,7 @@ internal sealed class Exchange
         Client = null;
         Snapshot = null!;
         Port = null!;
+        Listener = null;
         Span = null;
         Upgrade = null;
         TrustedHeaders = null;

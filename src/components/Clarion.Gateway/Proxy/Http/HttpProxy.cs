@@ -1,5 +1,7 @@
 using Clarion.Api.Gateways;
+using Clarion.Gateway.Proxy.Access;
 using Clarion.Gateway.Proxy.Auth;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Matching;
@@ -26,7 +28,8 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <item>Find the listener by host name, and run its external authorization.</item>
 /// <item>Find the rule, and check its source ranges and body size limit.</item>
 /// <item>Apply the CORS and redirect filters.</item>
-/// <item>Select a backend by session or by weight, and run the rule's and the backend's external authorization.</item>
+/// <item>Select a backend by session or by weight, and acquire capacity for it (<see cref="RequestAdmission"/>).</item>
+/// <item>Run the rule's and the backend's external authorization.</item>
 /// <item>Apply the header and rewrite filters, and forward the request with <see cref="RetryingForwarder"/>.</item>
 /// </list>
 /// A request uses one snapshot from start to finish. Rules are matched against the normalized path, and
@@ -37,13 +40,15 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly Action<Exchange> onCompleted;
     private readonly RuleSelector ruleSelector = new();
-    private readonly Authorizer authorizer = new();
-    private readonly RetryingForwarder forwarder = new();
+    private readonly RetryingForwarder forwarder;
+    private readonly RequestAdmission admission;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     /// <param name="onCompleted">Called when a request has completed. It must not block.</param>
-    public HttpProxy(Func<ServedSnapshot> getSnapshot, Action<Exchange> onCompleted)
+    public HttpProxy(Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, Action<Exchange> onCompleted)
     {
+        forwarder = new RetryingForwarder(new RequestMirrors(capacity));
+        admission = new RequestAdmission(capacity);
         this.getSnapshot = getSnapshot;
         this.onCompleted = onCompleted;
     }
@@ -66,15 +71,23 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         if (container is not null)
             container.HostContext = exchange;
         exchange.Start(contextFeatures);
+        RequestAdmission.Begin(exchange);
         return exchange;
     }
 
     public void DisposeContext(Exchange context, Exception? exception)
     {
+        context.Reason ??= context.Downstream.Connection.ClosedReason switch
+        {
+            CloseReason.OutOfMemory or CloseReason.TooManyConnections => LocalReplyReason.Overloaded,
+            CloseReason.AccessRevoked => LocalReplyReason.AccessRevoked,
+            _ => null,
+        };
         if (exception is not null)
             context.Reason ??= LocalReplyReason.Failure;
         onCompleted(context);
         RequestSpans.End(context);
+        admission.End(context);
         context.Reset();
     }
 
@@ -109,8 +122,13 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
             return Reject(exchange, StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
         if (listener.AuthServers is not null && !PathGuard.TryUseNormalizedTarget(exchange))
             return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
-        return listener.AuthServers is null ? RouteAsync(exchange, table)
-            : authorizer.RunAsync(exchange, listener.AuthServers, RouteAsync, table);
+        exchange.Host = context.Request.Headers.Host.ToString();
+        exchange.Listener = listener;
+        if (listener.AuthServers is null)
+            return RouteAsync(exchange, table);
+        return admission.TryAdmit(exchange, listener.AuthServers)
+            ? Authorizer.RunAsync(exchange, listener.AuthServers, RouteAsync, table)
+            : Task.CompletedTask;
     }
 
     private Task RouteAsync(Exchange exchange, RouteTable table)
@@ -191,13 +209,19 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         }
 
         exchange.Backend = backend.Name;
+        if (!admission.TryAdmit(exchange, rule, backend))
+            return Task.CompletedTask;
         return rule.AuthServers is null && backend.AuthServers is null ? ForwardAsync(exchange, backend)
-            : authorizer.RunAsync(
+            : Authorizer.RunAsync(
                 exchange, [.. rule.AuthServers ?? [], .. backend.AuthServers ?? []], ForwardAsync, backend);
     }
 
     private Task ForwardAsync(Exchange exchange, WeightedBackend backend)
     {
+        // The review of a change that arrived before the request had a rule could not check that rule.
+        if (getSnapshot() is var current && current != exchange.Snapshot
+            && !new AccessReview(current).IsAllowed(exchange))
+            return Reject(exchange, StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);
         var rule = exchange.Rule!;
         var target = rule.Filters.Count + backend.Filters.Count == 0 ? exchange.ForwardedTarget
             : ApplyFilters([.. rule.Filters, .. backend.Filters], exchange.Context, rule, exchange.ForwardedTarget);

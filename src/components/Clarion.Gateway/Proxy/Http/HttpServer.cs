@@ -1,12 +1,13 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Clarion.Gateway.Proxy.Access;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Hosting.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -15,7 +16,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Gateway.Proxy.Http;
 
@@ -32,22 +32,25 @@ internal sealed class HttpServer : IDisposable
     /// </summary>
     private const int MaxReadBufferBytes = 128 * 1024;
 
+    /// <summary>The limit on concurrent requests on one HTTP/2 connection.</summary>
+    private const int MaxStreams = 100;
+
+    /// <summary>The HTTP/2 flow-control window of a request body, which limits what one upload can buffer.</summary>
+    private const int StreamWindowBytes = 512 * 1024;
+
+    /// <summary>
+    /// The HTTP/2 flow-control window of a connection. Kestrel sends a WINDOW_UPDATE only when half of the window has
+    /// been consumed, so stalled streams block the others unless they all fit into the other half. The memory budget,
+    /// not this window, limits what a connection can buffer.
+    /// </summary>
+    private const int ConnectionWindowBytes = 2 * (MaxStreams + 1) * StreamWindowBytes;
+
     /// <summary>The ALPN name of HTTP/1.0. A client that offers only unknown names fails the handshake.</summary>
     private static readonly SslApplicationProtocol Http10 = new("http/1.0");
 
     private readonly VirtualEndPoint http1 = new("HTTP/1.1");
     private readonly VirtualEndPoint http2 = new("HTTP/2");
     private readonly VirtualEndPoint tls = new("TLS");
-    private readonly SocketConnectionContextFactory connectionContextFactory = new(
-        new SocketConnectionFactoryOptions()
-        {
-            UnsafePreferInlineScheduling = true,
-            MaxReadBufferSize = MaxReadBufferBytes,
-            // This costs 4 KB per idle connection and saves one system call per request.
-            WaitForDataBeforeAllocatingBuffer = false,
-        },
-        NullLogger.Instance);
-
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly ClientConnections connections;
     private readonly IHost host;
@@ -89,7 +92,19 @@ internal sealed class HttpServer : IDisposable
             var isHttp2 = await FirstBytes.PeekAsync<bool>(client, TryDetectHttp2, cancellationToken);
             endpoint = isHttp2 ? http2 : http1;
         }
-        var connection = connectionContextFactory.Create(client);
+
+        // Each connection has its own transport, because a transport has one memory pool for all its connections.
+        var transport = new MeteredMemoryPool(downstream.Connection).CreateTransport(new SocketConnectionFactoryOptions
+        {
+            IOQueueCount = 0,
+            UnsafePreferInlineScheduling = true,
+            MaxReadBufferSize = MaxReadBufferBytes,
+            // This costs 4 KB per idle connection and saves one system call per request.
+            WaitForDataBeforeAllocatingBuffer = false,
+        });
+        var connection = transport.Create(client);
+        connection.Features.Set(transport);
+        downstream.Connection.SetAbortAction(connection.Abort);
         connection.Features.Set(downstream with { Closed = connection.ConnectionClosed });
         try
         {
@@ -98,6 +113,7 @@ internal sealed class HttpServer : IDisposable
         catch
         {
             await connection.DisposeAsync();
+            transport.Dispose();
             throw;
         }
     }
@@ -106,11 +122,7 @@ internal sealed class HttpServer : IDisposable
     /// <param name="cancellationToken">Aborts the remaining requests when canceled.</param>
     public Task StopAsync(CancellationToken cancellationToken) => kestrel.StopAsync(cancellationToken);
 
-    public void Dispose()
-    {
-        host.Dispose();
-        connectionContextFactory.Dispose();
-    }
+    public void Dispose() => host.Dispose();
 
     private static bool TryDetectHttp2(ReadOnlySpan<byte> received, out bool isHttp2)
     {
@@ -128,31 +140,45 @@ internal sealed class HttpServer : IDisposable
         options.Limits.MaxRequestLineSize = maxHeaderBytes;
         options.Limits.MaxRequestHeadersTotalSize = maxHeaderBytes;
         options.Limits.MaxRequestHeaderCount = MaxHeaderCount;
+        options.Limits.Http2.MaxStreamsPerConnection = MaxStreams;
+        options.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
+        options.Limits.Http2.InitialConnectionWindowSize = ConnectionWindowBytes;
         options.Limits.Http2.MaxRequestHeaderFieldSize = maxHeaderBytes;
         // A proxy that terminates TLS may send ":scheme: https" over cleartext. ForwardedHeaders replaces the value.
         options.AllowAlternateSchemes = true;
-        options.RequestHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
+        options.RequestHeaderEncodingSelector = name => ClientConnection.Current!.Headers.Encoding.Select(name);
         options.ResponseHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
-        options.ConfigureEndpointDefaults(endpoint => endpoint.Use(UnregisterOnClose));
+        options.ConfigureEndpointDefaults(endpoint => endpoint.Use(TrackConnection));
         options.Listen(http1, endpoint => endpoint.Protocols = HttpProtocols.Http1);
         options.Listen(http2, endpoint => endpoint.Protocols = HttpProtocols.Http2);
         options.Listen(tls, endpoint =>
         {
             endpoint.Protocols = HttpProtocols.Http1AndHttp2;
             endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = GetTlsOptions });
+            endpoint.Use(next => connection =>
+            {
+                ClientConnection.Current!.Charge(-MemoryCosts.TlsHandshake);
+                return next(connection);
+            });
         });
     }
 
-    /// <summary>Connection middleware that unregisters a connection when Kestrel has finished with it.</summary>
-    private ConnectionDelegate UnregisterOnClose(ConnectionDelegate next) => async connection =>
+    /// <summary>Connection middleware that makes a connection current, and unregisters it at its end.</summary>
+    private ConnectionDelegate TrackConnection(ConnectionDelegate next) => async connection =>
     {
+        var client = connection.Features.Get<DownstreamConnection>()!.Connection;
+        ClientConnection.Current = client;
         try
         {
             await next(connection);
         }
         finally
         {
-            connections.Remove(connection.Features.Get<IConnectionSocketFeature>()!.Socket);
+            // After a protocol error, Kestrel does not wait for the streams that it has queued on the thread pool.
+            // Queue behind them, so that their headers stay charged until they have run.
+            await Task.Yield();
+            connections.Remove(client);
+            connection.Features.Get<SocketConnectionContextFactory>()!.Dispose();
         }
     };
 
@@ -166,6 +192,11 @@ internal sealed class HttpServer : IDisposable
             || TlsListeners.Find(port, table, host) is not { } listener
             || snapshot.GetCertificate(listener, downstream.Hello) is not { } certificate)
             throw new AuthenticationException($"No listener with a certificate matches the server name \"{host}\".");
+        var connection = downstream.Connection;
+        connection.Charge(MemoryCosts.Tls + MemoryCosts.TlsHandshake);
+        var recorded = new HttpsHandshake(host, listener.ClientValidation);
+        if (!AccessReview.TryGrant(connection, connection.Grant! with { Handshake = recorded }, getSnapshot))
+            throw new AuthenticationException($"The listener for \"{host}\" changed during the handshake.");
         var options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = certificate,
@@ -175,8 +206,10 @@ internal sealed class HttpServer : IDisposable
         {
             options.ClientCertificateRequired = true;
             options.CertificateChainPolicy = TrustedCas.CreateChainPolicy(clientValidation.CaCertificates);
-            options.RemoteCertificateValidationCallback = (_, clientCertificate, _, errors) =>
+            options.RemoteCertificateValidationCallback = (_, clientCertificate, chain, errors) =>
             {
+                // The certificates are also kept by OpenSSL, by SslStream and in the Client-Cert header.
+                connection.Charge(4L * recorded.Record(clientCertificate, chain, errors == SslPolicyErrors.None));
                 if (clientCertificate is null || errors != SslPolicyErrors.None)
                     return clientValidation.AllowsInsecureFallback;
                 downstream.ClientCertificateHeader = ForwardedHeaders.FormatCertificate(clientCertificate);

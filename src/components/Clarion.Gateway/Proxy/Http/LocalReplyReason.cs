@@ -45,6 +45,12 @@ internal static class LocalReplyReason
     /// <summary>The rule's timeout expired.</summary>
     public const string TimedOut = "TimedOut";
 
+    /// <summary>The proxy has no capacity left for the request's client, backend or namespace.</summary>
+    public const string Overloaded = "Overloaded";
+
+    /// <summary>A configuration change removed the client's access while the request was in flight.</summary>
+    public const string AccessRevoked = "AccessRevoked";
+
     /// <summary>The proxy threw an unexpected exception.</summary>
     public const string Failure = "Failure";
 }

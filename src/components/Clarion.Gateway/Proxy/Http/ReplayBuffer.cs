@@ -5,7 +5,7 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <summary>Records a request body of up to 64 KiB, so that it can be sent again for a retry or a mirror.</summary>
 internal sealed class ReplayBuffer
 {
-    private const int MaxLength = 64 * 1024;
+    public const int MaxLength = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> bytes = new();
 

@@ -1,17 +1,13 @@
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Implements the <c>RequestMirror</c> filter: sends copies of requests and discards the responses.</summary>
-internal sealed class RequestMirrors
+internal sealed class RequestMirrors(ProxyCapacity capacity)
 {
-    /// <summary>The limit on mirrored requests in flight. Further copies are dropped.</summary>
-    private const int MaxInFlight = 1_000;
-
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
-
-    private int inFlightCount;
 
     /// <summary>
     /// Samples the mirrors for a request. Each mirror is selected independently, with its configured probability.
@@ -39,22 +35,24 @@ internal sealed class RequestMirrors
             return;
         var upstream = ConnectionLogins.Resolve(exchange, mirror.Name)?.Upstream
             ?? exchange.Snapshot.GetUpstream(mirror.Name, exchange.Port);
+        var bytes = MemoryCosts.Request + exchange.HeaderBytes + (replay?.Bytes.Length ?? 0)
+            + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
         var message = HttpClientForwarder.CreateRequest(
             exchange.Context, upstream, endpoint, HttpClientForwarder.GetHttpVersion(mirror.UsesHttp2),
             exchange.Attempt.Target,
             replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes),
             name => !ProtocolUpgrade.IsHttp1Header(name));
-        if (Interlocked.Increment(ref inFlightCount) <= MaxInFlight)
+        if (capacity.Mirrors.TryAcquire(exchange.Rule!.Route, mirror.Name, exchange.Client.Key, bytes, out var permit))
         {
-            _ = SendAsync(upstream, message);
+            _ = SendAsync(upstream, message, permit);
             return;
         }
 
-        Interlocked.Decrement(ref inFlightCount);
+        capacity.ReportShedding("too_many_mirrored_requests", exchange.Client.Value, exchange.Rule.Route);
         message.Dispose();
     }
 
-    private async Task SendAsync(Upstream upstream, HttpRequestMessage message)
+    private async Task SendAsync(Upstream upstream, HttpRequestMessage message, Permit permit)
     {
         try
         {
@@ -71,7 +69,7 @@ internal sealed class RequestMirrors
         }
         finally
         {
-            Interlocked.Decrement(ref inFlightCount);
+            capacity.Mirrors.Release(permit);
         }
     }
 }

@@ -30,9 +30,13 @@ internal sealed class RetryingForwarder : IDisposable
 
     private readonly ConnectionReaper reaper = new();
     private readonly Http1Forwarder http1;
-    private readonly RequestMirrors mirrors = new();
+    private readonly RequestMirrors mirrors;
 
-    public RetryingForwarder() => http1 = new Http1Forwarder(reaper);
+    public RetryingForwarder(RequestMirrors mirrors)
+    {
+        this.mirrors = mirrors;
+        http1 = new Http1Forwarder(reaper);
+    }
 
     public void Dispose() => reaper.Dispose();
 

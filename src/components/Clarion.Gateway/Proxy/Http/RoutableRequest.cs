@@ -9,7 +9,7 @@ internal sealed class RoutableRequest(HttpRequest request) : IRoutableRequest
     /// <summary>The path and query, normalized by <see cref="RequestTarget.Normalize"/>.</summary>
     public string Target { get; set; } = "/";
 
-    public ReadOnlySpan<char> Host => RemovePort(request.Headers.Host.ToString()).TrimEnd('.');
+    public ReadOnlySpan<char> Host => GetHostname(request.Headers.Host.ToString());
 
     public ReadOnlySpan<char> Path => RequestTarget.GetPath(Target);
 
@@ -18,6 +18,9 @@ internal sealed class RoutableRequest(HttpRequest request) : IRoutableRequest
     public int QueryLength => Target.Length - Path.Length;
 
     public bool IsGrpc => request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+
+    /// <summary>Returns a <c>Host</c> value without its port and trailing dot.</summary>
+    public static ReadOnlySpan<char> GetHostname(string host) => RemovePort(host).TrimEnd('.');
 
     public string? GetHeader(string name)
     {

@@ -1,6 +1,9 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Matching;
 
@@ -14,6 +17,12 @@ internal sealed class DatagramProxy : IAsyncDisposable
 {
     private const int MaxDatagramLength = 64 * 1024;
 
+    /// <summary>The session limit of a port is the proxy's connection limit divided by this value.</summary>
+    private const int ConnectionsPerSession = 10;
+
+    /// <summary>A client can have this many sessions per free slot, so it can never occupy all slots.</summary>
+    private const int SessionsPerFreeSlot = 8;
+
     /// <summary>
     /// The session idle timeout. Most home routers expire a NAT mapping after 30 seconds to 3 minutes.
     /// </summary>
@@ -26,20 +35,23 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly CancellationTokenSource stopSource = new();
     private readonly Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp);
     private readonly ConcurrentDictionary<SocketAddress, Session> sessions = new();
+    private readonly Dictionary<IPAddress, int> sessionCountsByClient = [];
+    private readonly ProxyCapacity capacity;
     private readonly int maxSessions;
     private readonly Action<string> onError;
     private readonly Queue<Session> evictionCandidates = new();
     private readonly Task loops;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
-    /// <param name="maxSessions">The session limit. Each session uses one socket.</param>
+    /// <param name="capacity">The capacity that the sessions share with other ports. Each uses one socket.</param>
     /// <param name="onError">Called with the reason when a session is evicted or rejected.</param>
     /// <exception cref="SocketException">The port is in use.</exception>
-    public DatagramProxy(int port, Func<ServedSnapshot> getSnapshot, int maxSessions, Action<string> onError)
+    public DatagramProxy(int port, Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, Action<string> onError)
     {
         this.port = port;
         this.getSnapshot = getSnapshot;
-        this.maxSessions = maxSessions;
+        this.capacity = capacity;
+        maxSessions = capacity.Limits.MaxConnections / ConnectionsPerSession;
         this.onError = onError;
         socket.DualMode = true;
         try
@@ -64,6 +76,25 @@ internal sealed class DatagramProxy : IAsyncDisposable
         foreach (var session in sessions.Values)
             session.Dispose();
         stopSource.Dispose();
+    }
+
+    /// <summary>Ends the sessions that the active snapshot no longer allows.</summary>
+    public void CloseRevokedSessions()
+    {
+        foreach (var (_, session) in sessions)
+            CloseIfRevoked(session);
+    }
+
+    private void CloseIfRevoked(Session session)
+    {
+        var isAllowed = getSnapshot().FindPort(port, isUdp: true) is var (gateway, table)
+            && gateway.Gateway == session.Gateway
+            && SourceRanges.IsAllowed(gateway.AllowedSources, session.Source)
+            && SourceRanges.IsAllowed(table.FindStream("")?.AllowedSources, session.Source);
+        if (isAllowed || !sessions.TryRemove(KeyValuePair.Create(session.Client, session)))
+            return;
+        session.Dispose();
+        onError(CloseReason.AccessRevoked);
     }
 
     private async Task ReceiveAsync()
@@ -104,29 +135,79 @@ internal sealed class DatagramProxy : IAsyncDisposable
             return null;
         if (WeightedPicker.Choose(rule.Backends) is not { Name: { } backend })
             return null;
-        if (snapshot.GetEndpoints(backend).Choose() is not { } endpoint || !TryMakeRoom())
+        if (snapshot.GetEndpoints(backend).Choose() is not { } endpoint)
             return null;
-        existing?.Dispose();
+        if (existing is not null && sessions.TryRemove(KeyValuePair.Create(existing.Client, existing)))
+            existing.Dispose();
+        var key = new ClientAddress(source).Key;
+        if (!TryAdmit(rule.Route, backend, key, out var permit))
+            return null;
         var client = new SocketAddress(sender.Family, sender.Size);
         sender.Buffer.Span[..sender.Size].CopyTo(client.Buffer.Span);
-        var session = new Session(socket, client, backend, endpoint);
+        Session session;
+        try
+        {
+            session = new Session(socket, client, backend, endpoint)
+            {
+                Gateway = gateway.Gateway,
+                Source = source,
+                OnClosed = () => Release(key, permit),
+            };
+        }
+        catch (SocketException)
+        {
+            Release(key, permit);
+            throw;
+        }
+
         sessions[client] = session;
         evictionCandidates.Enqueue(session);
         if (evictionCandidates.Count > maxSessions)
             evictionCandidates.Dequeue();
+        // A snapshot that was activated in the meantime has not been checked against this session.
+        CloseIfRevoked(session);
         return session;
     }
 
-    /// <summary>
-    /// Evicts a session if the limit is reached, and returns false if no session can be evicted. The oldest session
-    /// that is not established is evicted first. A spoofed client never becomes established, because the attacker does
-    /// not receive the replies.
-    /// </summary>
-    private bool TryMakeRoom()
+    /// <summary>Acquires capacity for a new session, and evicts another session if necessary.</summary>
+    private bool TryAdmit(string route, string backend, IPAddress client, out Permit permit)
     {
-        if (sessions.Count < maxSessions)
-            return true;
-        onError("too_many_sessions");
+        permit = default;
+        int clientSessions;
+        lock (sessionCountsByClient)
+            clientSessions = sessionCountsByClient.GetValueOrDefault(client);
+        if (clientSessions >= SessionsPerFreeSlot * (maxSessions - sessions.Count))
+        {
+            onError("too_many_sessions");
+            capacity.ReportShedding("too_many_sessions", client, route);
+            if (!TryEvict())
+                return false;
+        }
+
+        if (!capacity.TryAcquire(route, backend, client, MemoryCosts.Request, out permit)
+            && !(TryEvict() && capacity.TryAcquire(route, backend, client, MemoryCosts.Request, out permit)))
+            return false;
+        lock (sessionCountsByClient)
+            sessionCountsByClient[client] = sessionCountsByClient.GetValueOrDefault(client) + 1;
+        return true;
+    }
+
+    private void Release(IPAddress client, Permit permit)
+    {
+        capacity.Release(permit);
+        lock (sessionCountsByClient)
+        {
+            if (--sessionCountsByClient[client] == 0)
+                sessionCountsByClient.Remove(client);
+        }
+    }
+
+    /// <summary>
+    /// Evicts the oldest session that is not established, and returns false if there is none. A spoofed client never
+    /// becomes established, because the attacker does not receive the replies.
+    /// </summary>
+    private bool TryEvict()
+    {
         while (evictionCandidates.TryDequeue(out var candidate))
         {
             if (candidate.IsEstablished || !sessions.TryRemove(KeyValuePair.Create(candidate.Client, candidate)))
@@ -177,6 +258,14 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
         public SocketAddress Client { get; }
 
+        /// <summary>The IP address in <see cref="Client"/>.</summary>
+        public required IPAddress Source { get; init; }
+
+        /// <summary>The NAMESPACE/NAME of the Gateway that owned the port when the session was created.</summary>
+        public required string Gateway { get; init; }
+
+        public required Action OnClosed { get; init; }
+
         public string Backend { get; }
 
         public BackendEndpoint Endpoint { get; }
@@ -210,23 +299,23 @@ internal sealed class DatagramProxy : IAsyncDisposable
                 return;
             endpointSocket.Dispose();
             Endpoint.EndRequest();
+            OnClosed();
         }
 
         private async Task RelayRepliesAsync()
         {
-            // Start with a small buffer, and grow it only when a large datagram arrives.
-            var buffer = new byte[2_048];
             try
             {
                 while (true)
                 {
+                    // Wait with a zero-byte read, so that an idle session holds no buffer.
                     await endpointSocket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.Peek);
-                    if (endpointSocket.Available > buffer.Length)
-                        buffer = new byte[MaxDatagramLength];
+                    var buffer = ArrayPool<byte>.Shared.Rent(MaxDatagramLength);
                     var length = await endpointSocket.ReceiveAsync(buffer, SocketFlags.None);
                     Volatile.Write(ref lastActivity, TimeProvider.System.GetTimestamp());
                     Volatile.Write(ref hasReply, true);
                     await clientSocket.SendToAsync(buffer.AsMemory(0, length), SocketFlags.None, Client);
+                    ArrayPool<byte>.Shared.Return(buffer);
                 }
             }
             catch (Exception exception) when (exception is SocketException or ObjectDisposedException)

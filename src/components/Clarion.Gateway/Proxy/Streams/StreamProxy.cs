@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
@@ -126,6 +127,7 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
         if (snapshot.GetCertificate(listener, hello) is not { } certificate)
             return null;
         var encrypted = new SslStream(networkStream);
+        ClientConnection.Current?.Charge(MemoryCosts.TlsHandshake);
         try
         {
             await encrypted.AuthenticateAsServerAsync(
@@ -136,6 +138,10 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
         {
             await encrypted.DisposeAsync();
             return null;
+        }
+        finally
+        {
+            ClientConnection.Current?.Charge(-MemoryCosts.TlsHandshake);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Clarion.Gateway.Proxy.Connections;
 
 namespace Clarion.Gateway.Proxy.Streams;
 
@@ -12,6 +13,7 @@ internal static class StreamRelay
 
     public static async Task RunAsync(StreamEnd client, StreamEnd endpoint)
     {
+        ClientConnection.Current?.SetAbortAction(Abort);
         Task[] copies = [CopyAsync(client, endpoint), CopyAsync(endpoint, client)];
         // After an error in one direction, reset both connections to unblock the other direction.
         if (await Task.WhenAny(copies) is { IsFaulted: true })
@@ -36,11 +38,13 @@ internal static class StreamRelay
     /// <summary>Copies until the source stream ends.</summary>
     public static async Task CopyAsync(Stream source, Stream destination, CancellationToken cancellationToken)
     {
+        var connection = ClientConnection.Current;
         while (true)
         {
             // Wait with a zero-byte read, so that an idle connection holds no buffer.
             _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
             var buffer = ArrayPool<byte>.Shared.Rent(BufferLength);
+            connection?.Charge(BufferLength);
             try
             {
                 int length;
@@ -58,6 +62,7 @@ internal static class StreamRelay
             }
             finally
             {
+                connection?.Charge(-BufferLength);
                 ArrayPool<byte>.Shared.Return(buffer);
             }
         }

@@ -1,0 +1,130 @@
+using System.Buffers;
+using Clarion.Gateway.Proxy.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+
+namespace Clarion.Gateway.Proxy.Capacity;
+
+/// <summary>
+/// Charges a connection for its decoded request headers. With HPACK, a few bytes of input can decode to 100 KB.
+/// </summary>
+/// <remarks>
+/// The charge has two parts:
+/// <list type="bullet">
+/// <item>
+/// <em>Unclaimed</em> bytes have been decoded, but belong to no request that has started. They are incomplete header
+/// blocks, queued requests, streams that Kestrel rejected, and trailers.
+/// </item>
+/// <item>
+/// <em>Retained</em> bytes are the peak number of concurrent requests times the largest request. Kestrel pools finished
+/// streams with their headers, so the end of a request does not free them.
+/// </item>
+/// </list>
+/// Kestrel does not report when it frees either part, so both expire after two calls to <see cref="Expire"/>.
+/// </remarks>
+internal sealed class HeaderMeter
+{
+    /// <summary>The size of two string objects and a dictionary entry, without the characters.</summary>
+    private const int BytesPerHeader = 96;
+
+    /// <summary>An allowance for the request line, or for the pseudo-headers except the path.</summary>
+    private const int RequestLineBytes = 512;
+
+    /// <summary>The unclaimed bytes that a connection can have even while the proxy is out of memory.</summary>
+    private const int GuaranteedBytes = 32 * 1024;
+
+    private readonly ClientConnection connection;
+    private readonly Lock gate = new();
+    private long unclaimedBytes;
+    private long olderUnclaimedBytes;
+    private int peakRequests;
+    private int olderPeakRequests;
+    private long largestRequestBytes;
+    private long chargedBytes;
+
+    public HeaderMeter(ClientConnection connection)
+    {
+        this.connection = connection;
+        Encoding = new MeteredEncoding(this);
+    }
+
+    public MeteredEncoding Encoding { get; }
+
+    /// <summary>Returns the memory that a request's line and headers occupy, in bytes.</summary>
+    public static long Measure(string target, IHeaderDictionary headers)
+    {
+        long bytes = RequestLineBytes + (target.Length * sizeof(char));
+        // Enumerating the dictionary would allocate.
+        var buffer = ArrayPool<KeyValuePair<string, StringValues>>.Shared.Rent(headers.Count);
+        headers.CopyTo(buffer, 0);
+        foreach (var (name, values) in buffer.AsSpan(0, headers.Count))
+        {
+            // Over HTTP/2, each cookie is a separate header, and Kestrel joins them (RFC 9113, section 8.2.3).
+            var fields = values.Count + (name == "Cookie" ? values.ToString().AsSpan().Count(';') : 0);
+            bytes += fields * (BytesPerHeader + (name.Length * sizeof(char)));
+            foreach (var value in values)
+                bytes += (value?.Length ?? 0) * sizeof(char);
+        }
+
+        ArrayPool<KeyValuePair<string, StringValues>>.Shared.Return(buffer, clearArray: true);
+        return bytes;
+    }
+
+    /// <param name="length">The combined length of the name and the value.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The connection must not decode more headers. Kestrel treats this exception as a connection error.
+    /// </exception>
+    public void OnHeaderDecoded(int length)
+    {
+        long unclaimed;
+        lock (gate)
+        {
+            unclaimedBytes += BytesPerHeader + (length * sizeof(char));
+            unclaimed = unclaimedBytes;
+            UpdateCharge();
+        }
+
+        // Decompression is faster than eviction, so it must stop by itself.
+        if (unclaimed > GuaranteedBytes && connection.Budget.IsExhausted)
+            connection.Close(CloseReason.OutOfMemory);
+        if (connection.ClosedReason is { } reason)
+            throw new InvalidOperationException($"The proxy closed the connection: {reason}.");
+    }
+
+    /// <param name="bytes">The result of <see cref="Measure"/>.</param>
+    /// <param name="concurrentRequests">The number of requests in flight on the connection, including this one.</param>
+    public void OnRequestStarted(long bytes, int concurrentRequests)
+    {
+        lock (gate)
+        {
+            var claimed = Math.Min(bytes, unclaimedBytes);
+            unclaimedBytes -= claimed;
+            olderUnclaimedBytes -= Math.Min(bytes - claimed, olderUnclaimedBytes);
+            peakRequests = Math.Max(peakRequests, concurrentRequests);
+            largestRequestBytes = Math.Max(largestRequestBytes, bytes);
+            UpdateCharge();
+        }
+    }
+
+    /// <summary>Ends a period. Call it only if no request has been in flight for the whole period.</summary>
+    public void Expire()
+    {
+        lock (gate)
+        {
+            olderUnclaimedBytes = unclaimedBytes;
+            unclaimedBytes = 0;
+            olderPeakRequests = peakRequests;
+            // The connection's parser keeps buffers that fit its largest request.
+            peakRequests = 1;
+            UpdateCharge();
+        }
+    }
+
+    private void UpdateCharge()
+    {
+        var retainedBytes = Math.Max(peakRequests, olderPeakRequests) * (MemoryCosts.Stream + largestRequestBytes);
+        var bytes = unclaimedBytes + olderUnclaimedBytes + retainedBytes;
+        connection.Charge(bytes - chargedBytes);
+        chargedBytes = bytes;
+    }
+}

@@ -1,0 +1,98 @@
+using System.Globalization;
+
+namespace Clarion.Gateway.Proxy.Capacity;
+
+/// <summary>
+/// Adds up the memory that traffic occupies, and calls for eviction when it exceeds the limit. It is thread-safe.
+/// </summary>
+internal sealed class MemoryBudget : IDisposable
+{
+    /// <summary>An eviction frees the excess and this fraction of the limit, so that evictions are rare.</summary>
+    private const int HeadroomDivisor = 16;
+
+    private static readonly TimeSpan SocketSampleInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The pause after an eviction, in which the closed connections release their memory.</summary>
+    private static readonly TimeSpan EvictionPause = TimeSpan.FromMilliseconds(10);
+
+    private readonly SemaphoreSlim exceeded = new(0);
+    private readonly ManualResetEventSlim stopped = new();
+    private readonly Action<long> evict;
+    private readonly string? statisticsFile;
+    private readonly Thread thread;
+    private long chargedBytes;
+    private long socketBytes;
+    private int isSignaled;
+
+    /// <param name="limit">The budget, in bytes.</param>
+    /// <param name="evict">Closes connections until the open ones are charged at most the given bytes.</param>
+    /// <param name="statisticsFile">See <see cref="ProxyLimits.CgroupStatisticsFile"/>.</param>
+    public MemoryBudget(long limit, Action<long> evict, string? statisticsFile)
+    {
+        Limit = limit;
+        this.evict = evict;
+        this.statisticsFile = statisticsFile;
+        // Eviction has a dedicated thread, because the traffic that exceeds the budget also saturates the thread pool.
+        thread = new Thread(Run) { IsBackground = true, Name = "Memory budget" };
+        thread.Start();
+    }
+
+    /// <summary>The budget, in bytes.</summary>
+    public long Limit { get; }
+
+    /// <summary>The charged memory and the kernel's socket buffers, in bytes.</summary>
+    public long UsedBytes => Volatile.Read(ref chargedBytes) + Volatile.Read(ref socketBytes);
+
+    /// <summary>
+    /// Whether eviction has fallen behind by an eighth of the limit. The proxy then stops taking on more memory.
+    /// </summary>
+    public bool IsExhausted => Volatile.Read(ref chargedBytes) > Limit + (Limit / 8);
+
+    /// <summary>Adds bytes, or releases them if the number is negative. It never blocks.</summary>
+    public void Charge(long bytes)
+    {
+        Interlocked.Add(ref chargedBytes, bytes);
+        if (bytes > 0 && UsedBytes > Limit && !stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
+            exceeded.Release();
+    }
+
+    public void Dispose()
+    {
+        if (stopped.IsSet)
+            return;
+        stopped.Set();
+        exceeded.Release();
+        thread.Join();
+        exceeded.Dispose();
+        stopped.Dispose();
+    }
+
+    private void Run()
+    {
+        while (!stopped.IsSet)
+        {
+            exceeded.Wait(SocketSampleInterval);
+            Volatile.Write(ref socketBytes, ReadSocketBytes());
+            var usedBytes = UsedBytes;
+            if (usedBytes > Limit)
+            {
+                // Socket buffers are not charged to connections. Assume that they are proportional to the charges.
+                var chargedFraction = (double)(usedBytes - socketBytes) / usedBytes;
+                evict((long)(chargedFraction * (Limit - (Limit / HeadroomDivisor))));
+                stopped.Wait(EvictionPause);
+            }
+
+            Volatile.Write(ref isSignaled, 0);
+        }
+    }
+
+    private long ReadSocketBytes()
+    {
+        const string Prefix = "sock ";
+        if (!File.Exists(statisticsFile))
+            return 0;
+        var line = File.ReadLines(statisticsFile)
+            .FirstOrDefault(line => line.StartsWith(Prefix, StringComparison.Ordinal));
+        return line is null ? 0 : long.Parse(line.AsSpan(Prefix.Length), CultureInfo.InvariantCulture);
+    }
+}

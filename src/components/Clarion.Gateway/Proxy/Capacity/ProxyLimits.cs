@@ -1,0 +1,55 @@
+using System.Globalization;
+
+namespace Clarion.Gateway.Proxy.Capacity;
+
+/// <summary>The capacity of one proxy.</summary>
+/// <param name="MaxConnections">The limit on client connections.</param>
+/// <param name="MemoryBytes">
+/// The memory budget for all traffic, in bytes. It includes native TLS memory and kernel socket buffers.
+/// </param>
+/// <param name="RequestBytes">The part of the budget for requests in flight. See <see cref="RequestLimiter"/>.</param>
+internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long RequestBytes)
+{
+    /// <summary>The upper bound for the default connection limit.</summary>
+    private const int MaxDefaultConnections = 100_000;
+
+    /// <summary>
+    /// The <c>memory.stat</c> file of the container's cgroup (version 2), which reports the size of the kernel's socket
+    /// buffers, or null if the container has no such memory limit.
+    /// </summary>
+    public string? CgroupStatisticsFile { get; init; }
+
+    /// <summary>Derives the limits from the container's memory limit and the file descriptor limit.</summary>
+    public static ProxyLimits CreateForProcess()
+    {
+        // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit. Half of
+        // that is for the configuration and for garbage that has not been collected yet.
+        var memoryBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+        // Client connections get a third of the file descriptors, and requests, which can each need an upstream
+        // connection, get half. The rest is for listening sockets and idle upstream connections.
+        var fileDescriptors = GetFileDescriptorLimit();
+        return new ProxyLimits(
+            Math.Min(MaxDefaultConnections, fileDescriptors / 3),
+            memoryBytes,
+            Math.Min(memoryBytes / 2, (long)fileDescriptors / 2 * MemoryCosts.Request))
+        {
+            CgroupStatisticsFile = FindCgroupStatisticsFile(),
+        };
+    }
+
+    private static string? FindCgroupStatisticsFile()
+    {
+        // Without a cgroup namespace, this directory is the root cgroup, which has no limit file.
+        const string LimitFile = "/sys/fs/cgroup/memory.max";
+        var hasLimit = File.Exists(LimitFile) && File.ReadAllText(LimitFile).Trim() != "max";
+        return hasLimit ? "/sys/fs/cgroup/memory.stat" : null;
+    }
+
+    private static int GetFileDescriptorLimit()
+    {
+        var line = File.ReadLines("/proc/self/limits")
+            .First(line => line.StartsWith("Max open files", StringComparison.Ordinal));
+        var softLimit = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[3];
+        return int.TryParse(softLimit, CultureInfo.InvariantCulture, out var limit) ? limit : int.MaxValue;
+    }
+}

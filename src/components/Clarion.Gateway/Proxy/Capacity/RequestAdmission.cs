@@ -1,0 +1,97 @@
+using Clarion.Gateway.Proxy.Http;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Clarion.Gateway.Proxy.Capacity;
+
+/// <summary>Accounts for an HTTP request from its start to its end, and decides whether it may be forwarded.</summary>
+internal sealed class RequestAdmission(ProxyCapacity capacity)
+{
+    /// <summary>The size above which a finished request's headers are not kept for the next request.</summary>
+    private const int MaxReusedHeaderBytes = 8 * 1024;
+
+    /// <summary>Registers a request with its connection.</summary>
+    public static void Begin(Exchange exchange)
+    {
+        var request = exchange.Context.Features.GetRequiredFeature<IHttpRequestFeature>();
+        exchange.HeaderBytes = HeaderMeter.Measure(request.RawTarget, request.Headers);
+        exchange.Downstream.Connection.AddRequest(exchange);
+    }
+
+    /// <summary>Admits a request to the authorization servers of its listener, before it has a rule.</summary>
+    /// <returns>True if the request is admitted. Otherwise a local reply has been set.</returns>
+    public bool TryAdmit(Exchange exchange, IReadOnlyList<AuthServer> servers)
+    {
+        var backend = servers.Count > 0 ? servers[0].Name : null;
+        var bytes = MemoryCosts.Request + GetAuthBytes(exchange, servers);
+        return TryAdmit(exchange, exchange.Port.Gateway, backend, bytes);
+    }
+
+    /// <summary>Admits a request to its backend, and to the authorization servers of its rule and backend.</summary>
+    /// <returns>True if the request is admitted. Otherwise a local reply has been set.</returns>
+    public bool TryAdmit(Exchange exchange, HttpRule rule, WeightedBackend backend)
+    {
+        // The upstream connection holds a copy of the headers, with one byte per character.
+        var bytes = MemoryCosts.Request + (exchange.HeaderBytes / 2) + GetAuthBytes(exchange, rule.AuthServers)
+            + GetAuthBytes(exchange, backend.AuthServers);
+        if (backend.UsesHttp2)
+            bytes += MemoryCosts.Http2Response;
+        else if (exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port).Scheme == Uri.UriSchemeHttps)
+            bytes += MemoryCosts.Tls;
+        var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
+        if (recordsBody && HttpClientForwarder.HasBody(exchange.Context))
+            bytes += Math.Min(exchange.Context.Request.ContentLength ?? long.MaxValue, ReplayBuffer.MaxLength);
+        return TryAdmit(exchange, rule.Route, backend.Name, bytes);
+    }
+
+    /// <summary>Releases everything that a request holds.</summary>
+    public void End(Exchange exchange)
+    {
+        Release(exchange);
+        exchange.Downstream.Connection.RemoveRequest(exchange);
+        // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
+        // they would otherwise claim bytes from the header meter that belong to another stream.
+        if (exchange.HeaderBytes > MaxReusedHeaderBytes)
+            exchange.Context.Request.Headers.Clear();
+    }
+
+    /// <summary>Returns the size of the copies of the headers and the body that authorization servers get.</summary>
+    private static long GetAuthBytes(Exchange exchange, IReadOnlyList<AuthServer>? servers)
+    {
+        if (servers is not { Count: > 0 })
+            return 0;
+        var maxBodyBytes = HttpClientForwarder.HasBody(exchange.Context)
+            ? servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0)
+            : 0;
+        // The body is copied once from the pipe, and once more into a gRPC message.
+        var bodyBytes = Math.Min(maxBodyBytes, exchange.Context.Request.ContentLength ?? long.MaxValue);
+        return exchange.HeaderBytes + (2 * bodyBytes);
+    }
+
+    private bool TryAdmit(Exchange exchange, string owner, string? backend, long bytes)
+    {
+        Release(exchange);
+        var connection = exchange.Downstream.Connection;
+        connection.Owner = owner;
+        if (!capacity.TryAcquire(owner, backend, exchange.Client.Key, bytes + exchange.HeaderBytes, out var permit))
+        {
+            exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
+            return false;
+        }
+
+        exchange.Permit = permit;
+        // The header meter has already charged the connection for the headers.
+        connection.Charge(bytes);
+        return true;
+    }
+
+    private void Release(Exchange exchange)
+    {
+        if (exchange.Permit == default)
+            return;
+        capacity.Release(exchange.Permit);
+        exchange.Downstream.Connection.Charge(exchange.HeaderBytes - exchange.Permit.Bytes);
+        exchange.Permit = default;
+    }
+}

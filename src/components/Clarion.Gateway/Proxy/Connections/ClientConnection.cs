@@ -1,0 +1,182 @@
+using System.Net;
+using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Access;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Http;
+
+namespace Clarion.Gateway.Proxy.Connections;
+
+/// <summary>
+/// An open client connection of any protocol, with the memory that it occupies and its requests in flight. It is
+/// thread-safe.
+/// </summary>
+internal sealed class ClientConnection
+{
+    /// <summary>The <c>TCP_INFO</c> socket option (linux/tcp.h).</summary>
+    private const int TcpInfo = 11;
+
+    /// <summary>The offset of <c>tcpi_last_data_sent</c>, in milliseconds, in <c>struct tcp_info</c>.</summary>
+    private const int LastDataSentOffset = 44;
+
+    /// <summary>The offset of <c>tcpi_last_data_recv</c>, in milliseconds, in <c>struct tcp_info</c>.</summary>
+    private const int LastDataReceivedOffset = 52;
+
+    private static readonly AsyncLocal<ClientConnection?> CurrentConnection = new();
+
+    private readonly Action<ClientConnection, string> onClosed;
+    private readonly List<Exchange> requests = [];
+
+    /// <summary>Guards the charge. Pipes take it while they hold their own locks, so it is a leaf lock.</summary>
+    private readonly Lock chargeGate = new();
+
+    private long chargedBytes;
+    private bool isReleased;
+    private string? closedReason;
+    private Action? abort;
+
+    /// <param name="onClosed">Called with the <see cref="CloseReason"/> when the proxy closes the connection.</param>
+    /// <exception cref="SocketException">The client has already disconnected.</exception>
+    public ClientConnection(Socket socket, MemoryBudget budget, Action<ClientConnection, string> onClosed)
+    {
+        Socket = socket;
+        Budget = budget;
+        this.onClosed = onClosed;
+        Client = new ClientAddress(((IPEndPoint)socket.RemoteEndPoint!).Address);
+        Headers = new HeaderMeter(this);
+    }
+
+    /// <summary>
+    /// The connection that the calling code serves. It is for callbacks that have no other way to find it, such as
+    /// Kestrel's header decoder.
+    /// </summary>
+    public static ClientConnection? Current { get => CurrentConnection.Value; set => CurrentConnection.Value = value; }
+
+    public Socket Socket { get; }
+
+    public MemoryBudget Budget { get; }
+
+    public HeaderMeter Headers { get; }
+
+    /// <summary>The remote address, or the client address from a trusted PROXY protocol header.</summary>
+    public ClientAddress Client { get; set; }
+
+    /// <summary>The NAMESPACE/NAME of the route that the connection used last, or otherwise of its Gateway.</summary>
+    public string Owner { get; set; } = "";
+
+    /// <summary>What the connection was allowed to do, or null if it has not been checked yet.</summary>
+    public ConnectionGrant? Grant { get; set; }
+
+    /// <summary>The memory that the connection occupies, in bytes.</summary>
+    public long ChargedBytes => Volatile.Read(ref chargedBytes);
+
+    /// <summary>The <see cref="CloseReason"/>, or null if the proxy has not closed the connection.</summary>
+    public string? ClosedReason => Volatile.Read(ref closedReason);
+
+    /// <summary>Adds bytes to the connection and to the budget, or releases them if the number is negative.</summary>
+    public void Charge(long bytes)
+    {
+        lock (chargeGate)
+        {
+            if (isReleased)
+                return;
+            chargedBytes += bytes;
+            Budget.Charge(bytes);
+        }
+    }
+
+    /// <summary>Releases all charges and ignores later ones. Call it when the connection has ended.</summary>
+    public void ReleaseCharges()
+    {
+        lock (chargeGate)
+        {
+            Budget.Charge(-chargedBytes);
+            chargedBytes = 0;
+            isReleased = true;
+        }
+
+        // A timer that has captured Current must not keep Kestrel's state alive through this action.
+        Volatile.Write(ref abort, null);
+    }
+
+    /// <summary>
+    /// Sets the action that ends the work of a closed connection. Closing the socket is not enough, because nothing
+    /// uses the socket while the connection waits for a stalled backend.
+    /// </summary>
+    /// <param name="action">An action that can run more than once, on any thread.</param>
+    public void SetAbortAction(Action action)
+    {
+        Interlocked.Exchange(ref abort, action);
+        if (ClosedReason is not null)
+            action();
+    }
+
+    /// <summary>Closes the connection immediately.</summary>
+    /// <param name="reason">The <see cref="CloseReason"/>. Only the first reason is reported.</param>
+    public void Close(string reason)
+    {
+        if (Interlocked.CompareExchange(ref closedReason, reason, null) is not null)
+            return;
+        onClosed(this, reason);
+        // A reset discards the kernel's buffers, and the client cannot mistake it for the end of the data.
+        Socket.Close(timeout: 0);
+        Volatile.Read(ref abort)?.Invoke();
+    }
+
+    public void AddRequest(Exchange exchange)
+    {
+        int count;
+        lock (requests)
+        {
+            requests.Add(exchange);
+            count = requests.Count;
+        }
+
+        Headers.OnRequestStarted(exchange.HeaderBytes, count);
+    }
+
+    public void RemoveRequest(Exchange exchange)
+    {
+        lock (requests)
+            requests.Remove(exchange);
+    }
+
+    /// <summary>Calls an action for each request in flight. No request is reused while the action runs.</summary>
+    public void VisitRequests(Action<Exchange> visit)
+    {
+        lock (requests)
+        {
+            // An action that aborts a request can end other requests on the same thread.
+            foreach (var exchange in requests.ToArray().Where(requests.Contains))
+                visit(exchange);
+        }
+    }
+
+    /// <summary>Expires old header charges, unless a request that may still hold the headers is in flight.</summary>
+    /// <param name="period">The time since the previous call.</param>
+    public void ExpireHeaders(TimeSpan period)
+    {
+        lock (requests)
+        {
+            if (requests.Count == 0 || TimeProvider.System.GetElapsedTime(requests[0].StartTimestamp) < period)
+                Headers.Expire();
+        }
+    }
+
+    /// <summary>Returns the time since data was last sent or received, which the kernel records.</summary>
+    public TimeSpan GetIdleTime()
+    {
+        Span<byte> tcpInfo = stackalloc byte[LastDataReceivedOffset + sizeof(uint)];
+        try
+        {
+            Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, tcpInfo);
+        }
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        {
+            // The connection was closed concurrently. The zeroed buffer reports it as not idle.
+        }
+
+        return TimeSpan.FromMilliseconds(
+            Math.Min(BitConverter.ToUInt32(tcpInfo[LastDataSentOffset..]),
+                BitConverter.ToUInt32(tcpInfo[LastDataReceivedOffset..])));
+    }
+}

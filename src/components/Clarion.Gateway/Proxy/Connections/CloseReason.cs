@@ -1,0 +1,17 @@
+namespace Clarion.Gateway.Proxy.Connections;
+
+/// <summary>The reasons why the proxy closes a client connection. The values are metric labels.</summary>
+internal static class CloseReason
+{
+    /// <summary>The connection limit was reached.</summary>
+    public const string TooManyConnections = "too_many_connections";
+
+    /// <summary>The memory budget was exceeded.</summary>
+    public const string OutOfMemory = "out_of_memory";
+
+    /// <summary>The idle timeout expired.</summary>
+    public const string Silence = "silence";
+
+    /// <summary>A configuration change removed the client's access.</summary>
+    public const string AccessRevoked = "access_revoked";
+}

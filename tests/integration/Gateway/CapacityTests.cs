@@ -1,0 +1,55 @@
+using System.Net;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Connections;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>Tests the arithmetic of the proxy's capacity limits.</summary>
+public sealed class CapacityTests
+{
+    private const int Capacity = 1_000;
+
+    [Theory]
+    [InlineData(false, false, 667)]
+    [InlineData(false, true, 800)]
+    [InlineData(true, true, 889)]
+    public void One_namespace_cannot_fill_the_capacity(bool hasManyBackends, bool hasManyClients, int expected)
+    {
+        var limiter = new RequestLimiter(Capacity);
+        var admitted = Enumerable.Range(1, 2 * Capacity).Count(i => limiter.TryAcquire(
+            "noisy/a", hasManyBackends ? $"{i}" : "a", new IPAddress(hasManyClients ? i : 1), 1, out _));
+        Assert.InRange(admitted, expected - 5, expected + 5);
+        Assert.True(limiter.TryAcquire("quiet/a", "b", IPAddress.Loopback, 1, out _));
+    }
+
+    [Fact]
+    public void One_IPv6_prefix_cannot_fill_the_capacity_across_namespaces()
+    {
+        var limiter = new RequestLimiter(Capacity);
+        var admitted = Enumerable.Range(1, 2 * Capacity)
+            .Count(i => limiter.TryAcquire($"{i}/a", "a", GetKey($"2001:db8::{i}:0:0:1"), 1, out _));
+        Assert.InRange(admitted, 884, 894);
+        Assert.True(limiter.TryAcquire("1/a", "a", GetKey("2001:db8:0:1::1"), 1, out _));
+
+        static IPAddress GetKey(string address) => new ClientAddress(IPAddress.Parse(address)).Key;
+    }
+
+    [Fact]
+    public async Task Socket_buffers_of_the_cgroup_count_toward_the_memory_budget()
+    {
+        var file = Path.GetTempFileName();
+        try
+        {
+            await File.WriteAllTextAsync(file, "anon 5000\nsock 1500\n", TestContext.Current.CancellationToken);
+            var evicted = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var budget = new MemoryBudget(1_600, bytes => evicted.TrySetResult(bytes), file);
+            budget.Charge(500);
+            // The limit without the headroom is 1,500, and the charges are a quarter of the total.
+            Assert.Equal(375, await evicted.Task.WaitAsync(TestContext.Current.CancellationToken));
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+}

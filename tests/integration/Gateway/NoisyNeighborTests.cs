@@ -1,0 +1,244 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Clarion.Gateway.Controller;
+using Clarion.Kubernetes.Client;
+using Clarion.Testing.Kubernetes;
+using Clarion.Testing.Network;
+using Clarion.Testing.Sources;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Kubernetes;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>
+/// Runs an API server, a gateway controller and a proxy process. The namespace <c>noisy</c> and one client do their
+/// worst, while the site in the namespace <c>quiet</c> on the same Gateway must not notice.
+/// </summary>
+[NeedsApiServer]
+public sealed class NoisyNeighborTests : IAsyncLifetime
+{
+    private const string Group = "gateway.networking.k8s.io";
+
+    /// <summary>The proxy port of the first Gateway port.</summary>
+    private const int ProxyPort = 20_000;
+
+    private const string Attacker = "127.0.0.3";
+    private const string Visitor = "127.0.0.2";
+
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+
+    private static readonly (string Kind, string Plural)[] Resources =
+        [("GatewayClass", "gatewayclasses"), ("Gateway", "gateways"), ("HTTPRoute", "httproutes")];
+
+    private readonly DirectoryInfo credentials = Directory.CreateTempSubdirectory("clarion-trust-");
+    private LocalApiServer? server;
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        if (!TestTools.TryFindKubernetes(out var folder))
+            Assert.Skip(TestTools.KubernetesSkipReason);
+        server = await LocalApiServer.StartAsync(folder);
+        foreach (var (kind, plural) in Resources)
+        {
+            await PostAsync("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", $$"""
+                {"metadata": {"name": "{{plural}}.{{Group}}",
+                  "annotations": {"api-approved.kubernetes.io": "unapproved"} },
+                 "spec": {"group": "{{Group}}", "names": {"kind": "{{kind}}", "plural": "{{plural}}"},
+                  "scope": "{{(kind == "GatewayClass" ? "Cluster" : "Namespaced")}}",
+                  "versions": [{"name": "v1", "served": true, "storage": true, "subresources": {"status": {} },
+                   "schema": {"openAPIV3Schema":
+                    {"type": "object", "x-kubernetes-preserve-unknown-fields": true} } }]} }
+                """);
+            await WaitUntilAsync(
+                $"{plural} are served", async () => await GetAsync($"/apis/{Group}/v1/{plural}") != "");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (server is not null)
+            await server.DisposeAsync();
+        credentials.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Site_serves_without_errors_and_receives_changes_while_a_neighbor_and_a_client_attack()
+    {
+        await using var backend = await TestBackend.StartAsync();
+        using var stalled = new StalledBackend();
+        await CreateSitesAsync(backend.Endpoint, stalled.Endpoint);
+        var controllerPort = FreePorts.Take(1)[0];
+        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        var controller = RunControllerAsync(controllerPort, stopSource.Token);
+        try
+        {
+            await WaitUntilAsync("the proxy's credentials exist", TrySaveCredentialsAsync);
+            await using var proxy = new ProxyProcess(controllerPort, credentials.FullName);
+            await WaitForSiteAsync("quiet");
+            proxy.RecordIdleMemory();
+            var attack = AttackAsync(proxy);
+            try
+            {
+                await VisitUntilAsync(attack);
+            }
+            finally
+            {
+                await attack;
+            }
+
+            proxy.AssertWithinMemoryLimit();
+        }
+        finally
+        {
+            await stopSource.CancelAsync();
+            await controller;
+        }
+    }
+
+    /// <summary>Requests the quiet site, each time on a new connection, and fails on the first error.</summary>
+    private static async Task VisitUntilAsync(Task end)
+    {
+        while (!end.IsCompleted)
+        {
+            Assert.Equal(HttpStatusCode.OK, await GetStatusAsync(Visitor, "http://quiet/"));
+            await Task.WhenAny(end, Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Cancellation));
+        }
+    }
+
+    private static async Task<HttpStatusCode> GetStatusAsync(string source, string url)
+    {
+        using var client = LoopbackClient.CreateHttpClient(source, ProxyPort);
+        using var response = await client.GetAsync(url, Cancellation);
+        return response.StatusCode;
+    }
+
+    private static Task WaitForSiteAsync(string host) => WaitUntilAsync(
+        $"the proxy serves {host}", async () => await GetStatusAsync(Visitor, $"http://{host}/") == HttpStatusCode.OK);
+
+    private static async Task WaitUntilAsync(string description, Func<Task<bool>> condition) =>
+        await Eventually.WaitUntilAsync(description, WaitTimeout, _ => condition(), Cancellation);
+
+    private static string Join(int count, Func<int, string> createItem) =>
+        string.Join(',', Enumerable.Range(0, count).Select(createItem));
+
+    /// <summary>Runs the attacks. After each one, a new route of the quiet namespace must reach the proxy.</summary>
+    private async Task AttackAsync(ProxyProcess proxy)
+    {
+        await CreateHostileObjectsAsync();
+        await CreateRouteAsync("quiet", "after-objects");
+        await WaitForSiteAsync("after-objects");
+
+        using var traffic = new HostileTraffic();
+        var expensiveRequests = Enumerable.Range(0, 8)
+            .Select(_ => GetStatusAsync(Attacker, $"http://regex-0/{new string('a', 8_000)}!")).ToList();
+        foreach (var attack in new[] { Attack.CompressedHeaders, Attack.RejectedStreams, Attack.CompressedTrailers })
+            await traffic.SendAsync(attack, Attacker, ProxyPort, "noisy", connections: 15);
+        await proxy.WaitForSheddingAsync("out_of_memory");
+        await CreateRouteAsync("quiet", "after-traffic");
+        await WaitForSiteAsync("after-traffic");
+        // The proxy may evict these requests together with the attacker's other connections.
+        await Task.WhenAll(expensiveRequests.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task CreateHostileObjectsAsync()
+    {
+        // The Gateways need more ports than the namespace may have.
+        var listeners = Join(64, i => $$"""{"name": "l{{i}}", "port": {{1000 + i}}, "protocol": "HTTP"}""");
+        for (var i = 0; i < 6; i++)
+        {
+            await CreateAsync(
+                "Gateway", "noisy", $"many-{i}", $"\"gatewayClassName\": \"one\", \"listeners\": [{listeners}]");
+        }
+
+        // The first route is cheap to compile and expensive to match. The others are expensive to compile.
+        for (var i = 0; i < 4; i++)
+        {
+            var pattern = i == 0 ? "/(a*)*(.*a){20}" : $"/((.*a.{{30}}){{30}}){{{i}}}";
+            var matches = Join(16, j => $$"""{"path": {"type": "RegularExpression", "value": "{{pattern}}{{j}}"} }""");
+            await CreateRouteAsync("noisy", $"regex-{i}", $"\"matches\": [{matches}]");
+        }
+
+        // Each route has 260 KB and attaches to 256 listeners.
+        var headers = Join(16, i => $$"""{"name": "x-{{i}}", "value": "{{new string('x', 4_000)}}"}""");
+        var rules = Join(4, i => $$"""{"matches": [{"path": {"value": "/{{i}}"}, "headers": [{{headers}}]}]}""");
+        var parents = Join(4, i => $$"""{"name": "many-{{i}}"}""");
+        for (var i = 0; i < 4; i++)
+            await CreateAsync("HTTPRoute", "noisy", $"large-{i}", $"\"parentRefs\": [{parents}], \"rules\": [{rules}]");
+    }
+
+    private async Task CreateSitesAsync(string quietEndpoint, string noisyEndpoint)
+    {
+        foreach (var name in new[] { "clarion-gateway-authority", "clarion-gateway-proxy" })
+            await PostAsync("/api/v1/namespaces/default/secrets", $$"""{"metadata": {"name": "{{name}}"} }""");
+        await CreateAsync("GatewayClass", null, "one", "\"controllerName\": \"clarion-lb.dev/gateway\"");
+        await CreateAsync("Gateway", "default", "front", """
+            "gatewayClassName": "one", "listeners":
+            [{"name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": {"namespaces": {"from": "All"} } }]
+            """);
+        await CreateSiteAsync("quiet", quietEndpoint);
+        await CreateSiteAsync("noisy", noisyEndpoint);
+    }
+
+    private async Task CreateSiteAsync(string name, string endpoint)
+    {
+        await PostAsync("/api/v1/namespaces", $$"""{"metadata": {"name": "{{name}}"} }""");
+        await PostAsync(
+            $"/api/v1/namespaces/{name}/services",
+            """{"metadata": {"name": "web"}, "spec": {"ports": [{"name": "http", "port": 80}]} }""");
+        // The API server rejects loopback addresses in EndpointSlices, so write the object directly to etcd.
+        var slice = $$"""
+            {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4",
+             "metadata": {"namespace": "{{name}}", "name": "web", "labels": {"kubernetes.io/service-name": "web"} },
+             "endpoints": [{"addresses": ["127.0.0.1"]}],
+             "ports": [{"name": "http", "port": {{IPEndPoint.Parse(endpoint).Port}} }]}
+            """;
+        await server!.PutIntoEtcdAsync([($"/registry/endpointslices/{name}/web", slice)], Cancellation);
+        await CreateRouteAsync(name, name);
+    }
+
+    /// <summary>Creates a route on the shared Gateway whose hostname is its name.</summary>
+    private Task CreateRouteAsync(string ns, string name, string matches = "\"matches\": [{}]") =>
+        CreateAsync("HTTPRoute", ns, name, $$"""
+            "parentRefs": [{"name": "front", "namespace": "default"}], "hostnames": ["{{name}}"],
+            "rules": [{ {{matches}}, "backendRefs": [{"name": "web", "port": 80}]}]
+            """);
+
+    private Task CreateAsync(string kind, string? ns, string name, string spec)
+    {
+        var plural = Resources.Single(resource => resource.Kind == kind).Plural;
+        return PostAsync($"/apis/{Group}/v1/{(ns is null ? "" : $"namespaces/{ns}/")}{plural}", $$"""
+            {"apiVersion": "{{Group}}/v1", "kind": "{{kind}}", "metadata": {"name": "{{name}}"}, "spec": { {{spec}} } }
+            """);
+    }
+
+    private async Task<bool> TrySaveCredentialsAsync()
+    {
+        var secret = JsonNode.Parse(await GetAsync("/api/v1/namespaces/default/secrets/clarion-gateway-proxy"))!;
+        if (secret["data"] is not JsonObject files)
+            return false;
+        foreach (var (name, content) in files)
+        {
+            await File.WriteAllBytesAsync(
+                Path.Combine(credentials.FullName, name), Convert.FromBase64String((string)content!), Cancellation);
+        }
+
+        return true;
+    }
+
+    private async Task RunControllerAsync(int port, CancellationToken cancellationToken)
+    {
+        await using var client = KubernetesClient.Connect(
+            server!.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
+        using var controller = new GatewayController(
+            "controller", "default", port, client, TimeProvider.System, NullLoggerFactory.Instance);
+        await controller.RunAsync(cancellationToken);
+    }
+
+    private Task<string> GetAsync(string path) => server!.SendAsync(HttpMethod.Get, path, null, Cancellation);
+
+    private async Task PostAsync(string path, string json) =>
+        await server!.SendAsync(HttpMethod.Post, path, json, Cancellation);
+}

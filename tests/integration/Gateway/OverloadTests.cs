@@ -1,0 +1,190 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Clarion.Api.Gateways;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Routing.Snapshots;
+using Clarion.Testing.Network;
+using Clarion.Testing.Waiting;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>Tests that the proxy sheds the load that exhausts its capacity, and serves all other load.</summary>
+public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
+{
+    private const int MemoryBytes = 8 << 20;
+    private const int MaxRequests = MemoryBytes / 4 / MemoryCosts.Request;
+    private const string Attacker = "127.0.0.3";
+    private const string Innocent = "127.0.0.2";
+
+    private readonly StalledBackend stalled = new();
+    private readonly int otherPort = FreePorts.Take(1)[0];
+
+    private ProxyCapacity Capacity => Statistics.Capacity.Source!;
+
+    private static HttpRule StalledRule =>
+        new("noisy/stalled", ["stalled"], [new HttpRouteMatch()], [], [new WeightedBackend("stalled", 1, [])]);
+
+    public override ValueTask DisposeAsync()
+    {
+        stalled.Dispose();
+        return base.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(Attack.IncompleteHeaderBlock, 60)]
+    [InlineData(Attack.RejectedStreams, 3)]
+    [InlineData(Attack.CompressedTrailers, 3)]
+    [InlineData(Attack.UnreadBodies, 1)]
+    [InlineData(Attack.IncompleteRequestLine, 150)]
+    [InlineData(Attack.IncompleteHeaders, 60)]
+    public async Task Client_that_exceeds_the_memory_budget_loses_its_connections(Attack attack, int connections)
+    {
+        // An authorization server that never responds keeps the bodies in the proxy rather than in the kernel.
+        var server = new AuthServer("stalled", new HttpExternalAuth("HTTP", new BackendReference("")));
+        await ApplyAsync(attack == Attack.UnreadBodies ? StalledRule with { AuthServers = [server] } : StalledRule);
+        using var idleSocket = await LoopbackClient.ConnectAsync(Innocent, Port);
+        await idleSocket.SendAsync("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n"u8.ToArray(), Cancellation);
+        using (var traffic = new HostileTraffic())
+        {
+            await traffic.SendAsync(attack, Attacker, Port, "stalled", connections);
+            await WaitUntilAsync(() => GetShedCount("out_of_memory") > 0);
+            await WaitUntilAsync(() => Capacity.Connections.Budget.UsedBytes <= MemoryBytes);
+            await idleSocket.SendAsync("\r\n"u8.ToArray(), Cancellation);
+            using var reader = new StreamReader(new NetworkStream(idleSocket));
+            Assert.StartsWith("HTTP/1.1 200", await reader.ReadToEndAsync(Cancellation), StringComparison.Ordinal);
+        }
+
+        Assert.Contains(
+            $"(out_of_memory), most recently from client {Attacker}", string.Concat(Logs.Warnings),
+            StringComparison.Ordinal);
+        await Proxy.ApplySnapshotAsync(RoutingSnapshot.Empty);
+        await WaitUntilAsync(() => Capacity.Connections.Budget.UsedBytes == 0 && Capacity.UsedRequestBytes == 0);
+    }
+
+    [Fact]
+    public async Task Decoded_headers_count_toward_the_limit_on_requests()
+    {
+        const int DecodedBytesPerRequest = 120_000;
+        await ApplyAsync(StalledRule);
+        using var traffic = new HostileTraffic();
+        await traffic.SendAsync(Attack.CompressedHeaders, Attacker, Port, "stalled", connections: 1);
+        await WaitUntilAsync(() => Statistics.Capacity.ShedCounts.Count > 0);
+        Assert.InRange(stalled.ConnectionCount, 0, MemoryBytes / 4 / DecodedBytesPerRequest);
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
+    }
+
+    [Theory]
+    [InlineData("one client")]
+    [InlineData("many clients")]
+    [InlineData("source NAT")]
+    [InlineData("authorization server")]
+    public async Task Stalled_backend_leaves_capacity_for_another_site(string scenario)
+    {
+        var server = new AuthServer("stalled", new HttpExternalAuth("HTTP", new BackendReference("")));
+        await ApplyAsync(StalledRule with { AuthServers = scenario == "authorization server" ? [server] : null });
+        var sockets = new List<Socket>();
+        for (var i = 0; i < MaxRequests; i++)
+        {
+            var source = scenario == "many clients" ? $"127.0.1.{i}" : Attacker;
+            sockets.Add(await LoopbackClient.ConnectAsync(source, Port));
+            await sockets[^1].SendAsync("GET / HTTP/1.1\r\nHost: stalled\r\n\r\n"u8.ToArray(), Cancellation);
+        }
+
+        await WaitUntilAsync(() => Logs.Lines.Any(line => line.Contains("Overloaded", StringComparison.Ordinal)));
+        Assert.InRange(Capacity.UsedRequestBytes, 0, Capacity.Limits.RequestBytes * 85 / 100);
+        using var client = LoopbackClient.CreateHttpClient(scenario == "source NAT" ? Attacker : Innocent, Port);
+        using var response = await client.GetAsync("http://a/", Cancellation);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        sockets.ForEach(socket => socket.Dispose());
+        await WaitUntilAsync(() => Capacity.UsedRequestBytes == 0);
+    }
+
+    [Fact]
+    public async Task Stalled_mirror_drops_copies_without_failing_requests()
+    {
+        await ApplyAsync(StalledRule with
+        {
+            Backends = [new WeightedBackend("pod", 1, [])],
+            Mirrors = [new Mirror("stalled", 1, 1)],
+        });
+        using var client = LoopbackClient.CreateHttpClient(Innocent, Port);
+        for (var i = 0; i < MaxRequests / 4; i++)
+            await client.GetStringAsync("http://stalled/", Cancellation);
+        await WaitUntilAsync(() => GetShedCount("too_many_mirrored_requests") >= MaxRequests / 8);
+    }
+
+    [Fact]
+    public async Task Connections_to_a_stalled_TCP_backend_leave_capacity_for_another_site()
+    {
+        await ApplyAsync(StalledRule, PortProtocol.Tcp);
+        var sockets = new List<Socket>();
+        for (var i = 0; i < MaxRequests; i++)
+            sockets.Add(await LoopbackClient.ConnectAsync(Attacker, otherPort));
+        await WaitUntilAsync(() => GetShedCount("too_many_requests") > 0);
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
+        sockets.ForEach(socket => socket.Dispose());
+    }
+
+    [Fact]
+    public async Task UDP_sessions_leave_capacity_for_another_site()
+    {
+        await ApplyAsync(StalledRule, PortProtocol.Udp);
+        var proxy = new IPEndPoint(IPAddress.Loopback, otherPort);
+        await WaitUntilAsync(() =>
+        {
+            for (var i = 1; i <= MaxRequests; i++)
+            {
+                using var client = new UdpClient(new IPEndPoint(IPAddress.Parse($"127.0.1.{i}"), 0));
+                client.Send("x"u8, proxy);
+            }
+
+            return GetShedCount("too_many_requests") > 0;
+        });
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
+    }
+
+    [Fact]
+    public async Task Ordinary_requests_leave_no_charge_behind()
+    {
+        await ApplyAsync(StalledRule);
+        using var client = LoopbackClient.CreateHttpClient(Innocent, Port);
+        client.DefaultRequestVersion = HttpVersion.Version20;
+        client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        for (var i = 0; i < 300; i++)
+        {
+            client.DefaultRequestHeaders.Clear();
+            client.DefaultRequestHeaders.Add("Cookie", $"a={i}; b={new string('x', 10_000)}");
+            client.DefaultRequestHeaders.Add("X-Other", new string('x', 10_000));
+            await client.GetStringAsync($"http://a/{i}/{new string('x', 2_000)}", Cancellation);
+        }
+
+        Assert.Empty(Statistics.Capacity.ShedCounts);
+        Assert.InRange(Capacity.Connections.Budget.UsedBytes, 1, MemoryBytes / 16);
+    }
+
+    private static async Task WaitUntilAsync(
+        Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
+        await Eventually.WaitUntilAsync(
+            text, TimeSpan.FromSeconds(30), _ => Task.FromResult(condition()), Cancellation);
+
+    private long GetShedCount(string reason) => Statistics.Capacity.ShedCounts.GetValueOrDefault(reason);
+
+    private Task ApplyAsync(HttpRule noisyRule, PortProtocol streamProtocol = PortProtocol.Tcp)
+    {
+        var streamListener = new GatewayListener("stream", "", [])
+        {
+            Streams = [new StreamRule("noisy/stream", [""], [new WeightedBackend("stalled", 1, [])])],
+        };
+        return Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [
+                CreatePort(noisyRule, CreateRule()),
+                new GatewayPort("noisy/front", otherPort, otherPort, [streamListener], streamProtocol),
+            ],
+            new Dictionary<string, IReadOnlyList<string>>
+            {
+                ["pod"] = [Backend.Endpoint],
+                ["stalled"] = [stalled.Endpoint],
+            }));
+    }
+}
