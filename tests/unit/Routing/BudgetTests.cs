@@ -209,6 +209,36 @@ public sealed class BudgetTests
     }
 
     [Fact]
+    public void ListenerSet_over_budget_adds_no_copy_of_the_CA_bundle()
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("b/listeners=0");
+        cluster.CaCertificates[new ObjectKey("a", "ca")] = "-----BEGIN one";
+        var validation = new FrontendTlsValidation([new CaCertificateReference("ca")]);
+        var auth = new HttpRouteFilter("ExternalAuth", ExternalAuth: new("HTTP", new BackendReference("login")));
+        var guarded = new Listener { Name = "admin", Protocol = "HTTPS", Port = 80, Hostname = "admin.example" };
+        cluster.ModifyListeners(listener => listener with { Protocol = "HTTPS" })
+            .ModifyGateway(spec => spec with
+            {
+                AllowedListeners = new(new RouteNamespaces("All")),
+                Tls = new GatewayTls(new FrontendTls(new FrontendTlsConfig(validation))),
+            })
+            .ListenerSets.Add(new ListenerSet
+            {
+                Metadata = new ObjectMeta { Namespace = "b", Name = "set" },
+                Spec = new ListenerSetSpec
+                {
+                    ParentRef = new ParentReference("front", Namespace: "a"),
+                    Listeners = [guarded with { Filters = new([auth]) }],
+                },
+            });
+
+        var listeners = cluster.Translate().Snapshot.Ports[0].Listeners;
+
+        Assert.Equal([true, false], listeners.Select(listener => listener.ClientValidation is not null));
+        Assert.Null(listeners[1].Certificates);
+    }
+
+    [Fact]
     public void Backend_of_a_BackendTLSPolicy_over_budget_is_not_used_without_TLS()
     {
         cluster.Budgets = NamespaceBudgets.Parse("certificates=1");

@@ -222,16 +222,23 @@ internal sealed class GatewayState
         List<Listener> earlierListeners = [.. gateway.Spec.Listeners];
         foreach (var (set, isAllowed) in ListenerSetAttachment.GetListenerSets(gateway, objects))
         {
+            // The listeners of a rejected set serve nothing and are charged to no budget, so they must not get copies
+            // of the Gateway's CA bundles and authorization settings.
+            var setError = objects.BudgetErrors?.GetValueOrDefault(("ListenerSet", set.Metadata.Key));
+            var parent = setError is null ? gateway : gateway with
+            {
+                Metadata = gateway.Metadata with { Annotations = null },
+                Spec = gateway.Spec with { Tls = null },
+            };
             var listeners = ImmutableArray.CreateBuilder<ListenerState>();
             foreach (var listener in isAllowed ? set.Spec.Listeners : [])
             {
                 var conflict = FindConflict(listener, earlierListeners);
                 if (conflict is null)
                     earlierListeners.Add(listener);
-                listeners.Add(new ListenerState(listener, gateway, set, conflict, objects, backends));
+                listeners.Add(new ListenerState(listener, parent, set, conflict, objects, backends));
             }
 
-            var setError = objects.BudgetErrors?.GetValueOrDefault(("ListenerSet", set.Metadata.Key));
             yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable(), setError);
         }
     }
