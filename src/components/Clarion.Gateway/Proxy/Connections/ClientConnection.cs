@@ -63,7 +63,7 @@ internal sealed class ClientConnection
     /// <summary>The NAMESPACE/NAME of the route that the connection used last, or otherwise of its Gateway.</summary>
     public string Owner { get; set; } = "";
 
-    /// <summary>What the connection was allowed to do, or null if it has not been checked yet.</summary>
+    /// <summary>The facts on which the connection was allowed, or null if it has not been checked yet.</summary>
     public ConnectionGrant? Grant { get; set; }
 
     /// <summary>The memory that the connection occupies, in bytes.</summary>
