@@ -109,7 +109,7 @@ public sealed class SilentEndpointTests
         var endpoints = Enumerable.Range(0, 4)
             .Select(_ => rig.CreateEndpoint(connection => connection.RespondAsync("accepted"))).ToList();
         await rig.SetEndpointsAsync([.. endpoints.Select(endpoint => endpoint.Address)]);
-        var burst = Task.WhenAll(endpoints.Select(endpoint => endpoint.DropSynsAsync(TimeSpan.FromSeconds(2))));
+        var burst = Task.WhenAll(endpoints.Select(endpoint => endpoint.DropSynsAsync(TimeSpan.FromSeconds(3.5))));
         var responses = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => rig.GetAsync()));
         await burst;
         Assert.All(responses, response => Assert.Equal(HttpStatusCode.OK, response.StatusCode));
