@@ -202,9 +202,6 @@ spec:
             {{- end }}
             {{- include "clarion.options" (list . .Values.controller) | nindent 12 }}
           env:
-            # Without a limit, each thread's malloc arena retains the TLS buffers of its busiest moment.
-            - name: MALLOC_ARENA_MAX
-              value: "2"
             - name: METALLB_NAMESPACE
               valueFrom:
                 fieldRef:

@@ -200,9 +200,9 @@ spec:
             # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
             - name: DOTNET_GCgen0size
               value: "1000000"
-            # Without a limit, each thread's malloc arena retains the TLS buffers of its busiest moment.
-            - name: MALLOC_ARENA_MAX
-              value: "2"
+            # A fixed threshold (glibc's initial value) keeps snapshot compression from fragmenting the heap.
+            - name: MALLOC_MMAP_THRESHOLD_
+              value: "131072"
             - name: METALLB_NAMESPACE
               valueFrom:
                 fieldRef:
