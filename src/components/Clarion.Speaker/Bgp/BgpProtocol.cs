@@ -29,7 +29,6 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     /// </summary>
     private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly ClusterInformers informers;
     private readonly SpeakerOptions options;
     private readonly RoutePlanner planner;
     private readonly BfdThread bfd;
@@ -55,7 +54,6 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         TimeProvider time,
         ILogger logger)
     {
-        this.informers = informers;
         this.options = options;
         this.time = time;
         this.logger = logger;
