@@ -35,6 +35,18 @@ public sealed class CapacityTests
     }
 
     [Fact]
+    public async Task Eviction_continues_while_the_statistics_file_cannot_be_opened()
+    {
+        await using var lockedFile = new FileStream(
+            Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0,
+            FileOptions.DeleteOnClose);
+        var evicted = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var budget = new MemoryBudget(1_600, bytes => evicted.TrySetResult(bytes), lockedFile.Name);
+        budget.Charge(2_000);
+        Assert.Equal(1_500, await evicted.Task.WaitAsync(TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
     public async Task Socket_buffers_of_the_cgroup_count_toward_the_memory_budget()
     {
         var file = Path.GetTempFileName();

@@ -81,6 +81,33 @@ public sealed class ConnectionLoginTests
         Assert.Equal(HttpStatusCode.Unauthorized, error.StatusCode);
     }
 
+    [Fact]
+    public async Task Login_keeps_only_one_idle_connection()
+    {
+        const int RequestCount = 4;
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        var allArrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var surplusClosed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var arrivedCount = 0;
+        var closedCount = 0;
+        await rig.ServeAsync(async connection =>
+        {
+            if (Interlocked.Increment(ref arrivedCount) == RequestCount)
+                allArrived.SetResult();
+            await allArrived.Task;
+            await connection.RespondAsync("welcome");
+            await connection.DiscardAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (Interlocked.Increment(ref closedCount) == RequestCount - 1)
+                surplusClosed.SetResult();
+        });
+        rig.Client.DefaultRequestVersion = HttpVersion.Version20;
+        rig.Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        rig.Client.DefaultRequestHeaders.Add("Authorization", "NTLM first");
+        await Task.WhenAll(Enumerable.Range(0, RequestCount).Select(_ => rig.GetStringAsync()));
+        // The idle timeout would close the connections only after a minute.
+        await surplusClosed.Task.WaitAsync(UpstreamRig.WaitTimeout / 2, Cancellation);
+    }
+
     private static async Task<string> GetAsync(HttpClient client, string? credentials = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/");

@@ -1,4 +1,7 @@
 using System.Net;
+using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Gateway.Upstreams;
 
@@ -24,6 +27,28 @@ public sealed class SilentEndpointTests
     [Fact]
     public Task Slow_or_busy_endpoint_is_not_cut_off() => UpstreamRig.RunForAllProtocolsAsync(
         RemovedEndpointFinishesAsync, EndpointThatDoesNotReadFinishesAsync, FullAcceptQueuesDelayRequestsAsync);
+
+    [Fact]
+    public async Task Data_that_an_endpoint_sent_before_it_went_silent_is_still_delivered()
+    {
+        using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        listener.Listen();
+        var removed = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty);
+        using var unread = await EndpointConnector.ConnectAsync(removed, isLastResort: true, Cancellation);
+        using var sender = await listener.AcceptAsync(Cancellation);
+        await sender.SendAsync("response"u8.ToArray(), Cancellation);
+        PacketFilter.DropAll(sender);
+
+        // The second connection goes silent later, so its detection shows that enough time has passed.
+        using var empty = await EndpointConnector.ConnectAsync(removed, isLastResort: true, Cancellation);
+        using var idle = await listener.AcceptAsync(Cancellation);
+        PacketFilter.DropAll(idle);
+        await Eventually.WaitUntilAsync(
+            "the silence is detected", UpstreamRig.WaitTimeout, _ => Task.FromResult(empty.IsSilent), Cancellation);
+        unread.CloseIfSilent(onlyIfRemoved: false);
+        Assert.Equal("response".Length, await unread.ReceiveAsync(new byte[100], Cancellation));
+    }
 
     private static async Task UnacknowledgedRequestFailsAsync(UpstreamRig rig)
     {

@@ -91,8 +91,16 @@ internal sealed class MemoryBudget : IDisposable
         const string Prefix = "sock ";
         if (!File.Exists(statisticsFile))
             return 0;
-        var line = File.ReadLines(statisticsFile)
-            .FirstOrDefault(line => line.StartsWith(Prefix, StringComparison.Ordinal));
-        return line is null ? 0 : long.Parse(line.AsSpan(Prefix.Length), CultureInfo.InvariantCulture);
+        try
+        {
+            var line = File.ReadLines(statisticsFile)
+                .FirstOrDefault(line => line.StartsWith(Prefix, StringComparison.Ordinal));
+            return line is null ? 0 : long.Parse(line.AsSpan(Prefix.Length), CultureInfo.InvariantCulture);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // Clients can use up the file descriptors, and an exception on this thread would end the process.
+            return socketBytes;
+        }
     }
 }

@@ -100,7 +100,8 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
                 isProbingEverySecond = isRemoved;
             }
 
-            if (!HasReached(isRemoved ? RemovedThreshold : ReadyThreshold))
+            // An endpoint can exit after it has sent a response that a slow client has not received yet.
+            if (!HasReached(isRemoved ? RemovedThreshold : ReadyThreshold) || Available > 0)
                 return;
             IsSilent = true;
             endpoint.MarkSilent();

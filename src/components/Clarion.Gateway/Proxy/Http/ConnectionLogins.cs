@@ -1,3 +1,4 @@
+using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Http1;
 using Clarion.Routing.Snapshots;
@@ -71,6 +72,7 @@ internal sealed class ConnectionLogins
             }
         }
 
+        exchange.Downstream.Connection.Charge(login.IdleBytes - (oldest?.IdleBytes ?? 0));
         oldest?.Close();
         return login;
     }
@@ -99,8 +101,14 @@ internal sealed class ConnectionLogin
     /// <summary>The private client for HTTP/2 endpoints, authorization servers and mirrors.</summary>
     public Upstream Upstream { get; }
 
-    /// <summary>The private HTTP/1.1 connections.</summary>
-    public Http1Pool ConnectionPool { get; } = new();
+    /// <summary>
+    /// The private HTTP/1.1 connections. Only one stays open while it is idle, because any client can create a login,
+    /// and an idle connection does not count toward the limit on requests.
+    /// </summary>
+    public Http1Pool ConnectionPool { get; } = new(capacity: 1);
+
+    /// <summary>The memory that the idle connection occupies, in bytes.</summary>
+    public int IdleBytes => MemoryCosts.Request + (Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
 
     /// <summary>The endpoint that the client logs in to, or null before the first request.</summary>
     public BackendEndpoint? Endpoint { get; set; }

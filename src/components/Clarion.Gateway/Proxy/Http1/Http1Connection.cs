@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 
@@ -26,6 +27,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// </summary>
     private const int MaxBufferLength = 256 * 1024;
 
+    /// <summary>The memory for one byte of a response header: the byte, and its character in a string.</summary>
+    private const int BytesPerHeaderByte = 1 + sizeof(char);
+
     private readonly Lock gate = new();
     private readonly byte[] initialBuffer = new byte[InitialBufferLength];
     private byte[] buffer = [];
@@ -34,6 +38,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     private int unreadEnd;
     private long deadline = long.MaxValue;
     private CancellationToken clientDisconnected;
+
+    /// <summary>The memory that the client's connection is charged for large response headers, in bytes.</summary>
+    private long chargedBytes;
 
     /// <summary>The zero-byte TLS read that <see cref="TryResume"/> started, or null if none is pending.</summary>
     private Task<int>? readAhead;
@@ -136,6 +143,12 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             clientDisconnected = default;
         }
         ReplaceBuffer([]);
+        if (chargedBytes > 0)
+        {
+            // An idle connection has no client to charge, so it must not keep large headers.
+            LastHeaders.Clear();
+            SetCharge(0);
+        }
     }
 
     /// <summary>
@@ -194,7 +207,11 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         if (unreadEnd >= MaxBufferLength)
             throw new IOException($"The endpoint's response headers exceed {MaxBufferLength} bytes.");
         if (unreadEnd == buffer.Length)
+        {
             Grow();
+            SetCharge(BytesPerHeaderByte * buffer.Length);
+        }
+
         return ReceiveAsync(buffer.AsMemory(unreadEnd));
     }
 
@@ -231,6 +248,12 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         await readAhead!;
         readAhead = null;
         return await tls!.ReadAsync(memory, cancellationToken);
+    }
+
+    private void SetCharge(long bytes)
+    {
+        ClientConnection.Current?.Charge(bytes - chargedBytes);
+        chargedBytes = bytes;
     }
 
     private void ReplaceBuffer(byte[] next)

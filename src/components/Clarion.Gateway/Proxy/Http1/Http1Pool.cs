@@ -6,10 +6,12 @@ namespace Clarion.Gateway.Proxy.Http1;
 /// A pool of idle HTTP/1.1 connections. A connection is reused only for the endpoint, the TLS settings and the client
 /// certificate that it was opened with.
 /// </summary>
-internal sealed class Http1Pool
+/// <param name="capacity">
+/// The pool size. If the pool is full, the connection that has been idle the longest is closed.
+/// </param>
+internal sealed class Http1Pool(int capacity = Http1Pool.DefaultCapacity)
 {
-    /// <summary>The pool size. If the pool is full, the connection that has been idle the longest is closed.</summary>
-    private const int MaxIdleConnections = 128;
+    private const int DefaultCapacity = 128;
 
     /// <summary>The idle connections. The most recently used one is last.</summary>
     private readonly List<Http1Connection> idleConnections = [];
@@ -33,7 +35,7 @@ internal sealed class Http1Pool
         lock (idleConnections)
         {
             idleConnections.Add(connection);
-            if (idleConnections.Count <= MaxIdleConnections)
+            if (idleConnections.Count <= capacity)
                 return;
             oldest = idleConnections[0];
             idleConnections.RemoveAt(0);

@@ -88,11 +88,14 @@ internal static class ResponseBody
                 throw new IOException("The endpoint sent a chunk that is longer than its declared size.");
         }
 
+        var count = 0;
         for (var remaining = MaxTrailerBytes; await ReadLineAsync(connection, output) is { Length: > 0 } trailer;)
         {
             remaining -= trailer.Length;
             if (remaining < 0)
                 throw new IOException($"The endpoint's trailers exceed {MaxTrailerBytes} bytes.");
+            if (++count > ResponseStatusLine.MaxHeaderCount)
+                throw new IOException($"The endpoint sent more than {ResponseStatusLine.MaxHeaderCount} trailers.");
             var colon = trailer.IndexOf(':', StringComparison.Ordinal);
             if (colon > 0 && context.Response.SupportsTrailers()
                 && HeaderRules.IsEndToEnd(trailer[..colon], HeaderRules.NoConnectionOptions))

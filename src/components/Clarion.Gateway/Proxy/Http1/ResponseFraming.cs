@@ -23,8 +23,7 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
     {
         long? length = null;
         var isChunked = false;
-        var isReusable = !response.IsHttp10;
-        var connectionOptions = HeaderRules.NoConnectionOptions;
+        List<string>? connectionValues = null;
         connection.IdleUntil = GetTimestampAfter(IdleTimeoutSeconds);
         foreach (var (name, value) in connection.LastHeaders)
         {
@@ -43,8 +42,8 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
             }
             else if (EqualsIgnoreCase(name, "Connection") && !EqualsIgnoreCase(value, "keep-alive"))
             {
-                connectionOptions = HeaderRules.ParseConnectionOptions([value, .. connectionOptions]);
-                isReusable &= !connectionOptions.Contains("close");
+                connectionValues ??= [];
+                connectionValues.Add(value);
             }
             else if (EqualsIgnoreCase(name, "Keep-Alive"))
             {
@@ -52,6 +51,10 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
             }
         }
 
+        var connectionOptions = connectionValues is null
+            ? HeaderRules.NoConnectionOptions
+            : HeaderRules.ParseConnectionOptions(connectionValues);
+        var isReusable = !response.IsHttp10 && (connectionValues is null || !connectionOptions.Contains("close"));
         context.Response.StatusCode = response.Status;
         var headers = context.Response.Headers;
         foreach (var (name, value) in connection.LastHeaders)

@@ -8,6 +8,12 @@ namespace Clarion.Gateway.Proxy.Http1;
 /// <param name="IsHttp10">Whether the response uses HTTP/1.0, which closes the connection after each response.</param>
 internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
 {
+    /// <summary>
+    /// The limit on the number of headers, and separately of trailers. Copying the values of a repeated name takes
+    /// quadratic time, and runs on a socket thread.
+    /// </summary>
+    public const int MaxHeaderCount = 1_000;
+
     private const int MinLength = 12;
 
     /// <summary>Parses and consumes the status line and headers if they have been received completely.</summary>
@@ -16,7 +22,7 @@ internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
     /// order.
     /// </param>
     /// <returns>True if they were parsed, or false if more data is needed.</returns>
-    /// <exception cref="IOException">The status line or a header is malformed.</exception>
+    /// <exception cref="IOException">The status line or a header is malformed, or there are too many.</exception>
     public static bool TryRead(Http1Connection connection, out ResponseStatusLine statusLine)
     {
         var unread = connection.Unread;
@@ -64,10 +70,14 @@ internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
     /// </summary>
     private static int GetHeaderBlockLength(ReadOnlySpan<byte> unread)
     {
+        var lineCount = 0;
         for (var position = 0; unread[position..].IndexOf((byte)'\n') is >= 0 and var end; position += end + 1)
         {
             if (end == 0 || (end == 1 && unread[position] == '\r'))
                 return position + end + 1;
+            // The first line is the status line.
+            if (++lineCount > 1 + MaxHeaderCount)
+                throw new IOException($"The endpoint sent more than {MaxHeaderCount} headers.");
         }
 
         return -1;
