@@ -15,6 +15,9 @@ public sealed partial class ReasonTests
     private static readonly Dictionary<string, string> TablePages = new()
     {
         ["LocalReplyReason"] = "docs/reference/gateway-api.md",
+        ["FailureCause"] = "docs/reference/gateway-api.md",
+        ["CloseReason"] = "docs/reference/metrics.md",
+        ["StaleCause"] = "docs/concepts/gateway.md",
         ["DatagramDropReason"] = "docs/reference/metrics.md",
         ["TakeoverCause"] = "docs/reference/metrics.md",
     };
@@ -86,7 +89,8 @@ public sealed partial class ReasonTests
         where TablePages.ContainsKey(type.Name)
         let page = File.ReadAllText(Repository.GetPath(TablePages[type.Name]))
         from code in type.GetFields(BindingFlags.Static | BindingFlags.Public)
-        where !Regex.IsMatch(page, $@"(?m)^\|.*\b{code.Name}\b")
+        let name = code.GetValue(null) as string ?? code.Name
+        where !Regex.IsMatch(page, $@"(?m)^\|.*\b{name}\b")
         select $"{type.Name}.{code.Name} is missing from the table in {TablePages[type.Name]}.");
 
     private static IEnumerable<ReasonText> GetTexts(FieldInfo catalog) =>

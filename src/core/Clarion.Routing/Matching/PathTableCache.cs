@@ -25,9 +25,9 @@ public sealed class PathTableCache
 
     private static int GetHashCode(HttpRule[] rules)
     {
-        var hash = new HashCode();
+        var hash = 0;
         foreach (var rule in rules)
-            hash.Add<object>(rule, ReferenceEqualityComparer.Instance);
-        return hash.ToHashCode();
+            hash = unchecked((hash * 31) + ReferenceEqualityComparer.Instance.GetHashCode(rule));
+        return hash;
     }
 }

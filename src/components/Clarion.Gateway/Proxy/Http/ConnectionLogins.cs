@@ -1,6 +1,4 @@
-using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Http1;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Primitives;
 
@@ -82,42 +80,3 @@ internal sealed class ConnectionLogins
 /// <param name="Client">The client's IP address.</param>
 /// <param name="SharedUpstream">The backend's shared client, which changes with the backend's TLS settings.</param>
 internal sealed record LoginKey(string Client, string Backend, Upstream SharedUpstream);
-
-/// <summary>The private connections of one client to one backend.</summary>
-internal sealed class ConnectionLogin
-{
-    private readonly CancellationTokenRegistration registration;
-
-    /// <param name="clientDisconnected">A token that closes the login when it is canceled.</param>
-    public ConnectionLogin(LoginKey key, CancellationToken clientDisconnected)
-    {
-        Key = key;
-        Upstream = key.SharedUpstream.CreatePrivateCopy();
-        registration = clientDisconnected.UnsafeRegister(_ => Close(), null);
-    }
-
-    public LoginKey Key { get; }
-
-    /// <summary>The private client for HTTP/2 endpoints, authorization servers and mirrors.</summary>
-    public Upstream Upstream { get; }
-
-    /// <summary>
-    /// The private HTTP/1.1 connections. Only one stays open while it is idle, because any client can create a login,
-    /// and an idle connection does not count toward the limit on requests.
-    /// </summary>
-    public Http1Pool ConnectionPool { get; } = new(capacity: 1);
-
-    /// <summary>The memory that the idle connection occupies, in bytes.</summary>
-    public int IdleBytes => MemoryCosts.Request + (Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
-
-    /// <summary>The endpoint that the client logs in to, or null before the first request.</summary>
-    public BackendEndpoint? Endpoint { get; set; }
-
-    /// <summary>Closes the idle connections. Requests in flight can finish.</summary>
-    public void Close()
-    {
-        registration.Unregister();
-        ConnectionPool.CloseIdleConnections();
-        Upstream.CloseConnections();
-    }
-}
