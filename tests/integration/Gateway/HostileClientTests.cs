@@ -162,9 +162,7 @@ public sealed class HostileClientTests : ProxyTest
             ]),
             "continuations" => [.. EncodeFrame(1, 1, 1, RequestHeaderBlock), .. Enumerable.Repeat(
                 EncodeFrame(9, 0, 1, EncodeField("x", new string('y', 10_000))), 20).SelectMany(frame => frame)],
-            _ => [.. Enumerable.Range(0, 1_000).SelectMany(number => (byte[])
-                [.. EncodeFrame(1, 5, (2 * number) + 1, RequestHeaderBlock),
-                    .. EncodeFrame(3, 0, (2 * number) + 1, [0, 0, 0, 8])])],
+            _ => EncodeRapidResets(),
         });
         Assert.DoesNotContain("GET /", received, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
@@ -172,10 +170,31 @@ public sealed class HostileClientTests : ProxyTest
         Assert.Contains(Statistics.Errors.Keys, reason => reason.EndsWith("_exceeded", StringComparison.Ordinal));
     }
 
+    /// <summary>Without a workaround, Kestrel never finished about one in eight of these connections.</summary>
+    [Fact]
+    public async Task Connections_that_reset_streams_rapidly_do_not_delay_the_shutdown()
+    {
+        await ServeAsync(CreateRule());
+        for (var connection = 0; connection < 60; connection++)
+            await SendHttp2FramesAsync(EncodeRapidResets());
+
+        await Proxy.StopAsync(Cancellation).WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System, Cancellation);
+    }
+
     /// <summary>
     /// The HPACK encoding of <c>GET</c>, <c>http</c>, the path <c>/</c> and a host (RFC 7541, appendix A).
     /// </summary>
     private static byte[] RequestHeaderBlock => [0x82, 0x86, 0x84, .. EncodeField(":authority", "a.example")];
+
+    /// <summary>Encodes 1,000 requests, each followed by RST_STREAM (CVE-2023-44487).</summary>
+    private static byte[] EncodeRapidResets() =>
+    [
+        .. Enumerable.Range(0, 1_000).SelectMany(number => (byte[])
+        [
+            .. EncodeFrame(1, 5, (2 * number) + 1, RequestHeaderBlock),
+            .. EncodeFrame(3, 0, (2 * number) + 1, [0, 0, 0, 8]),
+        ]),
+    ];
 
     /// <summary>Sends HTTP/2 frames and returns everything received until the connection closes.</summary>
     private async Task<string> SendHttp2FramesAsync(byte[] frames)

@@ -72,6 +72,16 @@ internal sealed class ClientConnection
     /// <summary>The <see cref="CloseReason"/>, or null if the proxy has not closed the connection.</summary>
     public string? ClosedReason => Volatile.Read(ref closedReason);
 
+    /// <summary>Whether any request is in flight.</summary>
+    public bool HasRequests
+    {
+        get
+        {
+            lock (requests)
+                return requests.Count > 0;
+        }
+    }
+
     /// <summary>Adds bytes to the connection and to the budget, or releases them if the number is negative.</summary>
     public void Charge(long bytes)
     {

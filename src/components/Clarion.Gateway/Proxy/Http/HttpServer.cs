@@ -45,6 +45,9 @@ internal sealed class HttpServer : IDisposable
     /// </summary>
     private const int ConnectionWindowBytes = 2 * (MaxStreams + 1) * StreamWindowBytes;
 
+    /// <summary>How long Kestrel may take to finish a connection after its socket has closed.</summary>
+    private static readonly TimeSpan AbandonDelay = TimeSpan.FromSeconds(2);
+
     /// <summary>The ALPN name of HTTP/1.0. A client that offers only unknown names fails the handshake.</summary>
     private static readonly SslApplicationProtocol Http10 = new("http/1.0");
 
@@ -170,7 +173,7 @@ internal sealed class HttpServer : IDisposable
         ClientConnection.Current = client;
         try
         {
-            await next(connection);
+            await WaitForEndAsync(next(connection), client, connection.ConnectionClosed);
         }
         finally
         {
@@ -181,6 +184,28 @@ internal sealed class HttpServer : IDisposable
             connection.Features.Get<SocketConnectionContextFactory>()!.Dispose();
         }
     };
+
+    /// <summary>
+    /// Waits until Kestrel has finished a connection, or until the socket is closed and no request is in flight.
+    /// </summary>
+    /// <remarks>
+    /// When a client resets HTTP/2 streams faster than Kestrel can process them, Kestrel aborts the connection but can
+    /// wait forever for streams whose requests have already ended. The symptom matches dotnet/aspnetcore#51307. The
+    /// connection would keep its share of the memory budget, and would delay a shutdown.
+    /// </remarks>
+    private static async Task WaitForEndAsync(Task processing, ClientConnection client, CancellationToken closed)
+    {
+        await processing.WaitAsync(closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!processing.IsCompleted)
+        {
+            await processing.WaitAsync(AbandonDelay, TimeProvider.System, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!processing.IsCompleted && !client.HasRequests)
+                return;
+        }
+
+        await processing;
+    }
 
     /// <summary>Selects the listener's certificate by SNI, and configures client certificate validation.</summary>
     private ValueTask<SslServerAuthenticationOptions> GetTlsOptions(TlsHandshakeCallbackContext handshake)
