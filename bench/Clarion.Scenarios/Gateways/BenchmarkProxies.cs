@@ -9,9 +9,9 @@ using Clarion.Testing.Sources;
 namespace Clarion.Scenarios.Gateways;
 
 /// <summary>
-/// Starts Clarion's proxy, nginx, HAProxy, Traefik or Caddy, one at a time on the same ports. The proxy runs on core 1,
-/// and the backend and the clients share core 0. Every proxy reuses upstream connections, writes no access log and
-/// serves the same ECDSA P-256 certificate.
+/// Starts Clarion's proxy, the minimal Kestrel relay, nginx, HAProxy, Traefik or Caddy, one at a time on the same
+/// ports. The proxy runs on core 1, and the backend and the clients share core 0. Every proxy reuses upstream
+/// connections, writes no access log and serves the same ECDSA P-256 certificate.
 /// </summary>
 internal sealed class BenchmarkProxies : IDisposable
 {
@@ -198,6 +198,13 @@ internal sealed class BenchmarkProxies : IDisposable
         string[] command = ["env", $"XDG_DATA_HOME={Folder}", "caddy", "run", "--config", $"{Folder}/Caddyfile"];
         return StartAsync(core: 1, Http1Port, command, cancellation);
     }
+
+    /// <summary>Starts bench/Clarion.KestrelRelay, which bench/scenarios has compiled.</summary>
+    public Task<RunningCommand> StartKestrelRelayAsync(CancellationToken cancellation) => StartAsync(core: 1, TlsPort,
+    [
+        Path.Combine(SourceTree.Root, "artifacts", "bench", "relay", "Clarion.KestrelRelay"), Backend, $"{Http1Port}",
+        $"{Http2Port}", $"{TlsPort}", $"{Folder}/site", $"{Folder}/site.key",
+    ], cancellation);
 
     public Task<RunningCommand> StartClarionAsync(CancellationToken cancellation)
     {

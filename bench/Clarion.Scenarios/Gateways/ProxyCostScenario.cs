@@ -7,8 +7,9 @@ using Clarion.Testing.Waiting;
 namespace Clarion.Scenarios.Gateways;
 
 /// <summary>
-/// Measures the CPU time per request of the Gateway's proxy, nginx, HAProxy, Traefik and Caddy. The speed of a shared
-/// machine varies, so the proxies take turns for several rounds and the median is reported.
+/// Measures the CPU time per request of the Gateway's proxy, nginx, HAProxy, Traefik and Caddy, and of a minimal
+/// Kestrel relay as the floor for the Gateway's proxy. The speed of a shared machine varies, so the proxies take turns
+/// for several rounds and the median is reported.
 /// </summary>
 /// <remarks>
 /// GATEWAY_ROUNDS sets the number of rounds (default 3). GATEWAY_SECONDS sets the duration of each load (default 2).
@@ -32,11 +33,12 @@ internal static class ProxyCostScenario
         var loads = CreateLoads(setup, seconds);
         Proxy[] proxies =
         [
-            new Proxy(ClarionProxy, setup.StartClarionAsync, SupportsTcp: true),
-            new Proxy(Nginx, setup.StartNginxAsync, SupportsTcp: false),
-            new Proxy(HAProxy, setup.StartHAProxyAsync, SupportsTcp: true),
-            new Proxy("Traefik", setup.StartTraefikAsync, SupportsTcp: true),
-            new Proxy("Caddy", setup.StartCaddyAsync, SupportsTcp: false),
+            new Proxy(ClarionProxy, setup.StartClarionAsync, Supports: _ => true),
+            new Proxy("Kestrel relay", setup.StartKestrelRelayAsync, Supports: kind => kind == LoadKind.SmallResponse),
+            new Proxy(Nginx, setup.StartNginxAsync, Supports: kind => kind != LoadKind.Tcp),
+            new Proxy(HAProxy, setup.StartHAProxyAsync, Supports: _ => true),
+            new Proxy("Traefik", setup.StartTraefikAsync, Supports: _ => true),
+            new Proxy("Caddy", setup.StartCaddyAsync, Supports: kind => kind != LoadKind.Tcp),
         ];
 
         var results = new List<Result>();
@@ -63,18 +65,18 @@ internal static class ProxyCostScenario
         [
             new Load("HTTP/1.1, 100 bytes", $"{wrk} -c64 http://127.0.0.1:{setup.Http1Port}/small", 1.25),
             // The CPU time includes one handshake per connection. Use few connections to keep that overhead small.
-            new Load("HTTP/1.1 over TLS, 100 bytes", $"{wrk} -c8 https://127.0.0.1:{setup.TlsPort}/small", null),
-            new Load("HTTP/1.1, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.Http1Port}/large", 0.5),
+            new Load("HTTP/1.1 over TLS, 100 bytes", $"{wrk} -c8 https://127.0.0.1:{setup.TlsPort}/small", 1.5),
+            new Load("HTTP/1.1, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.Http1Port}/large", 0.5, LoadKind.OtherHttp),
             new Load("HTTP/2, 100 bytes", $"{h2load} http://127.0.0.1:{setup.Http2Port}/small", 1.25),
             // Offering only h2 makes the run fail instead of falling back to HTTP/1.1.
             new Load(
-                "HTTP/2 over TLS, 100 bytes", $"{h2load} --npn-list=h2 https://127.0.0.1:{setup.TlsPort}/small", null),
-            new Load("gRPC", $"{h2load} {grpcOptions} http://127.0.0.1:{setup.GrpcPort}/call", 1.25),
+                "HTTP/2 over TLS, 100 bytes", $"{h2load} --npn-list=h2 https://127.0.0.1:{setup.TlsPort}/small", 1.5),
+            new Load("gRPC", $"{h2load} {grpcOptions} http://127.0.0.1:{setup.GrpcPort}/call", 1.25, LoadKind.OtherHttp),
             new Load(
                 "TLS 1.3 handshake with one request",
                 $"openssl s_time -new -tls1_3 -time {seconds} -www /small -connect 127.0.0.1:{setup.TlsPort}",
                 1.25),
-            new Load("TCP, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.TcpPort}/large", 1.67, IsTcp: true),
+            new Load("TCP, 1 MB", $"{wrk} -c16 http://127.0.0.1:{setup.TcpPort}/large", 1.67, LoadKind.Tcp),
         ];
     }
 
@@ -85,7 +87,7 @@ internal static class ProxyCostScenario
         await WarmUpAsync(setup, proxy, cancellation);
         using var process = Process.GetProcessById(proxyCommand.Id);
         var results = new List<Result>();
-        foreach (var load in loads.Where(load => proxy.SupportsTcp || !load.IsTcp))
+        foreach (var load in loads.Where(load => proxy.Supports(load.Kind)))
         {
             var before = process.TotalProcessorTime;
             var report = await ClientReport.RunAsync(load.ClientCommand, cancellation);
@@ -118,14 +120,14 @@ internal static class ProxyCostScenario
         var medians = results.GroupBy(result => result.Proxy)
             .Select(rounds => rounds.OrderBy(result => result.CpuMicroseconds).ElementAt(rounds.Count() / 2))
             .ToList();
-        var baseline = load.IsTcp ? HAProxy : Nginx;
+        var baseline = load.Kind == LoadKind.Tcp ? HAProxy : Nginx;
         var ratio = medians.Single(result => result.Proxy == ClarionProxy).CpuMicroseconds
             / medians.Single(result => result.Proxy == baseline).CpuMicroseconds;
         var cpuTimes = string.Join("; ", medians.Select(result => $"{result.Proxy} {result.CpuMicroseconds:0} µs"));
         yield return new BenchmarkResult(
             $"{load.Name}: CPU time",
             $"{cpuTimes} (Clarion: {ratio:0.00} × {baseline})",
-            load.TargetRatio is { } target ? $"<= {target} ×" : "-");
+            $"<= {load.TargetRatio} ×");
 
         if (medians.All(result => result.Percentile99 != ""))
         {
@@ -171,13 +173,21 @@ internal static class ProxyCostScenario
         throw new InvalidOperationException($"Invalid value \"{text}\" in {variable}. Use a positive integer.");
     }
 
-    private sealed record Proxy(
-        string Name, Func<CancellationToken, Task<RunningCommand>> StartAsync, bool SupportsTcp);
+    private enum LoadKind
+    {
+        /// <summary>HTTP requests without a body, whose responses have 100 bytes.</summary>
+        SmallResponse,
 
-    /// <param name="TargetRatio">
-    /// The target ratio of Clarion's CPU time to nginx's (HAProxy's for TCP), or null if there is no target.
-    /// </param>
-    private sealed record Load(string Name, string ClientCommand, double? TargetRatio, bool IsTcp = false);
+        OtherHttp,
+        Tcp,
+    }
+
+    private sealed record Proxy(
+        string Name, Func<CancellationToken, Task<RunningCommand>> StartAsync, Func<LoadKind, bool> Supports);
+
+    /// <param name="TargetRatio">The target ratio of Clarion's CPU time to nginx's (HAProxy's for TCP).</param>
+    private sealed record Load(
+        string Name, string ClientCommand, double TargetRatio, LoadKind Kind = LoadKind.SmallResponse);
 
     /// <param name="CpuMicroseconds">The proxy's user and system CPU time per request.</param>
     /// <param name="Percentile99">The p99 latency with its unit, or empty if the client does not report it.</param>
