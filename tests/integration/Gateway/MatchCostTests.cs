@@ -61,7 +61,8 @@ public sealed class MatchCostTests : ProxyTest
         Matches = [new HttpRouteMatch(new HttpPathMatch("RegularExpression", "/(.*){100}"))],
     };
 
-    private static Exchange CreateExchange(string target) => new() { Target = target, ForwardedTarget = target };
+    private static Exchange CreateExchange(string target) =>
+        new Exchange(new DefaultHttpContext().Features) { Target = target, ForwardedTarget = target };
 
     /// <summary>Makes other threads wait when they read the host, so that they cannot finish early.</summary>
     private sealed class BlockingHeaders(int ownerThread, ManualResetEventSlim release)

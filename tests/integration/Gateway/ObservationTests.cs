@@ -50,8 +50,8 @@ public sealed class ObservationTests : ProxyTest
         using var metricsText = new MetricsText(statistics.Meter);
         for (var route = 0; route < 1_200; route++)
         {
-            var exchange = new Exchange();
-            exchange.Start(new DefaultHttpContext().Features);
+            var exchange = new Exchange(new DefaultHttpContext().Features);
+            exchange.Start();
             exchange.Rule = CreateRule() with { Route = $"a/{route}" };
             statistics.RecordRequest(exchange);
         }

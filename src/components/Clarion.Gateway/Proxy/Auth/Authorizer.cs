@@ -59,7 +59,7 @@ internal static class Authorizer
         var hasReadBody = false;
         try
         {
-            if (await ReadBodyAsync(context, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
+            if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
                 return Reject(exchange, StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
             hasReadBody = true;
             using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
@@ -139,10 +139,11 @@ internal static class Authorizer
 
     /// <summary>Copies the request body without consuming it.</summary>
     /// <returns>The body, or null if it exceeds the maximum length.</returns>
-    private static async Task<byte[]?> ReadBodyAsync(HttpContext context, int maxLength)
+    private static async Task<byte[]?> ReadBodyAsync(Exchange exchange, int maxLength)
     {
-        if (maxLength <= 0 || !HttpClientForwarder.HasBody(context))
+        if (maxLength <= 0 || !exchange.HasBody)
             return [];
+        var context = exchange.Context;
         var reader = context.Request.BodyReader;
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         timeoutSource.CancelAfter(RequestBodyTimeout);

@@ -1,7 +1,6 @@
-using System.Buffers;
 using Clarion.Gateway.Proxy.Connections;
+using Clarion.Gateway.Proxy.Http;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Gateway.Proxy.Capacity;
 
@@ -54,10 +53,7 @@ internal sealed class HeaderMeter
     public static long Measure(string target, IHeaderDictionary headers)
     {
         long bytes = RequestLineBytes + (target.Length * sizeof(char));
-        // Enumerating the dictionary would allocate.
-        var buffer = ArrayPool<KeyValuePair<string, StringValues>>.Shared.Rent(headers.Count);
-        headers.CopyTo(buffer, 0);
-        foreach (var (name, values) in buffer.AsSpan(0, headers.Count))
+        foreach (var (name, values) in HeaderRules.CopyToBuffer(headers))
         {
             // Over HTTP/2, each cookie is a separate header, and Kestrel joins them (RFC 9113, section 8.2.3).
             var fields = values.Count + (name == "Cookie" ? values.ToString().AsSpan().Count(';') : 0);
@@ -66,7 +62,6 @@ internal sealed class HeaderMeter
                 bytes += (value?.Length ?? 0) * sizeof(char);
         }
 
-        ArrayPool<KeyValuePair<string, StringValues>>.Shared.Return(buffer, clearArray: true);
         return bytes;
     }
 
@@ -124,7 +119,8 @@ internal sealed class HeaderMeter
     {
         var retainedBytes = Math.Max(peakRequests, olderPeakRequests) * (MemoryCosts.Stream + largestRequestBytes);
         var bytes = unclaimedBytes + olderUnclaimedBytes + retainedBytes;
-        connection.Charge(bytes - chargedBytes);
+        if (bytes != chargedBytes)
+            connection.Charge(bytes - chargedBytes);
         chargedBytes = bytes;
     }
 }

@@ -7,8 +7,8 @@ namespace Clarion.Gateway.Proxy.Capacity;
 /// place where Kestrel shows a header before the whole header block has been decompressed and accepted.
 /// </summary>
 /// <remarks>
-/// The base class copies each value to call the array overloads. Overriding the pointer overloads would avoid that, but
-/// needs unsafe code. Kestrel does not decode a well-known header whose value repeats from the previous request.
+/// Kestrel decodes with the pointer overloads, whose base implementations would copy each value three times. It does
+/// not decode a well-known header whose value repeats from the previous request.
 /// </remarks>
 internal sealed class MeteredEncoding(HeaderMeter meter) : Encoding
 {
@@ -21,11 +21,12 @@ internal sealed class MeteredEncoding(HeaderMeter meter) : Encoding
         return this;
     }
 
-    public override int GetCharCount(byte[] bytes, int index, int count)
-    {
-        meter.OnHeaderDecoded(nameLength + count);
-        return count;
-    }
+    public override unsafe int GetCharCount(byte* bytes, int count) => Meter(count);
+
+    public override int GetCharCount(byte[] bytes, int index, int count) => Meter(count);
+
+    public override unsafe int GetChars(byte* bytes, int byteCount, char* chars, int charCount) =>
+        Latin1.GetChars(bytes, byteCount, chars, charCount);
 
     public override int GetChars(byte[] bytes, int byteIndex, int byteCount, char[] chars, int charIndex) =>
         Latin1.GetChars(bytes, byteIndex, byteCount, chars, charIndex);
@@ -38,4 +39,11 @@ internal sealed class MeteredEncoding(HeaderMeter meter) : Encoding
         Latin1.GetBytes(chars, charIndex, charCount, bytes, byteIndex);
 
     public override int GetMaxByteCount(int charCount) => charCount;
+
+    /// <summary>Reports a value to the meter, and returns its length in characters.</summary>
+    private int Meter(int byteCount)
+    {
+        meter.OnHeaderDecoded(nameLength + byteCount);
+        return byteCount;
+    }
 }

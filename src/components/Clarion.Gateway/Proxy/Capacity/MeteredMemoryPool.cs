@@ -4,25 +4,36 @@ using Clarion.Gateway.Proxy.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.ObjectPool;
 
 namespace Clarion.Gateway.Proxy.Capacity;
 
 /// <summary>
-/// Rents buffers from the shared array pool and charges them to one connection. Kestrel uses a connection's pool for
-/// all its pipes: those of the socket, of TLS and of every HTTP/2 stream.
+/// Rents buffers from pools that all connections share, and charges them to one connection. Kestrel uses a connection's
+/// pool for all its pipes: those of the socket, of TLS and of every HTTP/2 stream.
 /// </summary>
 internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    private const int DefaultBufferLength = 4 * 1024;
+    /// <summary>The size of the buffers that pipes rent unless they are asked for a larger one.</summary>
+    private const int BlockLength = 4 * 1024;
+
+    /// <summary>The limit on unused blocks. They occupy up to 4 MiB, which no connection is charged for.</summary>
+    private const int MaxIdleBlocks = 1024;
+
+    /// <summary>Every request rents several blocks, so their leases are reused along with their buffers.</summary>
+    private static readonly DefaultObjectPool<Block> Blocks =
+        new DefaultObjectPool<Block>(new DefaultPooledObjectPolicy<Block>(), MaxIdleBlocks);
 
     /// <summary>There is no maximum, because a pipe would bypass the pool for larger buffers.</summary>
     public override int MaxBufferSize => Array.MaxLength;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(minBufferSize < 0 ? DefaultBufferLength : minBufferSize);
-        connection.Charge(buffer.Length);
-        return new Lease(connection, buffer);
+        if (minBufferSize > BlockLength)
+            return new LargeLease(connection, minBufferSize);
+        var block = Blocks.Get();
+        block.ChargeTo(connection);
+        return block;
     }
 
     /// <summary>Creates a socket transport that uses this pool.</summary>
@@ -46,9 +57,39 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
     private static extern void SetMemoryPoolFactory(
         SocketConnectionFactoryOptions options, IMemoryPoolFactory<byte> factory);
 
-    private sealed class Lease(ClientConnection connection, byte[] rented) : IMemoryOwner<byte>
+    private sealed class Block : IMemoryOwner<byte>
     {
-        private byte[]? buffer = rented;
+        private readonly byte[] buffer = new byte[BlockLength];
+        private ClientConnection? owner;
+
+        public Memory<byte> Memory => buffer;
+
+        public void ChargeTo(ClientConnection connection)
+        {
+            owner = connection;
+            connection.Charge(BlockLength);
+        }
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref owner, null) is not { } connection)
+                return;
+            connection.Charge(-BlockLength);
+            Blocks.Return(this);
+        }
+    }
+
+    private sealed class LargeLease : IMemoryOwner<byte>
+    {
+        private readonly ClientConnection owner;
+        private byte[]? buffer;
+
+        public LargeLease(ClientConnection owner, int minLength)
+        {
+            this.owner = owner;
+            buffer = ArrayPool<byte>.Shared.Rent(minLength);
+            owner.Charge(buffer.Length);
+        }
 
         public Memory<byte> Memory => buffer;
 
@@ -56,7 +97,7 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
         {
             if (Interlocked.Exchange(ref buffer, null) is not { } returned)
                 return;
-            connection.Charge(-returned.Length);
+            owner.Charge(-returned.Length);
             ArrayPool<byte>.Shared.Return(returned);
         }
     }

@@ -1,7 +1,6 @@
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Clarion.Gateway.Proxy.Capacity;
 
@@ -14,8 +13,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     /// <summary>Registers a request with its connection.</summary>
     public static void Begin(Exchange exchange)
     {
-        var request = exchange.Context.Features.GetRequiredFeature<IHttpRequestFeature>();
-        exchange.HeaderBytes = HeaderMeter.Measure(request.RawTarget, request.Headers);
+        exchange.HeaderBytes = HeaderMeter.Measure(exchange.RawTarget, exchange.Context.Request.Headers);
         exchange.Downstream.Connection.AddRequest(exchange);
     }
 
@@ -40,7 +38,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         else if (exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port).Scheme == Uri.UriSchemeHttps)
             bytes += MemoryCosts.Tls;
         var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
-        if (recordsBody && HttpClientForwarder.HasBody(exchange.Context))
+        if (recordsBody && exchange.HasBody)
             bytes += Math.Min(exchange.Context.Request.ContentLength ?? long.MaxValue, ReplayBuffer.MaxLength);
         return TryAdmit(exchange, rule.Route, backend.Name, bytes);
     }
@@ -61,9 +59,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     {
         if (servers is not { Count: > 0 })
             return 0;
-        var maxBodyBytes = HttpClientForwarder.HasBody(exchange.Context)
-            ? servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0)
-            : 0;
+        var maxBodyBytes = exchange.HasBody ? servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0) : 0;
         // The body is copied once from the pipe, and once more into a gRPC message.
         var bodyBytes = Math.Min(maxBodyBytes, exchange.Context.Request.ContentLength ?? long.MaxValue);
         return exchange.HeaderBytes + (2 * bodyBytes);

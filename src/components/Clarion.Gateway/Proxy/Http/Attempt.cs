@@ -53,7 +53,7 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     public RequestBody? OpenBody() =>
-        HttpClientForwarder.HasBody(Context) ? new RequestBody(Context.Request, Replay, exchange.MaxBodyLength) : null;
+        exchange.HasBody ? new RequestBody(Context.Request, Replay, exchange.MaxBodyLength) : null;
 
     /// <summary>Creates a source that is canceled when the deadline passes or the client disconnects.</summary>
     public CancellationTokenSource CreateDeadlineSource()

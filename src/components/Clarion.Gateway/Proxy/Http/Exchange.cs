@@ -6,6 +6,7 @@ using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -14,9 +15,23 @@ namespace Clarion.Gateway.Proxy.Http;
 /// <summary>
 /// The state of one request and its response. Kestrel reuses the instance for the next request on the same connection.
 /// </summary>
-internal sealed class Exchange
+/// <param name="features">Kestrel's features of the HTTP/1.1 connection or the pooled HTTP/2 stream.</param>
+internal sealed class Exchange(IFeatureCollection features)
 {
-    public DefaultHttpContext Context { get; } = new();
+    private readonly IHttpRequestFeature request = features.GetRequiredFeature<IHttpRequestFeature>();
+    private readonly IHttpRequestBodyDetectionFeature? bodyDetection = features.Get<IHttpRequestBodyDetectionFeature>();
+
+    public DefaultHttpContext Context { get; } = new(new StableFeatures(features));
+
+    /// <summary>The request target as the client sent it, with one character per byte (Latin-1).</summary>
+    public string RawTarget => request.RawTarget;
+
+    /// <summary>Whether the request can have a body.</summary>
+    public bool HasBody => bodyDetection?.CanHaveBody == true && Context.Request.ContentLength != 0
+        && !ProtocolUpgrade.IsHandshake(Context);
+
+    /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
+    public ITlsHandshakeFeature? TlsHandshake { get; } = features.Get<ITlsHandshakeFeature>();
 
     public RoutableRequest RoutableRequest => field ??= new(Context.Request);
 
@@ -97,9 +112,8 @@ internal sealed class Exchange
     /// <summary>The cause of a failed or aborted response, or null if there is none.</summary>
     public Failure? Failure { get; set; }
 
-    public void Start(IFeatureCollection features)
+    public void Start()
     {
-        Context.Initialize(features);
         StartTimestamp = TimeProvider.System.GetTimestamp();
         Target = "";
     }
@@ -121,7 +135,6 @@ internal sealed class Exchange
     /// <summary>Clears the request state, so that an idle connection does not keep an old snapshot in memory.</summary>
     public void Reset()
     {
-        Context.Uninitialize();
         Client = null;
         Snapshot = null!;
         Port = null!;

@@ -76,11 +76,6 @@ internal static class HttpClientForwarder
 
     public static Version GetHttpVersion(bool useHttp2) => useHttp2 ? HttpVersion.Version20 : HttpVersion.Version11;
 
-    /// <summary>Returns whether the request can have a body.</summary>
-    public static bool HasBody(HttpContext context) =>
-        context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true
-        && context.Request.ContentLength != 0 && !ProtocolUpgrade.IsHandshake(context);
-
     /// <summary>
     /// Returns whether a method is idempotent (RFC 9110, section 9.2.2). Only idempotent requests may be resent
     /// automatically when an endpoint closes the connection before responding.

@@ -6,7 +6,6 @@ using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http;
@@ -67,10 +66,10 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     public Exchange CreateContext(IFeatureCollection contextFeatures)
     {
         var container = contextFeatures as IHostContextContainer<Exchange>;
-        var exchange = container?.HostContext ?? new Exchange();
+        var exchange = container?.HostContext ?? new Exchange(contextFeatures);
         if (container is not null)
             container.HostContext = exchange;
-        exchange.Start(contextFeatures);
+        exchange.Start();
         RequestAdmission.Begin(exchange);
         return exchange;
     }
@@ -105,7 +104,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
             context.Request.Method = HttpMethods.Get;
         }
 
-        var rawTarget = context.Features.Get<IHttpRequestFeature>()!.RawTarget;
+        var rawTarget = exchange.RawTarget;
         if (!RequestTarget.IsValid(rawTarget) || !HeaderRules.HasUnambiguousFraming(context.Request))
             return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
@@ -118,7 +117,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         HeaderRules.SanitizeRequest(exchange);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
             return Reject(exchange, StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
-        if (port.Protocol == PortProtocol.Tls && IsMisdirected(context, port, table, listener))
+        if (port.Protocol == PortProtocol.Tls && IsMisdirected(exchange, port, table, listener))
             return Reject(exchange, StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
         if (listener.AuthServers is not null && !PathGuard.TryUseNormalizedTarget(exchange))
             return Reject(exchange, StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
@@ -167,8 +166,8 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     /// certificate, and retry on a new connection after a 421 response.
     /// </summary>
     private static bool IsMisdirected(
-        HttpContext context, GatewayPort port, RouteTable table, GatewayListener listener) =>
-        context.Features.Get<ITlsHandshakeFeature>() is not { } handshake
+        Exchange exchange, GatewayPort port, RouteTable table, GatewayListener listener) =>
+        exchange.TlsHandshake is not { } handshake
             || !TlsListeners.AllowsRequest(port, table, handshake.HostName, listener);
 
     private static Task Reject(Exchange exchange, int status, string reason)

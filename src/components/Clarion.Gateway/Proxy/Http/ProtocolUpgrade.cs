@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Gateway.Proxy.Http1;
 using Clarion.Gateway.Proxy.Streams;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -88,7 +89,7 @@ internal sealed class ProtocolUpgrade
     /// <param name="responseHeaders">All headers of the 101 response.</param>
     /// <param name="endpoint">The duplex stream to the endpoint.</param>
     /// <exception cref="IOException">The response is invalid. The client has received nothing.</exception>
-    public Task RelayHttp1Async(IReadOnlyList<(string Name, string Value)> responseHeaders, Stream endpoint)
+    public Task RelayHttp1Async(IReadOnlyList<ResponseHeader> responseHeaders, Stream endpoint)
     {
         var selected = ParseProtocols(GetValues(responseHeaders, "Upgrade")).ToList();
         var selectedText = string.Join(", ", selected);
@@ -109,7 +110,7 @@ internal sealed class ProtocolUpgrade
         return RelayAsync(WebSocket, endpoint);
     }
 
-    private static IEnumerable<string> GetValues(IReadOnlyList<(string Name, string Value)> headers, string name) =>
+    private static IEnumerable<string> GetValues(IReadOnlyList<ResponseHeader> headers, string name) =>
         headers.Where(header => header.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
             .Select(header => header.Value);
 

@@ -42,10 +42,11 @@ internal static class RequestTarget
     /// <param name="target">A valid target in origin form.</param>
     public static string Normalize(string target)
     {
-        var end = target.IndexOf('?', StringComparison.Ordinal);
-        var path = end < 0 ? target : target[..end];
-        var normalized = PathNormalizations.RemoveDotSegments(PathNormalizations.DecodeUnreserved(path));
-        return EscapeNonAscii(normalized == path ? target : string.Concat(normalized, target.AsSpan(path.Length)));
+        var path = GetPath(target);
+        if (PathNormalizations.IsPlain(path))
+            return EscapeNonAscii(target);
+        var normalized = PathNormalizations.RemoveDotSegments(PathNormalizations.DecodeUnreserved(path.ToString()));
+        return EscapeNonAscii(string.Concat(normalized, target.AsSpan(path.Length)));
     }
 
     /// <summary>Percent-encodes the bytes above 127.</summary>

@@ -49,7 +49,7 @@ internal sealed class RetryingForwarder : IDisposable
         attempt.Login = ConnectionLogins.Resolve(exchange, backend.Name!);
         attempt.Upstream = attempt.Login?.Upstream ?? exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
         var endpoints = exchange.Snapshot.GetEndpoints(backend.Name!);
-        if ((rule.Retry is not null || selectedMirrors is not null) && HttpClientForwarder.HasBody(exchange.Context))
+        if ((rule.Retry is not null || selectedMirrors is not null) && exchange.HasBody)
             attempt.Replay = new ReplayBuffer();
         var retriesLeft = rule.Retry?.Attempts ?? 0;
         var failoversLeft = MaxFailovers;

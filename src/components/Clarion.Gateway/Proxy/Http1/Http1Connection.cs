@@ -49,10 +49,8 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
 
     public BackendEndpoint Endpoint => socket.Endpoint;
 
-    /// <summary>
-    /// The headers of the last response. Most headers repeat in the next response, so the parser reuses these strings.
-    /// </summary>
-    public List<(string Name, string Value)> LastHeaders { get; } = [];
+    /// <summary>The headers of the current response.</summary>
+    public List<ResponseHeader> ResponseHeaders { get; } = [];
 
     /// <summary>The timestamp until which the connection can be reused while it is idle.</summary>
     public long IdleUntil { get; set; } = long.MaxValue;
@@ -143,12 +141,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             clientDisconnected = default;
         }
         ReplaceBuffer([]);
+        ResponseHeaders.Clear();
         if (chargedBytes > 0)
-        {
-            // An idle connection has no client to charge, so it must not keep large headers.
-            LastHeaders.Clear();
             SetCharge(0);
-        }
     }
 
     /// <summary>

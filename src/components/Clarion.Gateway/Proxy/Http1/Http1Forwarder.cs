@@ -119,7 +119,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     {
         connection.ClearDeadline();
         await using var endpoint = new UpgradedStream(connection);
-        await upgrade.RelayHttp1Async(connection.LastHeaders, endpoint);
+        await upgrade.RelayHttp1Async(connection.ResponseHeaders, endpoint);
         return AttemptResult.Completed;
     }
 

@@ -24,46 +24,43 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
         long? length = null;
         var isChunked = false;
         List<string>? connectionValues = null;
-        connection.IdleUntil = GetTimestampAfter(IdleTimeoutSeconds);
-        foreach (var (name, value) in connection.LastHeaders)
+        var idleSeconds = IdleTimeoutSeconds;
+        foreach (var header in connection.ResponseHeaders)
         {
-            if (EqualsIgnoreCase(name, "Content-Length"))
+            switch (header.Kind)
             {
-                if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var declaredLength)
-                    || (length ?? declaredLength) != declaredLength)
-                    throw new IOException($"The endpoint sent the invalid or conflicting Content-Length \"{value}\".");
-                length = declaredLength;
-            }
-            else if (EqualsIgnoreCase(name, "Transfer-Encoding"))
-            {
-                if (isChunked || !EqualsIgnoreCase(value, "chunked"))
-                    throw new IOException($"The endpoint sent the unsupported Transfer-Encoding \"{value}\".");
-                isChunked = true;
-            }
-            else if (EqualsIgnoreCase(name, "Connection") && !EqualsIgnoreCase(value, "keep-alive"))
-            {
-                connectionValues ??= [];
-                connectionValues.Add(value);
-            }
-            else if (EqualsIgnoreCase(name, "Keep-Alive"))
-            {
-                connection.IdleUntil = GetIdleDeadline(value);
+                case ResponseHeaderKind.ContentLength:
+                    length = ParseContentLength(header.Value, length);
+                    break;
+                case ResponseHeaderKind.TransferEncoding when isChunked || !EqualsIgnoreCase(header.Value, "chunked"):
+                    throw new IOException($"The endpoint sent the unsupported Transfer-Encoding \"{header.Value}\".");
+                case ResponseHeaderKind.TransferEncoding:
+                    isChunked = true;
+                    break;
+                case ResponseHeaderKind.Connection when !EqualsIgnoreCase(header.Value, "keep-alive"):
+                    connectionValues ??= [];
+                    connectionValues.Add(header.Value);
+                    break;
+                case ResponseHeaderKind.KeepAlive:
+                    idleSeconds = ParseIdleSeconds(header.Value);
+                    break;
             }
         }
 
-        var connectionOptions = connectionValues is null
-            ? HeaderRules.NoConnectionOptions
-            : HeaderRules.ParseConnectionOptions(connectionValues);
-        var isReusable = !response.IsHttp10 && (connectionValues is null || !connectionOptions.Contains("close"));
+        connection.IdleUntil =
+            TimeProvider.System.GetTimestamp() + (idleSeconds * TimeProvider.System.TimestampFrequency);
+        var connectionOptions = connectionValues is null ? null : HeaderRules.ParseConnectionOptions(connectionValues);
+        var isReusable = !response.IsHttp10 && connectionOptions?.Contains("close") != true;
         context.Response.StatusCode = response.Status;
         var headers = context.Response.Headers;
-        foreach (var (name, value) in connection.LastHeaders)
+        foreach (var header in connection.ResponseHeaders)
         {
-            if (HeaderRules.IsEndToEnd(name, connectionOptions)
-                && !((isChunked || response.Status is 101 or 204) && EqualsIgnoreCase(name, "Content-Length")))
-                headers.Append(name, value);
+            if (header.Kind == ResponseHeaderKind.EndToEnd && connectionOptions?.Contains(header.Name) != true)
+                headers.Append(header.Name, header.Value);
         }
 
+        if (!isChunked && response.Status is not (101 or 204))
+            headers.ContentLength = length;
         var isEmpty = HttpMethods.IsHead(context.Request.Method) || response.Status is 204 or 304;
         if (isEmpty)
             return new ResponseFraming(0, false, isReusable);
@@ -76,18 +73,29 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
     private static bool EqualsIgnoreCase(string left, string right) =>
         left.Equals(right, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>
-    /// Returns the idle deadline for a <c>Keep-Alive</c> header such as <c>timeout=5</c> (seconds). The deadline is one
-    /// second early, because a request that is sent just as the endpoint closes the connection would be lost.
-    /// </summary>
-    private static long GetIdleDeadline(string value)
+    /// <param name="previous">The value of an earlier <c>Content-Length</c> header, or null if there is none.</param>
+    private static long ParseContentLength(string value, long? previous)
     {
-        var index = value.IndexOf("timeout=", StringComparison.OrdinalIgnoreCase);
-        var digits = index < 0 ? "" : value[(index + "timeout=".Length)..].Split(',', ' ', ';')[0];
-        return GetTimestampAfter(int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            ? Math.Min(Math.Max(seconds, 1) - 1, IdleTimeoutSeconds) : IdleTimeoutSeconds);
+        if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+            || (previous ?? length) != length)
+            throw new IOException($"The endpoint sent the invalid or conflicting Content-Length \"{value}\".");
+        return length;
     }
 
-    private static long GetTimestampAfter(int seconds) =>
-        TimeProvider.System.GetTimestamp() + (seconds * TimeProvider.System.TimestampFrequency);
+    /// <summary>
+    /// Returns the idle timeout for a <c>Keep-Alive</c> header such as <c>timeout=5</c>. The result is one second
+    /// shorter, because a request that is sent just as the endpoint closes the connection would be lost.
+    /// </summary>
+    private static int ParseIdleSeconds(ReadOnlySpan<char> value)
+    {
+        var index = value.IndexOf("timeout=", StringComparison.OrdinalIgnoreCase);
+        if (index < 0)
+            return IdleTimeoutSeconds;
+        var digits = value[(index + "timeout=".Length)..];
+        if (digits.IndexOfAny(',', ' ', ';') is >= 0 and var end)
+            digits = digits[..end];
+        return int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            ? Math.Clamp(seconds - 1, 0, IdleTimeoutSeconds)
+            : IdleTimeoutSeconds;
+    }
 }

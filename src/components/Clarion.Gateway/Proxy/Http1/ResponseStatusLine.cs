@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Clarion.Gateway.Proxy.Http1;
 
 /// <summary>
@@ -18,8 +16,8 @@ internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
 
     /// <summary>Parses and consumes the status line and headers if they have been received completely.</summary>
     /// <param name="connection">
-    /// The connection to read from. The parsed headers are stored in its <see cref="Http1Connection.LastHeaders"/>, in
-    /// order.
+    /// The connection to read from. The parsed headers are stored in its <see cref="Http1Connection.ResponseHeaders"/>,
+    /// in order.
     /// </param>
     /// <returns>True if they were parsed, or false if more data is needed.</returns>
     /// <exception cref="IOException">The status line or a header is malformed, or there are too many.</exception>
@@ -36,31 +34,9 @@ internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
             || !int.TryParse(line[9..12], out var status) || status is < 100 or > 999)
             throw new IOException("The endpoint sent an invalid HTTP/1.x status line.");
         statusLine = new ResponseStatusLine(status, line[7] == '0');
-        var headers = connection.LastHeaders;
-        var count = 0;
-        while (ReadLine(ref remaining) is { Length: > 0 } header)
-        {
-            var colon = header.IndexOf((byte)':');
-            // Reject folded lines and whitespace before the colon, because parsers interpret them differently.
-            if (colon <= 0 || header[..colon].IndexOfAny((byte)' ', (byte)'\t') >= 0)
-                throw new IOException("The endpoint sent a malformed header.");
-            var name = header[..colon];
-            var value = header[(colon + 1)..].Trim(" \t"u8);
-            if (count < headers.Count && AreEqual(headers[count].Name, name) && AreEqual(headers[count].Value, value))
-            {
-                count++;
-                continue;
-            }
-
-            var decoded = (Encoding.Latin1.GetString(name), Encoding.Latin1.GetString(value));
-            if (count < headers.Count)
-                headers[count] = decoded;
-            else
-                headers.Add(decoded);
-            count++;
-        }
-
-        headers.RemoveRange(count, headers.Count - count);
+        connection.ResponseHeaders.Clear();
+        while (ReadLine(ref remaining) is { Length: > 0 } headerLine)
+            connection.ResponseHeaders.Add(ResponseHeader.Parse(headerLine));
         connection.Advance(length);
         return true;
     }
@@ -92,6 +68,4 @@ internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
         remaining = remaining[(end + 1)..];
         return line.EndsWith("\r"u8) ? line[..^1] : line;
     }
-
-    private static bool AreEqual(string cached, ReadOnlySpan<byte> text) => Ascii.Equals(text, cached);
 }

@@ -1,0 +1,29 @@
+using System.Collections;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Clarion.Gateway.Proxy.Http;
+
+/// <summary>
+/// Wraps Kestrel's features and reports a constant revision, so that an <c>HttpContext</c> looks up each feature once
+/// instead of once per request. Under Native AOT, each lookup is a slow generic virtual call.
+/// </summary>
+/// <remarks>
+/// Kestrel increments the revision for every request, because middleware may have replaced a feature. The proxy has no
+/// middleware, so all requests that share a feature collection have the same feature objects.
+/// </remarks>
+internal sealed class StableFeatures(IFeatureCollection features) : IFeatureCollection
+{
+    public bool IsReadOnly => features.IsReadOnly;
+
+    public int Revision => 0;
+
+    public object? this[Type key] { get => features[key]; set => features[key] = value; }
+
+    public TFeature? Get<TFeature>() => features.Get<TFeature>();
+
+    public void Set<TFeature>(TFeature? instance) => features.Set(instance);
+
+    public IEnumerator<KeyValuePair<Type, object>> GetEnumerator() => features.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+}
