@@ -41,6 +41,8 @@ public sealed class ObservationTests : ProxyTest
             Assert.Contains($"clarion_gateway_requests_total{{route={labels}}} 1\n", metrics, StringComparison.Ordinal);
         Assert.Contains("duration_seconds_bucket{le=\"+Inf\"} 3\n", metrics, StringComparison.Ordinal);
         Assert.Contains("clarion_gateway_request_duration_seconds_count 3\n", metrics, StringComparison.Ordinal);
+        Assert.Contains("clarion_gateway_request_duration_seconds_sum ", metrics, StringComparison.Ordinal);
+        Assert.Contains("clarion_gateway_request_duration_seconds histogram\n", metrics, StringComparison.Ordinal);
     }
 
     [Fact]

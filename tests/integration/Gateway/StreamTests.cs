@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Gateway;
 
@@ -50,6 +51,26 @@ public sealed class StreamTests : ProxyTest
         var received = "";
         await Record.ExceptionAsync(async () => received = await ExchangeAsync(await ConnectAsync(), "hello"));
         Assert.Equal(expected, received);
+    }
+
+    [Fact]
+    public async Task Failed_handshake_on_a_TLSRoute_is_counted()
+    {
+        using var backend = new TcpBackend("plain ");
+        await ServeAsync(
+            PortProtocol.Tls, backend.Endpoint,
+            new GatewayListener("end", "end.example", [], ["end.example"]) { Streams = [CreateStreamRule("tcp")] });
+        await using var stream = new SslStream(await ConnectAsync());
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = "end.example",
+            // The listener's certificate has no RSA key.
+            CipherSuitesPolicy = new CipherSuitesPolicy([TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]),
+        };
+        await Assert.ThrowsAnyAsync<Exception>(() => stream.AuthenticateAsClientAsync(options, Cancellation));
+        await Eventually.WaitUntilAsync(
+            "the failure is counted", TimeSpan.FromSeconds(60),
+            _ => Task.FromResult(Statistics.Errors.ContainsKey("tls_handshake_failed")), Cancellation);
     }
 
     [Theory]

@@ -28,6 +28,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly List<ProxyError> listenErrors = [];
     private readonly StreamProxy streams;
     private readonly RequestStatistics statistics;
+    private readonly ILogger logger;
     private readonly KestrelErrorListener errorListener;
     private readonly ProxyCapacity capacity;
     private readonly HttpProxy proxy;
@@ -45,11 +46,13 @@ internal sealed class ProxyServer : IAsyncDisposable
         ILogger logger, RequestStatistics statistics, bool isAccessLogEnabled = false, ProxyLimits? limits = null)
     {
         this.statistics = statistics;
-        streams = new StreamProxy(statistics.Failures, logger);
+        this.logger = logger;
+        streams = new StreamProxy(statistics, logger);
         errorListener = new KestrelErrorListener(statistics.CountError);
         capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, logger);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
-        proxy = new HttpProxy(GetSnapshot, capacity, exchange =>
+        var mirrors = new RequestMirrors(capacity, statistics.Failures, logger);
+        proxy = new HttpProxy(GetSnapshot, capacity, mirrors, exchange =>
         {
             statistics.RecordRequest(exchange);
             statistics.Failures.Record(logger, exchange);
@@ -141,7 +144,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     }
 
     private DatagramProxy OpenUdpPort(int port) =>
-        new DatagramProxy(port, GetSnapshot, capacity, statistics.CountError);
+        new DatagramProxy(port, GetSnapshot, capacity, statistics, logger);
 
     // File descriptors can run out below the connection limit, because one HTTP/2 connection can need many upstream
     // connections. The listener then evicts idle connections.

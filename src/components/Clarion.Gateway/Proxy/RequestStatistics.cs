@@ -78,7 +78,7 @@ internal sealed class RequestStatistics : IDisposable
             null, "Client connections and UDP sessions that were rejected or aborted.");
         meter.CreateObservableCounter(
             "clarion_gateway_failures_total", Failures.Measure, null,
-            "Responses with status 502, 503 or 504, aborted responses, and failed TCP and TLS backend connections.");
+            "Responses with status 502, 503 or 504, aborted responses, and other failures of backend traffic.");
         meter.CreateObservableCounter(
             "clarion_gateway_allocated_bytes_total", () => GC.GetTotalAllocatedBytes(), null,
             "Bytes that the process has allocated on the managed heap.");

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Threading.Channels;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
@@ -79,6 +80,30 @@ public sealed class ConnectionLoginTests
         Assert.Equal("secret", await GetAsync(rig.Client, "Negotiate YIIG"));
         var error = await Assert.ThrowsAsync<HttpRequestException>(() => GetAsync(rig.CreateClient()));
         Assert.Equal(HttpStatusCode.Unauthorized, error.StatusCode);
+    }
+
+    [Theory]
+    [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
+    public async Task Connection_to_a_mirror_with_a_login_serves_only_its_client(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        var connections = Channel.CreateUnbounded<string>();
+        var mirror = rig.CreateEndpoint(async connection =>
+        {
+            await connection.SendHeadersAsync(200);
+            connections.Writer.TryWrite(connection.Id);
+        });
+        rig.OtherBackends["mirror"] = [mirror.Address];
+        rig.Rule = rig.Rule with { Mirrors = [new Mirror("mirror", 1, 1) { UsesHttp2 = rig.IsHttp2 }] };
+        await rig.ServeAsync(connection => connection.RespondAsync("welcome"));
+        await GetAsync(rig.Client, "Negotiate YIIG");
+        var loginConnection = await connections.Reader.ReadAsync(Cancellation);
+        // Several requests give the login's connection time to become idle.
+        for (var i = 0; i < 5; i++)
+        {
+            await GetAsync(rig.CreateClient());
+            Assert.NotEqual(loginConnection, await connections.Reader.ReadAsync(Cancellation));
+        }
     }
 
     [Fact]

@@ -101,7 +101,10 @@ public sealed class FailureCauseTests
         rig.Rule = rig.Rule with { AuthServers = [server] };
         await rig.SetEndpointsAsync();
         await rig.AssertFailureAsync(rig.GetAsync(), 503, "ConnectionRefused");
-        Assert.Contains("Authorization server auth: ", Assert.Single(rig.Logs.Warnings), StringComparison.Ordinal);
+        Assert.Collection(
+            rig.Logs.Warnings,
+            warning => Assert.Contains("total: Retried: Authorization server auth", warning, StringComparison.Ordinal),
+            warning => Assert.Contains("total: Authorization server auth: ", warning, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -157,10 +160,52 @@ public sealed class FailureCauseTests
     [Fact]
     public async Task Failed_connection_of_a_TCPRoute_is_reported()
     {
-        await using var rig = new UpstreamRig(UpstreamProtocol.Http1) { IsTcpRoute = true };
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1) { StreamProtocol = PortProtocol.Tcp };
         await rig.SetEndpointsAsync(ClosedAddress);
         using var client = await rig.SendRawAsync("");
         Assert.Contains(
             "cause ConnectionRefused,", await rig.WaitForLogAsync("TCPRoute a/www"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Conflicting_content_lengths_are_reported()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        await rig.ServeAsync(connection => connection.SendHeadersAsync(200, "content-length: 2\r\ncontent-length: 3"));
+        await rig.AssertFailureAsync(rig.GetAsync(), 502, "InvalidResponse");
+    }
+
+    [Fact]
+    public async Task Endpoint_without_a_route_is_reported()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        // The kernel rejects a TCP connection to a multicast address without sending a packet.
+        await rig.SetEndpointsAsync("224.0.0.1:80");
+        await rig.AssertFailureAsync(rig.GetAsync(), 502, "Unreachable");
+    }
+
+    [Fact]
+    public async Task Invalid_backend_of_a_GRPCRoute_is_reported()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
+        rig.Rule = rig.Rule with { IsGrpc = true, Backends = [new WeightedBackend(null, 1, [])] };
+        await rig.SetEndpointsAsync();
+        using var content = new StringContent("", Encoding.UTF8, "application/grpc");
+        await rig.AssertFailureAsync(
+            rig.Client.PostAsync(new Uri("/", UriKind.Relative), content, TestContext.Current.CancellationToken),
+            503, "InvalidBackend");
+    }
+
+    [Fact]
+    public async Task Malformed_body_for_the_authorization_server_is_reported()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        var settings = new HttpExternalAuth("HTTP", new BackendReference(""), ForwardBody: new ForwardBody(100));
+        rig.Rule = rig.Rule with { AuthServers = [new AuthServer("auth", settings, false)] };
+        await rig.SetEndpointsAsync();
+        using var client = await rig.SendRawAsync(
+            "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\nno chunk\r\n");
+        Assert.Contains(
+            "cause IncompleteRequestBody,", await rig.WaitForLogAsync(" 503 in "), StringComparison.Ordinal);
     }
 }

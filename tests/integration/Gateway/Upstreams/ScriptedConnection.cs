@@ -28,6 +28,15 @@ internal abstract class ScriptedConnection(Socket socket, Stream stream)
     /// <param name="trailer">A trailer as <c>name: value</c>.</param>
     public abstract Task EndBodyAsync(string trailer = "x-end: yes");
 
+    /// <summary>Accepts a WebSocket handshake.</summary>
+    public abstract Task AcceptWebSocketAsync();
+
+    /// <summary>Waits for one byte from the client of a WebSocket or a relayed connection.</summary>
+    public abstract Task ReadStreamByteAsync();
+
+    /// <summary>Sends a text to the client of a WebSocket or a relayed connection.</summary>
+    public abstract Task SendStreamDataAsync(string text);
+
     public async Task RespondAsync(string body)
     {
         await StartBodyAsync();

@@ -39,6 +39,16 @@ internal sealed class ScriptedEndpoint : IDisposable
 
     public string Address { get; }
 
+    /// <summary>The number of open connections.</summary>
+    public int ConnectionCount
+    {
+        get
+        {
+            lock (sockets)
+                return sockets.Count;
+        }
+    }
+
     /// <summary>Drops all incoming packets, as if the endpoint's node had crashed.</summary>
     public void GoSilent()
     {
@@ -47,6 +57,19 @@ internal sealed class ScriptedEndpoint : IDisposable
         {
             foreach (var socket in sockets)
                 PacketFilter.DropAll(socket);
+        }
+    }
+
+    /// <summary>Drops all incoming packets for a while, as in a network outage.</summary>
+    public async Task GoSilentAsync(TimeSpan duration)
+    {
+        GoSilent();
+        await Task.Delay(duration, TimeProvider.System, TestContext.Current.CancellationToken);
+        PacketFilter.Remove(listener);
+        lock (sockets)
+        {
+            foreach (var socket in sockets)
+                PacketFilter.Remove(socket);
         }
     }
 

@@ -36,4 +36,10 @@ internal sealed class ScriptedHttp1Connection(Socket socket, Stream stream) : Sc
     public override Task SendDataAsync(string text) => SendRawAsync($"{text.Length:x}\r\n{text}\r\n");
 
     public override Task EndBodyAsync(string trailer = "x-end: yes") => SendRawAsync($"0\r\n{trailer}\r\n\r\n");
+
+    public override Task AcceptWebSocketAsync() => SendHeadersAsync(101, "connection: upgrade\r\nupgrade: websocket");
+
+    public override Task ReadStreamByteAsync() => Stream.ReadExactlyAsync(new byte[1]).AsTask();
+
+    public override Task SendStreamDataAsync(string text) => SendRawAsync(text);
 }

@@ -29,8 +29,9 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
         {
             await Stream.ReadExactlyAsync(new byte[PrefaceLength]);
             hasReadPreface = true;
-            // Open both flow control windows to 1 GiB, so that only TCP limits an upload.
-            await SendFrameAsync(Settings, 0, [0, 4, 0x40, 0, 0, 0]);
+            // Open both flow control windows to 1 GiB, so that only TCP limits an upload. The second setting enables
+            // extended CONNECT (RFC 8441).
+            await SendFrameAsync(Settings, 0, [0, 4, 0x40, 0, 0, 0, 0, 8, 0, 0, 0, 1]);
             await SendFrameAsync(Settings, Ack, []);
             await SendFrameAsync(WindowUpdate, 0, [0x40, 0, 0, 0]);
         }
@@ -63,6 +64,12 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
 
     public override Task EndBodyAsync(string trailer = "x-end: yes") =>
         SendFrameAsync(Headers, EndHeaders | EndStream, Encode(trailer));
+
+    public override Task AcceptWebSocketAsync() => StartBodyAsync();
+
+    public override Task ReadStreamByteAsync() => ReadFrameAsync(Data);
+
+    public override Task SendStreamDataAsync(string text) => SendDataAsync(text);
 
     /// <summary>Encodes a short header as a literal without indexing (RFC 7541, section 6.2.2).</summary>
     private static byte[] Encode(string header)

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Gateway.Upstreams;
@@ -22,7 +24,7 @@ public sealed class SilentEndpointTests
     [Fact]
     public Task Request_to_a_silent_endpoint_ends() => UpstreamRig.RunForAllProtocolsAsync(
         UnacknowledgedRequestFailsAsync, AcknowledgedRequestFailsAsync, NewConnectionsFailTogetherAsync,
-        IdempotentRequestMovesAsync, RemovalEndsTheRequestAsync, TcpStreamIsResetAsync);
+        IdempotentRequestMovesAsync, RequestToARemovedEndpointFailsAsync, HangingAuthorizationServerTimesOutAsync);
 
     [Fact]
     public Task Slow_or_busy_endpoint_is_not_cut_off() => UpstreamRig.RunForAllProtocolsAsync(
@@ -83,28 +85,22 @@ public sealed class SilentEndpointTests
         Assert.Equal("replacement", await request);
     }
 
-    /// <summary>A request to a removed endpoint does not wait for the probes that a ready endpoint receives.</summary>
-    private static async Task RemovalEndsTheRequestAsync(UpstreamRig rig)
+    /// <summary><see cref="SilenceRuleTests"/> checks that the removal makes the request fail sooner.</summary>
+    private static async Task RequestToARemovedEndpointFailsAsync(UpstreamRig rig)
     {
-        var (removed, removedRequest) = await StartPendingRequestAsync(rig, () => rig.PostAsync(0));
-        var (ready, readyRequest) = await StartPendingRequestAsync(rig, () => rig.PostAsync(0));
-        removed.GoSilent();
-        ready.GoSilent();
-        await rig.AssertFailureAsync(removedRequest, 502, "EndpointSilent");
-        Assert.False(readyRequest.IsCompleted);
+        var (endpoint, request) = await StartPendingRequestAsync(rig, () => rig.PostAsync(0));
+        endpoint.GoSilent();
+        await rig.SetEndpointsAsync();
+        await rig.AssertFailureAsync(request, 502, "EndpointSilent");
     }
 
-    private static async Task TcpStreamIsResetAsync(UpstreamRig rig)
+    private static async Task HangingAuthorizationServerTimesOutAsync(UpstreamRig rig)
     {
-        if (rig.IsHttp2)
-            return;
-        rig.IsTcpRoute = true;
-        var endpoint = await rig.ServeAsync(connection => connection.SendRawAsync("hello\n"));
-        using var client = await rig.SendRawAsync("hello\r\n\r\n");
-        Assert.Equal("hello", await client.ReadLineAsync(Cancellation));
-        endpoint.GoSilent();
-        await Assert.ThrowsAsync<IOException>(() => client.ReadToEndAsync(Cancellation));
-        Assert.Contains("cause EndpointSilent,", await rig.WaitForLogAsync("TCPRoute"), StringComparison.Ordinal);
+        rig.OtherBackends["auth"] = [rig.CreateEndpoint(connection => connection.DiscardAsync()).Address];
+        var server = new AuthServer("auth", new HttpExternalAuth("HTTP", new BackendReference("")), rig.IsHttp2);
+        rig.Rule = rig.Rule with { AuthServers = [server] };
+        await rig.SetEndpointsAsync();
+        await rig.AssertFailureAsync(rig.GetAsync(), 503, "AuthTimeout");
     }
 
     private static async Task RemovedEndpointFinishesAsync(UpstreamRig rig)

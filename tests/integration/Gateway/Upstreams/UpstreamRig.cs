@@ -3,6 +3,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Gateway.Proxy;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
@@ -23,10 +25,11 @@ internal sealed class UpstreamRig : IAsyncDisposable
     private readonly ProxyServer proxy;
     private readonly int port = FreePorts.Take(1)[0];
 
-    public UpstreamRig(UpstreamProtocol protocol)
+    /// <param name="limits">The capacity of the proxy, or null for the default.</param>
+    public UpstreamRig(UpstreamProtocol protocol, ProxyLimits? limits = null)
     {
         IsHttp2 = protocol is UpstreamProtocol.H2c or UpstreamProtocol.Http2OverTls;
-        proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true);
+        proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true, limits);
         Client = CreateClient();
         Rule = new HttpRule(
             "a/www", [""], [new Api.Gateways.HttpRouteMatch()], [],
@@ -53,8 +56,12 @@ internal sealed class UpstreamRig : IAsyncDisposable
     /// <summary>The TLS settings of all backends, or null for cleartext.</summary>
     public BackendTlsSettings? Tls { get; set; }
 
-    /// <summary>Whether the port has a TCPRoute instead of <see cref="Rule"/>.</summary>
-    public bool IsTcpRoute { get; set; }
+    /// <summary>
+    /// The protocol of a TCPRoute, TLSRoute or UDPRoute that replaces <see cref="Rule"/>, or null for an HTTP port.
+    /// </summary>
+    public PortProtocol? StreamProtocol { get; set; }
+
+    public IPEndPoint ProxyAddress => new(IPAddress.Loopback, port);
 
     /// <summary>The endpoints of the backends other than <c>pod</c>.</summary>
     public Dictionary<string, IReadOnlyList<string>> OtherBackends { get; } = [];
@@ -106,11 +113,17 @@ internal sealed class UpstreamRig : IAsyncDisposable
     {
         var endpoints = new Dictionary<string, IReadOnlyList<string>>(OtherBackends) { ["pod"] = addresses };
         var listener = new GatewayListener("main", "", [Rule]);
-        if (IsTcpRoute)
-            listener = listener with { Rules = [], Streams = [new StreamRule(Rule.Route, [""], Rule.Backends)] };
         var gatewayPort = new GatewayPort("a/front", port, port, [listener]);
-        if (IsTcpRoute)
-            gatewayPort = gatewayPort with { Protocol = PortProtocol.Tcp };
+        if (StreamProtocol is { } protocol)
+        {
+            listener = new GatewayListener("main", "", [])
+            {
+                Streams = [new StreamRule(Rule.Route, [""], Rule.Backends)],
+                IsPassthrough = protocol == PortProtocol.Tls,
+            };
+            gatewayPort = new GatewayPort("a/front", port, port, [listener], protocol);
+        }
+
         return proxy.ApplySnapshotAsync(new RoutingSnapshot([gatewayPort], endpoints)
         {
             BackendTls = endpoints.Keys.Where(_ => Tls is not null).ToDictionary(name => name, _ => Tls!),
@@ -127,15 +140,32 @@ internal sealed class UpstreamRig : IAsyncDisposable
         return await Client.PostAsync(new Uri("/", UriKind.Relative), content, Cancellation);
     }
 
-    /// <summary>Opens a TCP connection to the proxy and sends a text.</summary>
+    /// <summary>Opens a connection to the proxy and sends a text. It uses TLS if the port has a TLSRoute.</summary>
     public async Task<StreamReader> SendRawAsync(string text)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         resources.Add(socket);
         await socket.ConnectAsync(IPAddress.Loopback, port, Cancellation);
-        var stream = new NetworkStream(socket, ownsSocket: true);
+        Stream stream = new NetworkStream(socket, ownsSocket: true);
+        if (StreamProtocol == PortProtocol.Tls)
+        {
+            var options = BackendTlsOptions.Create(Tls!, null, null, _ => { });
+            stream = await EndpointConnector.StartTlsAsync(stream, options, Cancellation);
+        }
+
         await stream.WriteAsync(Encoding.Latin1.GetBytes(text), Cancellation);
         return new StreamReader(stream);
+    }
+
+    /// <summary>Opens a WebSocket, and skips the response headers.</summary>
+    public async Task<StreamReader> OpenWebSocketAsync()
+    {
+        var client = await SendRawAsync(
+            "GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 101 ", await client.ReadLineAsync(Cancellation), StringComparison.Ordinal);
+        while (await client.ReadLineAsync(Cancellation) is { Length: > 0 } header)
+            Assert.Contains(": ", header, StringComparison.Ordinal);
+        return client;
     }
 
     /// <summary>Asserts the status of a response, and its cause in the access log.</summary>

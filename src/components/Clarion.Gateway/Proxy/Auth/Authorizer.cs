@@ -130,6 +130,9 @@ internal static class Authorizer
                 && !(message.IsLastResort && Failure.FromException(exception).Cause == FailureCause.ConnectTimeout))
             {
                 // The server may have closed an idle connection. Repeating an authorization request is safe.
+                var failure = Failure.FromException(exception);
+                exchange.AddRetriedFailure(
+                    endpoint.Address, failure with { Detail = $"Authorization server {backend}: {failure.Detail}" });
                 endpoint = endpoints.Choose(endpoint);
             }
         }

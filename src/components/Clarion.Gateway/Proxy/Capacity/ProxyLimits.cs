@@ -13,6 +13,15 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// <summary>The upper bound for the default connection limit.</summary>
     private const int MaxDefaultConnections = 100_000;
 
+    /// <summary>The divisor that derives <see cref="IdleUpstreamBytes"/> from <see cref="RequestBytes"/>.</summary>
+    private const int IdleUpstreamDivisor = 4;
+
+    /// <summary>
+    /// The limit on the idle HTTP/1.1 connections to all endpoints, in bytes. It is in addition to the memory budget,
+    /// and it keeps those connections below an eighth of the file descriptors.
+    /// </summary>
+    public long IdleUpstreamBytes => RequestBytes / IdleUpstreamDivisor;
+
     /// <summary>
     /// The <c>memory.stat</c> file of the container's cgroup (version 2), which reports the size of the kernel's socket
     /// buffers, or null if the container has no such memory limit.

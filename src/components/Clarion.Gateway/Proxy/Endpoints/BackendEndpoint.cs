@@ -33,6 +33,7 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
 
     private int consecutiveFailures;
     private int activeCount;
+    private int http2WebSocketCount;
     private long unreachableAt;
     private long ejectedAt;
 
@@ -44,6 +45,13 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
     /// <summary>The number of requests and connections in progress.</summary>
     public int ActiveCount => Volatile.Read(ref activeCount);
 
+    /// <summary>
+    /// Whether all requests in progress are established WebSockets over HTTP/2. The .NET client does not reveal which
+    /// connection carries a request, so such a connection counts as a stream only if this is true.
+    /// </summary>
+    public bool HasOnlyHttp2WebSockets => Volatile.Read(ref http2WebSocketCount) is > 0 and var count
+        && count >= ActiveCount;
+
     /// <summary>Whether load balancing avoids the endpoint.</summary>
     public bool IsEjected => IsUnreachable || IsWithinEjectionDuration(Volatile.Read(ref ejectedAt));
 
@@ -53,7 +61,10 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
     /// </summary>
     public bool IsUnreachable => IsWithinEjectionDuration(Volatile.Read(ref unreachableAt));
 
-    /// <summary>Whether the endpoint is no longer among the ready endpoints of its backend.</summary>
+    /// <summary>
+    /// Whether the endpoint is no longer among the ready endpoints of its backend. It can still be alive, for example
+    /// during a graceful shutdown.
+    /// </summary>
     public bool IsRemoved => pool.Find(address) is null;
 
     /// <summary>The last failed attempt to open a connection, or null if there was none.</summary>
@@ -69,6 +80,10 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
         else if (Interlocked.Increment(ref consecutiveFailures) >= MaxConsecutiveFailures)
             Volatile.Write(ref ejectedAt, TimeProvider.System.GetTimestamp());
     }
+
+    public void BeginHttp2WebSocket() => Interlocked.Increment(ref http2WebSocketCount);
+
+    public void EndHttp2WebSocket() => Interlocked.Decrement(ref http2WebSocketCount);
 
     /// <summary>Ejects the endpoint after a failed TCP or TLS handshake.</summary>
     /// <param name="wasLastResort">Whether the attempt used the long connect timeout.</param>

@@ -44,7 +44,7 @@ internal static class EndpointConnector
         }
         catch (SocketException exception)
         {
-            failure = new Failure(GetCause(exception.SocketErrorCode), $"Cannot connect: {exception.Message}.");
+            failure = Failure.FromConnectError(exception);
         }
 
         if (failure.Cause != FailureCause.OutOfSockets)
@@ -125,14 +125,4 @@ internal static class EndpointConnector
             throw;
         }
     }
-
-    private static string GetCause(SocketError error) => error switch
-    {
-        SocketError.ConnectionRefused => FailureCause.ConnectionRefused,
-        SocketError.ConnectionReset => FailureCause.ConnectionReset,
-        SocketError.TimedOut => FailureCause.ConnectTimeout,
-        SocketError.TooManyOpenSockets or SocketError.AddressNotAvailable or SocketError.NoBufferSpaceAvailable =>
-            FailureCause.OutOfSockets,
-        _ => FailureCause.Unreachable,
-    };
 }

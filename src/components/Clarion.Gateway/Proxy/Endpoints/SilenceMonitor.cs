@@ -9,11 +9,11 @@ namespace Clarion.Gateway.Proxy.Endpoints;
 internal static class SilenceMonitor
 {
     /// <summary>
-    /// Sockets to ready endpoints are checked only in every fourth scan, because each check is a system call.
+    /// Sockets to ready endpoints are checked only in every fifth scan, because each check is a system call.
     /// </summary>
-    private const int ScansPerFullScan = 4;
+    private const int ScansPerFullScan = 5;
 
-    private static readonly TimeSpan ScanInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ScanInterval = TimeSpan.FromMilliseconds(200);
 
     private static readonly ConcurrentDictionary<UpstreamSocket, bool> Sockets = new();
 

@@ -34,6 +34,9 @@ internal sealed class Upstream
         http = new Lazy<HttpMessageInvoker>(CreateClient);
     }
 
+    /// <summary>The clock for the timeout of the TLS handshake.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>The client. It accepts only <see cref="EndpointRequest"/> messages.</summary>
     public HttpMessageInvoker Http => http.Value;
 
@@ -67,13 +70,13 @@ internal sealed class Upstream
         var stream = new NetworkStream(socket, ownsSocket: true);
         if (tls is null)
             return (socket, stream);
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(TlsHandshakeTimeout);
+        using var timeoutSource = new CancellationTokenSource(TlsHandshakeTimeout, Time);
+        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeoutSource.Token);
         Failure? failure = null;
         try
         {
             var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
-            return (socket, await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token));
+            return (socket, await EndpointConnector.StartTlsAsync(stream, options, stopSource.Token));
         }
         catch (Exception exception) when (exception is AuthenticationException or CryptographicException or IOException
             or ObjectDisposedException or OperationCanceledException)

@@ -11,15 +11,20 @@ namespace Clarion.Gateway.Proxy.Endpoints;
 /// detection therefore relies only on packets without a reply: retransmissions, zero window probes and, if no data is
 /// in flight, TCP keepalive probes. <c>TCP_USER_TIMEOUT</c> is no substitute, because it also closes a connection whose
 /// receive window stays closed.
-/// The kernel does the counting, so a stall of the proxy is not mistaken for silence.
+/// The kernel does the counting, and <see cref="SilenceRule"/> has the thresholds.
 /// </remarks>
 internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketType.Stream, ProtocolType.Tcp)
 {
     /// <summary>The idle time before the first keepalive probe. Further probes follow once per second.</summary>
     private const int KeepAliveIdleSeconds = 3;
 
-    /// <summary>The kernel's limit on unanswered probes. It is a fallback for <see cref="CloseIfSilent"/>.</summary>
-    private const int KeepAliveProbeCount = 10;
+    /// <summary>The idle time before the first keepalive probe to a removed endpoint, which is the minimum.</summary>
+    private const int RemovedKeepAliveIdleSeconds = 1;
+
+    /// <summary>
+    /// The kernel's limit on unanswered probes. It is the maximum, so that <see cref="CloseIfSilent"/> acts first.
+    /// </summary>
+    private const int KeepAliveProbeCount = 127;
 
     /// <summary>The <c>TCP_INFO</c> socket option (linux/tcp.h).</summary>
     private const int TcpInfo = 11;
@@ -33,26 +38,20 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
     /// <summary>The value of <c>tcpi_state</c> while the SYN has no reply.</summary>
     private const byte SynSent = 2;
 
-    // The offsets in struct tcp_info. The times are in milliseconds.
+    /// <summary>The offset of <c>tcpi_state</c> in <c>struct tcp_info</c>.</summary>
     private const int StateOffset = 0;
-    private const int RetransmitsOffset = 2;
-    private const int ProbesOffset = 3;
-    private const int LastDataSentOffset = 44;
-    private const int LastDataReceivedOffset = 52;
-    private const int LastAckReceivedOffset = 56;
-    private const int TcpInfoLength = 60;
-
-    /// <summary>The thresholds for an endpoint that is ready. They tolerate a network outage of 3 seconds.</summary>
-    private static readonly SilenceThreshold ReadyThreshold = new(Packets: 4, Millis: 5_000);
-
-    /// <summary>The thresholds for an endpoint that was removed. They tolerate one lost packet.</summary>
-    private static readonly SilenceThreshold RemovedThreshold = new(Packets: 2, Millis: 1_000);
 
     private static volatile bool supportsRtoMax = true;
 
-    private bool isProbingEverySecond;
+    private bool wasRemoved;
+
+    /// <summary>Whether the last check found silence. Only a second check closes the socket.</summary>
+    private bool isSuspect;
 
     public BackendEndpoint Endpoint => endpoint;
+
+    /// <summary>Whether the connection relays a TCP, TLS or upgraded stream instead of requests.</summary>
+    public bool IsStream { get; set; }
 
     /// <summary>Whether <see cref="CloseIfSilent"/> has closed the socket.</summary>
     public bool IsSilent { get; private set; }
@@ -62,7 +61,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
     {
         get
         {
-            Span<byte> info = stackalloc byte[TcpInfoLength];
+            Span<byte> info = stackalloc byte[UnansweredPackets.InfoLength];
             GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
             return info[StateOffset] == SynSent;
         }
@@ -83,25 +82,31 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
 
     /// <summary>
     /// Resets the connection if the endpoint is silent, which fails all pending operations. A removed endpoint is
-    /// probed immediately and gets less time to reply. If it replies, it can finish its requests.
+    /// probed in every check and gets less time to reply. If it replies, it can finish its requests.
     /// </summary>
-    /// <param name="onlyIfRemoved">Whether to skip the check if the endpoint is ready.</param>
+    /// <param name="onlyIfRemoved">Whether to skip the check if the endpoint is ready and not suspect.</param>
     public void CloseIfSilent(bool onlyIfRemoved)
     {
         var isRemoved = endpoint.IsRemoved;
-        if (onlyIfRemoved && !isRemoved)
+        if (onlyIfRemoved && !isRemoved && !isSuspect)
             return;
         try
         {
-            if (isRemoved != isProbingEverySecond)
+            var wasSuspect = isSuspect;
+            isSuspect = SilenceRule.IsSilent(ReadState(), isRemoved, IsStream || endpoint.HasOnlyHttp2WebSockets);
+            if (isRemoved || wasRemoved)
             {
-                var idleSeconds = isRemoved ? 1 : KeepAliveIdleSeconds;
+                // Setting the option sends a probe immediately if the connection has been idle for that long.
+                var idleSeconds = isRemoved ? RemovedKeepAliveIdleSeconds : KeepAliveIdleSeconds;
                 SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
-                isProbingEverySecond = isRemoved;
+                wasRemoved = isRemoved;
             }
 
+            // The kernel counts a packet when it sends it, so the reply to the last one can still be on its way.
+            if (!wasSuspect || !isSuspect)
+                return;
             // An endpoint can exit after it has sent a response that a slow client has not received yet.
-            if (!HasReached(isRemoved ? RemovedThreshold : ReadyThreshold) || Available > 0)
+            if (Available > 0)
                 return;
             IsSilent = true;
             endpoint.MarkSilent();
@@ -119,17 +124,11 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
         base.Dispose(disposing);
     }
 
-    private bool HasReached(SilenceThreshold threshold)
+    private UnansweredPackets ReadState()
     {
-        Span<byte> info = stackalloc byte[TcpInfoLength];
+        Span<byte> info = stackalloc byte[UnansweredPackets.InfoLength];
         GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
-        var silenceMillis = Math.Min(
-            BitConverter.ToUInt32(info[LastAckReceivedOffset..]),
-            BitConverter.ToUInt32(info[LastDataReceivedOffset..]));
-        // A live endpoint that is out of memory drops data, but it replies to each retransmission.
-        var isLastSendUnanswered = BitConverter.ToUInt32(info[LastDataSentOffset..]) < silenceMillis;
-        var retransmissions = isLastSendUnanswered ? info[RetransmitsOffset] : 0;
-        return silenceMillis >= threshold.Millis && Math.Max(retransmissions, info[ProbesOffset]) >= threshold.Packets;
+        return UnansweredPackets.Parse(info);
     }
 
     private void LimitRetransmissionInterval()
@@ -145,8 +144,4 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
             supportsRtoMax = false;
         }
     }
-
-    /// <param name="Packets">The number of consecutive retransmissions or probes without a reply.</param>
-    /// <param name="Millis">The time since the last packet from the endpoint.</param>
-    private readonly record struct SilenceThreshold(int Packets, int Millis);
 }

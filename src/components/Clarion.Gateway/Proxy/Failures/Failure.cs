@@ -21,8 +21,26 @@ internal sealed record Failure(string Cause, string Detail)
     public static readonly Failure InvalidBackend = new(
         FailureCause.InvalidBackend, "The rule has no valid backend. See the route's status conditions.");
 
+    public static readonly Failure RetriableStatus = new(
+        FailureCause.UpstreamStatus, "The endpoint responded with a status that the rule retries.");
+
     public static Failure CreateNoEndpoints(string backend) =>
         new Failure(FailureCause.NoEndpoints, $"Backend {backend} has no ready endpoints.");
+
+    /// <summary>Classifies an error from creating or connecting a socket.</summary>
+    public static Failure FromConnectError(SocketException exception)
+    {
+        var cause = exception.SocketErrorCode switch
+        {
+            SocketError.ConnectionRefused => FailureCause.ConnectionRefused,
+            SocketError.ConnectionReset => FailureCause.ConnectionReset,
+            SocketError.TimedOut => FailureCause.ConnectTimeout,
+            SocketError.TooManyOpenSockets or SocketError.AddressNotAvailable or SocketError.NoBufferSpaceAvailable =>
+                FailureCause.OutOfSockets,
+            _ => FailureCause.Unreachable,
+        };
+        return new Failure(cause, $"Cannot connect: {exception.Message}.");
+    }
 
     /// <summary>Classifies an exception from an exchange with an endpoint by its first specific inner cause.</summary>
     public static Failure FromException(Exception exception)

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
 using Clarion.Gateway.Proxy.Http;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,12 @@ internal sealed partial class FailureLog(TimeProvider time)
     /// <summary>The limit on warnings per <see cref="WarningInterval"/>, across all entries.</summary>
     public const int MaxWarningsPerInterval = 100;
 
+    /// <summary>The reason for a failed attempt that was followed by another attempt.</summary>
+    public const string RetriedReason = "Retried";
+
+    /// <summary>The reason for a failed copy of a request.</summary>
+    public const string MirrorReason = "MirrorFailed";
+
     /// <summary>The length limit for a detail, in characters. An endpoint can choose a part of the text.</summary>
     private const int MaxDetailLength = 400;
 
@@ -39,20 +46,29 @@ internal sealed partial class FailureLog(TimeProvider time)
     private long intervalStart;
     private int warningsInInterval;
 
-    /// <summary>Records a completed request if it failed, or if its status is 502, 503 or 504.</summary>
+    /// <summary>
+    /// Records the retried attempts of a completed request, and the request itself if it failed or if its status is
+    /// 502, 503 or 504.
+    /// </summary>
     public void Record(ILogger logger, Exchange exchange)
     {
+        if (exchange.RetriedFailures is { } retriedFailures)
+        {
+            foreach (var (endpoint, retried) in retriedFailures)
+                RecordRetry(logger, FailureKey.Create(exchange, retried), endpoint, retried.Detail);
+        }
+
         var status = exchange.Context.Response.StatusCode;
         if (status is >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout)
             exchange.Failure ??= DescribeStatus(exchange, status);
-        if (exchange.Failure is not { } failure)
-            return;
-        // A request has no rule yet if the authorization server of the Gateway fails.
-        var key = new FailureKey("Gateway", exchange.Downstream.Gateway, exchange.Reason ?? "", failure.Cause);
-        if (exchange.Rule is { } rule)
-            key = key with { Kind = rule.IsGrpc ? "GRPCRoute" : "HTTPRoute", Name = rule.Route };
-        Record(logger, key, exchange.EndpointAddress, failure.Detail);
+        exchange.Failure ??= exchange.Upgrade?.Failure;
+        if (exchange.Failure is { } failure)
+            Record(logger, FailureKey.Create(exchange, failure), exchange.EndpointAddress, failure.Detail);
     }
+
+    /// <summary>Records a failed attempt that was followed by another attempt.</summary>
+    public void RecordRetry(ILogger logger, FailureKey key, string endpoint, string detail) =>
+        Record(logger, key with { Reason = RetriedReason }, endpoint, $"Retried: {detail}");
 
     /// <param name="endpoint">The address of the endpoint, or null if none was selected.</param>
     public void Record(ILogger logger, FailureKey key, string? endpoint, string detail)
@@ -186,6 +202,21 @@ internal sealed partial class FailureLog(TimeProvider time)
 /// <summary>Identifies an entry of the <see cref="FailureLog"/>.</summary>
 /// <param name="Kind">The kind of the route, or <c>Gateway</c> if the request failed before it matched a route.</param>
 /// <param name="Name">The object, as NAMESPACE/NAME.</param>
-/// <param name="Reason">The <see cref="LocalReplyReason"/>, or an empty string if there was no local reply.</param>
+/// <param name="Reason">
+/// The <see cref="LocalReplyReason"/>, <see cref="FailureLog.RetriedReason"/>, <see cref="FailureLog.MirrorReason"/>,
+/// or an empty string if none of them applies.
+/// </param>
 /// <param name="Cause">The <see cref="FailureCause"/>.</param>
-internal readonly record struct FailureKey(string Kind, string Name, string Reason, string Cause);
+internal readonly record struct FailureKey(string Kind, string Name, string Reason, string Cause)
+{
+    public static FailureKey Create(Exchange exchange, Failure failure)
+    {
+        // A request has no rule yet if the authorization server of the Gateway fails.
+        return exchange.Rule is { } rule
+            ? Create(rule, exchange.Reason ?? "", failure)
+            : new FailureKey("Gateway", exchange.Downstream.Gateway, exchange.Reason ?? "", failure.Cause);
+    }
+
+    public static FailureKey Create(HttpRule rule, string reason, Failure failure) =>
+        new FailureKey(rule.IsGrpc ? "GRPCRoute" : "HTTPRoute", rule.Route, reason, failure.Cause);
+}

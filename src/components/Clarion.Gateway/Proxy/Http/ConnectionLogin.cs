@@ -26,7 +26,7 @@ internal sealed class ConnectionLogin
     /// The private HTTP/1.1 connections. Only one stays open while it is idle, because any client can create a login,
     /// and an idle connection does not count toward the limit on requests.
     /// </summary>
-    public Http1Pool ConnectionPool { get; } = new(capacity: 1);
+    public Http1Pool ConnectionPool { get; } = new(isPrivate: true);
 
     /// <summary>The memory that the idle connection occupies, in bytes.</summary>
     public int IdleBytes => MemoryCosts.Request + (Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);

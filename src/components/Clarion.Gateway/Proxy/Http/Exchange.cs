@@ -112,6 +112,15 @@ internal sealed class Exchange(IFeatureCollection features)
     /// <summary>The cause of a failed or aborted response, or null if there is none.</summary>
     public Failure? Failure { get; set; }
 
+    /// <summary>
+    /// The failed attempts that were followed by another attempt, or null if there were none. The limits on attempts
+    /// bound the list.
+    /// </summary>
+    public List<(string Endpoint, Failure Failure)>? RetriedFailures { get; private set; }
+
+    public void AddRetriedFailure(string endpoint, Failure failure) =>
+        (RetriedFailures ??= []).Add((endpoint, failure));
+
     public void Start()
     {
         StartTimestamp = TimeProvider.System.GetTimestamp();
@@ -151,5 +160,6 @@ internal sealed class Exchange(IFeatureCollection features)
         EndpointAddress = null;
         Reason = null;
         Failure = null;
+        RetriedFailures = null;
     }
 }

@@ -31,7 +31,16 @@ internal static class ExtendedConnectForwarder
 
             HttpClientForwarder.CopyResponseHeaders(response, context.Response);
             await using var endpoint = await response.Content.ReadAsStreamAsync(deadlineSource.Token);
-            await upgrade.RelayHttp2Async(endpoint);
+            attempt.Endpoint.BeginHttp2WebSocket();
+            try
+            {
+                await upgrade.RelayHttp2Async(endpoint);
+            }
+            finally
+            {
+                attempt.Endpoint.EndHttp2WebSocket();
+            }
+
             return AttemptResult.Completed;
         }
         catch (HttpRequestException exception)

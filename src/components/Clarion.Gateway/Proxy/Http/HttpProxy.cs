@@ -44,9 +44,10 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     /// <param name="onCompleted">Called when a request has completed. It must not block.</param>
-    public HttpProxy(Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, Action<Exchange> onCompleted)
+    public HttpProxy(
+        Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, RequestMirrors mirrors, Action<Exchange> onCompleted)
     {
-        forwarder = new RetryingForwarder(new RequestMirrors(capacity));
+        forwarder = new RetryingForwarder(mirrors, capacity.Limits.IdleUpstreamBytes);
         admission = new RequestAdmission(capacity);
         this.getSnapshot = getSnapshot;
         this.onCompleted = onCompleted;

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http1;
 using Clarion.Gateway.Proxy.Streams;
 using Microsoft.AspNetCore.Http;
@@ -39,6 +40,9 @@ internal sealed class ProtocolUpgrade
     /// <summary>Whether the request is a WebSocket handshake, which extended CONNECT can also carry.</summary>
     public bool IsWebSocket => webSocketKey.Length > 0 && HttpMethods.IsGet(context.Request.Method)
         && protocols is [var protocol] && protocol.Equals(WebSocket, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The failure of the endpoint that ended the relay, or null if there was none.</summary>
+    public Failure? Failure { get; private set; }
 
     /// <summary>Returns the upgrade that a request asks for, or null if it offers no permitted protocol.</summary>
     public static ProtocolUpgrade? Read(HttpContext context)
@@ -140,9 +144,10 @@ internal sealed class ProtocolUpgrade
     {
         await using var client = await AcceptAsync(protocol);
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        Task[] copies = [StreamRelay.CopyAsync(client, endpoint, stopSource.Token),
-            StreamRelay.CopyAsync(endpoint, client, stopSource.Token)];
-        await Task.WhenAny(copies);
+        Task[] copies = [StreamRelay.CopyAsync(client, endpoint, endpoint, stopSource.Token),
+            StreamRelay.CopyAsync(endpoint, client, endpoint, stopSource.Token)];
+        var first = await Task.WhenAny(copies);
+        Failure = (first.Exception?.InnerException as UpstreamException)?.Failure;
         await stopSource.CancelAsync();
         await Task.WhenAll(copies).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -1,13 +1,18 @@
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Snapshots;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Implements the <c>RequestMirror</c> filter: sends copies of requests and discards the responses.</summary>
-internal sealed class RequestMirrors(ProxyCapacity capacity)
+internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures, ILogger logger)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly Failure TimeoutFailure = new(
+        FailureCause.RouteTimeout, $"The response was not complete within {RequestTimeout.TotalSeconds}s.");
 
     /// <summary>
     /// Samples the mirrors for a request. Each mirror is selected independently, with its configured probability.
@@ -32,7 +37,11 @@ internal sealed class RequestMirrors(ProxyCapacity capacity)
     private void Send(Exchange exchange, Mirror mirror, ReplayBuffer? replay)
     {
         if (exchange.Snapshot.GetEndpoints(mirror.Name).Choose() is not { } endpoint)
+        {
+            Report(exchange.Rule!, mirror, null, Failure.CreateNoEndpoints(mirror.Name));
             return;
+        }
+
         var upstream = ConnectionLogins.Resolve(exchange, mirror.Name)?.Upstream
             ?? exchange.Snapshot.GetUpstream(mirror.Name, exchange.Port);
         var bytes = MemoryCosts.Request + exchange.HeaderBytes + (replay?.Bytes.Length ?? 0)
@@ -44,7 +53,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity)
             name => !ProtocolUpgrade.IsHttp1Header(name));
         if (capacity.Mirrors.TryAcquire(exchange.Rule!.Route, mirror.Name, exchange.Client.Key, bytes, out var permit))
         {
-            _ = SendAsync(upstream, message, permit);
+            _ = SendAsync(exchange.Rule, mirror, upstream, message, permit);
             return;
         }
 
@@ -52,7 +61,8 @@ internal sealed class RequestMirrors(ProxyCapacity capacity)
         message.Dispose();
     }
 
-    private async Task SendAsync(Upstream upstream, HttpRequestMessage message, Permit permit)
+    private async Task SendAsync(
+        HttpRule rule, Mirror mirror, Upstream upstream, EndpointRequest message, Permit permit)
     {
         try
         {
@@ -65,11 +75,17 @@ internal sealed class RequestMirrors(ProxyCapacity capacity)
             when (exception is HttpRequestException or OperationCanceledException or IOException
                 or ObjectDisposedException)
         {
-            // Gateway API requires that the result of a mirrored request is ignored.
+            // Gateway API requires that the result of a mirrored request does not affect the client.
+            var failure = exception is OperationCanceledException ? TimeoutFailure : Failure.FromException(exception);
+            Report(rule, mirror, message.Endpoint, failure);
         }
         finally
         {
             capacity.Mirrors.Release(permit);
         }
     }
+
+    private void Report(HttpRule rule, Mirror mirror, BackendEndpoint? endpoint, Failure failure) => failures.Record(
+        logger, FailureKey.Create(rule, FailureLog.MirrorReason, failure), endpoint?.Address,
+        $"Mirror {mirror.Name}: {failure.Detail}");
 }

@@ -28,13 +28,15 @@ internal sealed class RetryingForwarder : IDisposable
     /// <summary>The number of failovers that do not count as one of the rule's retries.</summary>
     private const int MaxFailovers = 2;
 
-    private readonly ConnectionReaper reaper = new();
+    private readonly ConnectionReaper reaper;
     private readonly Http1Forwarder http1;
     private readonly RequestMirrors mirrors;
 
-    public RetryingForwarder(RequestMirrors mirrors)
+    /// <param name="maxIdleBytes">See <see cref="Capacity.ProxyLimits.IdleUpstreamBytes"/>.</param>
+    public RetryingForwarder(RequestMirrors mirrors, long maxIdleBytes)
     {
         this.mirrors = mirrors;
+        reaper = new ConnectionReaper(maxIdleBytes);
         http1 = new Http1Forwarder(reaper);
     }
 
@@ -79,6 +81,7 @@ internal sealed class RetryingForwarder : IDisposable
                 break;
             }
 
+            exchange.AddRetriedFailure(attempt.Endpoint.Address, attempt.Failure ?? Failure.RetriableStatus);
             if (isFailover)
             {
                 failoversLeft--;

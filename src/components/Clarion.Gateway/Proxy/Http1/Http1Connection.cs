@@ -114,6 +114,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             deadline = long.MaxValue;
     }
 
+    /// <summary>Applies the silence thresholds for streams. See <see cref="UpstreamSocket.IsStream"/>.</summary>
+    public void MarkAsStream() => socket.IsStream = true;
+
     /// <summary>Makes the reaper close the idle connection in its next scan.</summary>
     public void Expire()
     {

@@ -118,6 +118,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     private static async Task<AttemptResult> RelayUpgradeAsync(ProtocolUpgrade upgrade, Http1Connection connection)
     {
         connection.ClearDeadline();
+        connection.MarkAsStream();
         await using var endpoint = new UpgradedStream(connection);
         await upgrade.RelayHttp1Async(connection.ResponseHeaders, endpoint);
         return AttemptResult.Completed;

@@ -5,7 +5,9 @@ using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Matching;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Proxy.Streams;
 
@@ -38,21 +40,28 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly Dictionary<IPAddress, int> sessionCountsByClient = [];
     private readonly ProxyCapacity capacity;
     private readonly int maxSessions;
-    private readonly Action<string> onError;
+    private readonly RequestStatistics statistics;
+    private readonly ILogger logger;
     private readonly Queue<Session> evictionCandidates = new();
     private readonly Task loops;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     /// <param name="capacity">The capacity that the sessions share with other ports. Each uses one socket.</param>
-    /// <param name="onError">Called with the reason when a session is evicted or rejected.</param>
+    /// <param name="statistics">The metrics for evicted and rejected sessions, and for failed endpoints.</param>
     /// <exception cref="SocketException">The port is in use.</exception>
-    public DatagramProxy(int port, Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, Action<string> onError)
+    public DatagramProxy(
+        int port,
+        Func<ServedSnapshot> getSnapshot,
+        ProxyCapacity capacity,
+        RequestStatistics statistics,
+        ILogger logger)
     {
         this.port = port;
         this.getSnapshot = getSnapshot;
         this.capacity = capacity;
         maxSessions = capacity.Limits.MaxConnections / ConnectionsPerSession;
-        this.onError = onError;
+        this.statistics = statistics;
+        this.logger = logger;
         socket.DualMode = true;
         try
         {
@@ -94,7 +103,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         if (isAllowed || !sessions.TryRemove(KeyValuePair.Create(session.Client, session)))
             return;
         session.Dispose();
-        onError(CloseReason.AccessRevoked);
+        statistics.CountError(CloseReason.AccessRevoked);
     }
 
     private async Task ReceiveAsync()
@@ -147,17 +156,18 @@ internal sealed class DatagramProxy : IAsyncDisposable
         Session session;
         try
         {
-            session = new Session(socket, client, backend, endpoint)
+            session = new Session(socket, client, backend, endpoint, error => Report(rule.Route, endpoint, error))
             {
                 Gateway = gateway.Gateway,
                 Source = source,
                 OnClosed = () => Release(key, permit),
             };
         }
-        catch (SocketException)
+        catch (SocketException exception)
         {
             Release(key, permit);
-            throw;
+            Report(rule.Route, endpoint, exception);
+            return null;
         }
 
         sessions[client] = session;
@@ -169,6 +179,13 @@ internal sealed class DatagramProxy : IAsyncDisposable
         return session;
     }
 
+    private void Report(string route, BackendEndpoint endpoint, SocketException exception)
+    {
+        var failure = Failure.FromConnectError(exception);
+        var key = new FailureKey("UDPRoute", route, "", failure.Cause);
+        statistics.Failures.Record(logger, key, endpoint.Address, failure.Detail);
+    }
+
     /// <summary>Acquires capacity for a new session, and evicts another session if necessary.</summary>
     private bool TryAdmit(string route, string backend, IPAddress client, out Permit permit)
     {
@@ -178,7 +195,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             clientSessions = sessionCountsByClient.GetValueOrDefault(client);
         if (clientSessions >= SessionsPerFreeSlot * (maxSessions - sessions.Count))
         {
-            onError("too_many_sessions");
+            statistics.CountError("too_many_sessions");
             capacity.ReportShedding("too_many_sessions", client, route);
             if (!TryEvict())
                 return false;
@@ -239,12 +256,20 @@ internal sealed class DatagramProxy : IAsyncDisposable
     {
         private readonly Socket clientSocket;
         private readonly Socket endpointSocket;
+        private readonly Action<SocketException> onRejected;
         private bool hasReply;
         private long lastActivity = TimeProvider.System.GetTimestamp();
         private int isDisposed;
 
-        public Session(Socket clientSocket, SocketAddress client, string backend, BackendEndpoint endpoint)
+        /// <param name="onRejected">Called when an ICMP error shows that the endpoint cannot be reached.</param>
+        public Session(
+            Socket clientSocket,
+            SocketAddress client,
+            string backend,
+            BackendEndpoint endpoint,
+            Action<SocketException> onRejected)
         {
+            this.onRejected = onRejected;
             this.clientSocket = clientSocket;
             Client = client;
             Backend = backend;
@@ -289,7 +314,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             }
             catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
             {
-                HasFailed = true;
+                Fail(exception);
             }
         }
 
@@ -300,6 +325,14 @@ internal sealed class DatagramProxy : IAsyncDisposable
             endpointSocket.Dispose();
             Endpoint.EndRequest();
             OnClosed();
+        }
+
+        private void Fail(Exception exception)
+        {
+            HasFailed = true;
+            if (exception is SocketException error
+                && error.SocketErrorCode is SocketError.ConnectionRefused or SocketError.HostUnreachable)
+                onRejected(error);
         }
 
         private async Task RelayRepliesAsync()
@@ -320,7 +353,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             }
             catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
             {
-                HasFailed = true;
+                Fail(exception);
             }
         }
     }

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Gateway.Proxy.Streams;
 
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
-internal sealed class StreamProxy(FailureLog failures, ILogger logger)
+internal sealed class StreamProxy(RequestStatistics statistics, ILogger logger)
 {
     private const int MaxConnectAttempts = 3;
 
@@ -46,6 +46,8 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
         var stream = await TerminateTlsAsync(client, snapshot, hello, listener, timeoutSource.Token);
         if (stream is null)
         {
+            // Kestrel uses the same reason for an HTTPS listener.
+            statistics.CountError("tls_handshake_failed");
             client.Dispose();
             return;
         }
@@ -58,10 +60,11 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
         for (var attempt = 1; endpoint is not null; attempt++)
         {
             var isLastAttempt = attempt == MaxConnectAttempts;
+            var isLastResort = isLastAttempt || endpoints.IsLastResort(endpoint);
             try
             {
-                if (!await RelayAsync(clientEnd, upstream, endpoint, isLastAttempt || endpoints.IsLastResort(endpoint)))
-                    Report(port, rule, endpoint, Failure.Silent);
+                if (await RelayAsync(clientEnd, upstream, endpoint, isLastResort) is { } failure)
+                    Report(port, rule, endpoint, failure);
                 return;
             }
             catch (UpstreamException exception) when (isLastAttempt || !endpoints.HasAlternativeTo(endpoint))
@@ -69,12 +72,20 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
                 Report(port, rule, endpoint, exception.Failure);
                 return;
             }
-            catch (UpstreamException)
+            catch (UpstreamException exception)
             {
+                statistics.Failures.RecordRetry(
+                    logger, CreateKey(port, rule, exception.Failure), endpoint.Address, exception.Failure.Detail);
                 endpoint = endpoints.Choose(endpoint);
             }
         }
+
+        // The last endpoint was removed during the TLS handshake or a failed attempt.
+        Report(port, rule, null, Failure.CreateNoEndpoints(backend));
     }
+
+    private static FailureKey CreateKey(GatewayPort port, StreamRule rule, Failure failure) =>
+        new FailureKey(port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute", rule.Route, "", failure.Cause);
 
     private static Failure DescribeMissingEndpoint(StreamRule rule)
     {
@@ -84,19 +95,20 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
             : Failure.CreateNoEndpoints(string.Join(" or ", names));
     }
 
-    /// <returns>False if the connection was reset because the endpoint went silent.</returns>
+    /// <returns>The failure of the endpoint that ended the connection, or null if there was none.</returns>
     /// <exception cref="UpstreamException">Connecting to the endpoint failed.</exception>
-    private async Task<bool> RelayAsync(
+    private async Task<Failure?> RelayAsync(
         StreamEnd clientEnd, Upstream upstream, BackendEndpoint endpoint, bool isLastResort)
     {
         var (socket, stream) = await upstream.ConnectAsync(endpoint, null, isLastResort, CancellationToken.None);
         await using var upstreamEnd = new StreamEnd(socket, stream);
+        socket.IsStream = true;
         endpoint.BeginRequest();
         Interlocked.Increment(ref connectionCount);
         try
         {
-            await StreamRelay.RunAsync(clientEnd, upstreamEnd);
-            return !socket.IsSilent;
+            var failure = await StreamRelay.RunAsync(clientEnd, upstreamEnd);
+            return socket.IsSilent ? Failure.Silent : failure;
         }
         finally
         {
@@ -105,11 +117,8 @@ internal sealed class StreamProxy(FailureLog failures, ILogger logger)
         }
     }
 
-    private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure)
-    {
-        var kind = port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute";
-        failures.Record(logger, new FailureKey(kind, rule.Route, "", failure.Cause), endpoint?.Address, failure.Detail);
-    }
+    private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure) =>
+        statistics.Failures.Record(logger, CreateKey(port, rule, failure), endpoint?.Address, failure.Detail);
 
     /// <returns>
     /// The stream to relay, decrypted if the listener terminates TLS, or null if the handshake failed.

@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Connections;
+using Clarion.Gateway.Proxy.Failures;
 
 namespace Clarion.Gateway.Proxy.Streams;
 
@@ -11,60 +13,89 @@ internal static class StreamRelay
 {
     private const int BufferLength = 64 * 1024;
 
-    public static async Task RunAsync(StreamEnd client, StreamEnd endpoint)
+    /// <returns>The error that ended the data from the endpoint, or null if the endpoint caused no error.</returns>
+    public static async Task<Failure?> RunAsync(StreamEnd client, StreamEnd endpoint)
     {
+        var isAborted = false;
+        Failure? failure = null;
         ClientConnection.Current?.SetAbortAction(Abort);
-        Task[] copies = [CopyAsync(client, endpoint), CopyAsync(endpoint, client)];
+        Task[] copies = [ForwardAsync(client, endpoint), ForwardAsync(endpoint, client)];
         // After an error in one direction, reset both connections to unblock the other direction.
         if (await Task.WhenAny(copies) is { IsFaulted: true })
             Abort();
         await Task.WhenAll(copies).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (copies.Any(task => task.IsFaulted))
             Abort();
+        return failure;
+
+        async Task ForwardAsync(StreamEnd source, StreamEnd destination)
+        {
+            try
+            {
+                await CopyAsync(source.Stream, destination.Stream, endpoint.Stream, CancellationToken.None);
+            }
+            // A failed write is not reported, because it also occurs after the endpoint has closed normally.
+            catch (UpstreamException exception) when (source == endpoint && !Volatile.Read(ref isAborted))
+            {
+                failure = exception.Failure;
+                throw;
+            }
+
+            await destination.ShutdownSendAsync();
+        }
 
         void Abort()
         {
+            Volatile.Write(ref isAborted, true);
             client.Abort();
             endpoint.Abort();
         }
     }
 
-    private static async Task CopyAsync(StreamEnd source, StreamEnd destination)
-    {
-        await CopyAsync(source.Stream, destination.Stream, CancellationToken.None);
-        await destination.ShutdownSendAsync();
-    }
-
     /// <summary>Copies until the source stream ends.</summary>
-    public static async Task CopyAsync(Stream source, Stream destination, CancellationToken cancellationToken)
+    /// <param name="endpoint">The stream to the endpoint, which is either the source or the destination.</param>
+    /// <exception cref="UpstreamException">The stream to the endpoint failed.</exception>
+    public static async Task CopyAsync(
+        Stream source, Stream destination, Stream endpoint, CancellationToken cancellationToken)
     {
         var connection = ClientConnection.Current;
-        while (true)
+        var current = source;
+        try
         {
-            // Wait with a zero-byte read, so that an idle connection holds no buffer.
-            _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
-            var buffer = ArrayPool<byte>.Shared.Rent(BufferLength);
-            connection?.Charge(BufferLength);
-            try
+            while (true)
             {
-                int length;
-                do
+                // Wait with a zero-byte read, so that an idle connection holds no buffer.
+                _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
+                var buffer = ArrayPool<byte>.Shared.Rent(BufferLength);
+                connection?.Charge(BufferLength);
+                try
                 {
-                    length = await source.ReadAsync(buffer, cancellationToken);
-                    if (length == 0)
-                        return;
-                    await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
-                    // An HTTP/2 stream to an endpoint holds data back until it is flushed.
-                    await destination.FlushAsync(cancellationToken);
+                    int length;
+                    do
+                    {
+                        length = await source.ReadAsync(buffer, cancellationToken);
+                        if (length == 0)
+                            return;
+                        current = destination;
+                        await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
+                        // An HTTP/2 stream to an endpoint holds data back until it is flushed.
+                        await destination.FlushAsync(cancellationToken);
+                        current = source;
+                    }
+                    // A large read suggests that more data follows, so keep the buffer.
+                    while (length > BufferLength / 4);
                 }
-                // A large read suggests that more data follows, so keep the buffer.
-                while (length > BufferLength / 4);
+                finally
+                {
+                    connection?.Charge(-BufferLength);
+                    ArrayPool<byte>.Shared.Return(buffer);
+                }
             }
-            finally
-            {
-                connection?.Charge(-BufferLength);
-                ArrayPool<byte>.Shared.Return(buffer);
-            }
+        }
+        catch (Exception exception) when (current == endpoint && !cancellationToken.IsCancellationRequested
+            && exception is IOException or SocketException or ObjectDisposedException)
+        {
+            throw new UpstreamException(Failure.FromException(exception));
         }
     }
 }
