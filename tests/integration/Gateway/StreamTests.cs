@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using System.Text;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
@@ -54,6 +55,7 @@ public sealed class StreamTests : ProxyTest
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public async Task Failed_handshake_on_a_TLSRoute_is_counted()
     {
         using var backend = new TcpBackend("plain ");

@@ -30,7 +30,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
             using var client = await rig.SendRawAsync("hello\r\n\r\n");
             Assert.Equal("hello", await client.ReadLineAsync(Cancellation));
         });
-        await AssertRefusalAsync("Retried");
+        await AssertReportedAsync("Retried");
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
         var healthy = rig.CreateEndpoint(connection => connection.RespondAsync("hello"));
         await rig.SetEndpointsAsync(closedAddress, healthy.Address);
         await RepeatUntilReportedAsync(rig.GetStringAsync);
-        await AssertRefusalAsync("Retried");
+        await AssertReportedAsync("Retried");
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
         rig.Rule = rig.Rule with { AuthServers = [server] };
         await rig.ServeAsync(connection => connection.RespondAsync("hello"));
         await RepeatUntilReportedAsync(rig.GetStringAsync);
-        await AssertRefusalAsync("Retried");
+        await AssertReportedAsync("Retried");
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
         rig.Rule = rig.Rule with { Mirrors = [new Mirror("mirror", 1, 1)] };
         await rig.ServeAsync(connection => connection.RespondAsync("hello"));
         Assert.Equal("hello", await rig.GetStringAsync());
-        await AssertRefusalAsync("MirrorFailed");
+        await AssertReportedAsync("MirrorFailed");
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
         await rig.SetEndpointsAsync(closedAddress);
         using var client = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         await client.SendAsync(new byte[1], rig.ProxyAddress, Cancellation);
-        await AssertRefusalAsync("");
+        await AssertReportedAsync("");
     }
 
     private async Task RepeatUntilReportedAsync(Func<Task> send)
@@ -80,7 +80,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
             await send();
     }
 
-    private async Task AssertRefusalAsync(string reason)
+    private async Task AssertReportedAsync(string reason)
     {
         await rig.WaitForLogAsync($"a/www failed with cause ConnectionRefused, endpoint {closedAddress},");
         Assert.Contains(
