@@ -141,7 +141,10 @@ internal sealed class RoutingTestCluster
     }
 
     /// <summary>Adds a Service with port 80 and an endpoint on port 8080 for each address.</summary>
-    public RoutingTestCluster AddService(string name, params string[] addresses)
+    public RoutingTestCluster AddService(string name, params string[] addresses) =>
+        AddServiceWithEndpoints(name, [.. addresses.Select(address => new Endpoint(Addresses: [address]))]);
+
+    public RoutingTestCluster AddServiceWithEndpoints(string name, params Endpoint[] endpoints)
     {
         services[new ObjectKey("a", name)] = new Service()
         {
@@ -158,7 +161,7 @@ internal sealed class RoutingTestCluster
             },
             AddressType = "IPv4",
             Ports = [new EndpointPort("http", "TCP", 8080)],
-            Endpoints = [.. addresses.Select(address => new Endpoint(Addresses: [address]))],
+            Endpoints = endpoints,
         });
         return this;
     }

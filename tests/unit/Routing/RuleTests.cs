@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
@@ -220,6 +221,24 @@ public sealed class RuleTests
             .AddGateway("front", "80")
             .AddRoute("www", "front", [], CreateBackendRule("invalid-endpoint"));
         Assert.Equal(["10.0.0.3:8080"], cluster.Translate().Snapshot.Endpoints["a/invalid-endpoint:80"]);
+    }
+
+    [Theory]
+    [InlineData(true, "10.0.0.1:8080")]
+    [InlineData(false, "10.0.0.2:8080")]
+    public void Terminating_endpoint_is_used_only_if_it_is_serving_and_no_endpoint_is_ready(
+        bool isFirstReady, string expected)
+    {
+        Endpoint[] endpoints =
+        [
+            new Endpoint(null, ["10.0.0.1"], new EndpointConditions(Ready: isFirstReady, Serving: isFirstReady)),
+            new Endpoint(null, ["10.0.0.2"], new EndpointConditions(Ready: false, Serving: true, Terminating: true)),
+            new Endpoint(null, ["10.0.0.3"], new EndpointConditions(Ready: false, Serving: false, Terminating: true)),
+        ];
+        cluster.AddServiceWithEndpoints("draining", endpoints)
+            .AddGateway("front", "80")
+            .AddRoute("www", "front", [], CreateBackendRule("draining"));
+        Assert.Equal([expected], cluster.Translate().Snapshot.Endpoints["a/draining:80"]);
     }
 
     [Fact]
