@@ -20,6 +20,7 @@ internal sealed class GatewayState
     private readonly Func<ObjectKey, int, int?> findProxyPort;
     private readonly ListenerCertificate? backendClientCertificate;
     private readonly RoutingError? backendClientCertificateError;
+    private readonly ILookup<(int Port, PortProtocol Protocol), ListenerState> guardedListeners;
 
     /// <summary>The reason why the Gateway's Service cannot be created, or null if none is known.</summary>
     private readonly (string Detail, string Remedy)? serviceError;
@@ -38,6 +39,8 @@ internal sealed class GatewayState
                 listener, gateway, null, FindConflict(listener, gateway.Spec.Listeners), objects, backends)),
         ];
         ListenerSets = [.. ReadListenerSets(objects, backends)];
+        guardedListeners = AllListeners.Where(listener => listener.NeedsGuard)
+            .ToLookup(listener => (listener.Port, listener.Protocol));
         ExposedPorts = [.. ExposedPort.FromListeners(ListenerSetAttachment.GetAllListeners(gateway, objects))];
         if (gateway.Spec.Tls?.Backend?.ClientCertificateRef is { } reference)
         {
@@ -86,6 +89,7 @@ internal sealed class GatewayState
         select new GatewayPort(Key.ToString(), portListeners.Key.Port, proxyPort.Value,
         [
             .. portListeners.Select(listener => listener.ToSnapshot()),
+            .. CreateGuards([.. portListeners]),
         ], portListeners.First().Protocol)
         {
             BackendClientCertificate = backendClientCertificate?.Name,
@@ -165,6 +169,13 @@ internal sealed class GatewayState
 
     private IEnumerable<ListenerState> ServedListeners =>
         FindAcceptanceError() is null ? AllListeners.Where(listener => listener.Error is null) : [];
+
+    /// <summary>Creates the guards for a port. A served listener keeps its hostname.</summary>
+    /// <param name="served">The served listeners of the port. There is at least one.</param>
+    private IEnumerable<GatewayListener> CreateGuards(List<ListenerState> served) =>
+        guardedListeners[(served[0].Port, served[0].Protocol)]
+            .ExceptBy(served.Select(listener => listener.Hostname), listener => listener.Hostname)
+            .Select(listener => listener.ToGuard());
 
     /// <summary>Returns the error that disables the whole Gateway, or null if the Gateway is accepted.</summary>
     private RoutingError? FindAcceptanceError()

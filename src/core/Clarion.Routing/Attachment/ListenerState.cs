@@ -52,7 +52,10 @@ internal sealed class ListenerState
         referenceError = RoutingError.Combine([.. kindErrors, referenceError]);
 
         Error = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : conflict;
-        Error ??= UnenforceableControls.Find(listener, gateway, set);
+        var controlError = UnenforceableControls.Find(listener, gateway, set);
+        Error ??= controlError;
+        NeedsGuard = controlError is not null
+            || (Error is not null && UnenforceableControls.HasOwnControls(listener, set));
         if (listener.Protocol != "HTTPS")
             return;
 
@@ -62,6 +65,7 @@ internal sealed class ListenerState
         // Fail closed: without a CA, the listener would accept clients that have no certificate.
         if (caError is not null && clientValidation is null)
         {
+            NeedsGuard = true;
             Error ??= new RoutingError(
                 RoutingReason.NoValidCACertificate,
                 $"Client certificate validation on port {Port} has no valid CA certificate, so the listener is not "
@@ -83,6 +87,12 @@ internal sealed class ListenerState
 
     /// <summary>The error that prevents the listener from being accepted, or null.</summary>
     public RoutingError? Error { get; }
+
+    /// <summary>
+    /// Whether the listener has an access control but is not accepted. Without a guard, its clients would reach a less
+    /// specific listener on the same port.
+    /// </summary>
+    public bool NeedsGuard { get; }
 
     /// <summary>Whether the listener is accepted and has a certificate if it terminates TLS.</summary>
     public bool CanServe => Error is null && (!IsTls || IsPassthrough || Certificates.Count > 0);
@@ -129,6 +139,12 @@ internal sealed class ListenerState
         ClientValidation = clientValidation,
         AuthServers = Auth.Servers.Count > 0 ? Auth.Servers : null,
     };
+
+    /// <summary>
+    /// Creates a listener that claims the hostname and serves nothing. It has no certificate, and no route refers to
+    /// its name.
+    /// </summary>
+    public GatewayListener ToGuard() => new($"{Id.Name} (guard)", Hostname, []);
 
     /// <summary>
     /// Returns whether the listener's <c>allowedRoutes</c> allows routes of the given kind and namespace.

@@ -10,13 +10,18 @@ namespace Clarion.Routing.Attachment;
 /// </summary>
 internal static class UnenforceableControls
 {
+    private static readonly string[] AccessAnnotations = [Annotations.SourceRanges, Annotations.ExternalAuth];
+
+    /// <summary>Returns whether a listener has access controls that the Gateway's other listeners may lack.</summary>
+    /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
+    public static bool HasOwnControls(Listener listener, ListenerSet? set) =>
+        listener.Filters?.Requests?.Count > 0 || FindAccessAnnotation(set) is not null;
+
     /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
     /// <returns>The error that keeps the listener from being served, or null.</returns>
     public static RoutingError? Find(Listener listener, Gateway gateway, ListenerSet? set)
     {
-        string[] accessAnnotations = [Annotations.SourceRanges, Annotations.ExternalAuth];
-        if (set is not null
-            && Array.Find(accessAnnotations, name => HasAnnotation(set.Metadata, name)) is { } annotation)
+        if (FindAccessAnnotation(set) is { } annotation)
         {
             return Create(
                 listener, $"annotation {annotation} is not supported on a ListenerSet",
@@ -59,6 +64,9 @@ internal static class UnenforceableControls
                 + "HTTP requests.",
             $"Remove the annotation, or restrict clients with {Annotations.SourceRanges}.");
     }
+
+    private static string? FindAccessAnnotation(ListenerSet? set) =>
+        set is null ? null : Array.Find(AccessAnnotations, name => HasAnnotation(set.Metadata, name));
 
     private static bool HasAnnotation(ObjectMeta metadata, string name) =>
         metadata.Annotations?.ContainsKey(name) == true;

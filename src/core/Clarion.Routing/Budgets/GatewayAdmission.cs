@@ -19,6 +19,9 @@ public sealed class GatewayAdmission
     private readonly Dictionary<(string Kind, ObjectKey Key), RoutingError> errors = [];
     private readonly Dictionary<string, int> guardCounts = new(StringComparer.Ordinal);
 
+    /// <summary>The ports of the admitted Gateways and ListenerSets.</summary>
+    private readonly HashSet<(ObjectKey Gateway, int Port, bool IsUdp)> admittedPorts = [];
+
     private GatewayAdmission(GatewayObjects objects)
     {
         this.objects = objects;
@@ -71,7 +74,13 @@ public sealed class GatewayAdmission
             {
                 var kind = set is null ? "Gateway" : "ListenerSet";
                 if (account.TryAdd(kind, cost.GetCharges(gateway, set)) is { } error)
+                {
                     errors.Add((kind, key), error);
+                    continue;
+                }
+
+                foreach (var listener in set?.Spec.Listeners ?? gateway.Spec.Listeners)
+                    admittedPorts.Add((gateway.Metadata.Key, listener.Port, listener.Protocol == "UDP"));
             }
         }
     }
@@ -94,20 +103,20 @@ public sealed class GatewayAdmission
         if (errors.ContainsKey(("Gateway", parent)))
             return set with { Spec = set.Spec with { Listeners = [] } };
         if (errors.ContainsKey(("ListenerSet", set.Metadata.Key)))
-            return set with { Spec = set.Spec with { Listeners = CreateGuards(set, gateways[parent]) } };
+            return set with { Spec = set.Spec with { Listeners = CreateGuards(set, parent) } };
         return set;
     }
 
     /// <summary>
-    /// Replaces each listener that has access filters with one that serves nothing. Otherwise its requests would reach
-    /// a less specific listener on the same port of the Gateway.
+    /// Replaces each listener that has access controls with one that serves nothing. Otherwise its requests would
+    /// reach a less specific listener on the same port of the Gateway.
     /// </summary>
-    private List<Listener> CreateGuards(ListenerSet set, Gateway gateway)
+    private List<Listener> CreateGuards(ListenerSet set, ObjectKey gateway)
     {
         var ns = set.Metadata.Key.Namespace;
         var guards = set.Spec.Listeners
-            .Where(listener => listener.Filters?.Requests?.Count > 0
-                && gateway.Spec.Listeners.Any(other => other.Port == listener.Port))
+            .Where(listener => UnenforceableControls.HasOwnControls(listener, set)
+                && admittedPorts.Contains((gateway, listener.Port, listener.Protocol == "UDP")))
             .Take(MaxGuardListeners - guardCounts.GetValueOrDefault(ns))
             .Select(listener => listener with
             {

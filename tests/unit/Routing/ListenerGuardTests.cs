@@ -1,0 +1,119 @@
+using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
+using Clarion.Routing.Budgets;
+using Clarion.Routing.Matching;
+using static Clarion.Tests.Unit.Routing.RouteTableTests;
+
+namespace Clarion.Tests.Unit.Routing;
+
+/// <summary>
+/// Tests that the clients of a rejected listener with an access control do not reach a less specific listener.
+/// </summary>
+public sealed class ListenerGuardTests
+{
+    private const string Host = "admin.example";
+
+    private static readonly Listener Admin = new() { Name = "admin", Protocol = "HTTP", Port = 80, Hostname = Host };
+
+    private static readonly HttpRouteFilter Auth =
+        new("ExternalAuth", ExternalAuth: new("HTTP", new BackendReference("login")));
+
+    private readonly RoutingTestCluster cluster = new RoutingTestCluster()
+        .AddService("web", "10.0.0.1")
+        .AddGateway("front", "80")
+        .ModifyGateway(spec => spec with { AllowedListeners = new(new RouteNamespaces("All")) })
+        .AddRoute("open", "front", [], RoutingTestCluster.CreateBackendRule("web"));
+
+    [Theory]
+    [InlineData(Annotations.SourceRanges, "")]
+    [InlineData(Annotations.ExternalAuth, "")]
+    [InlineData(Annotations.SourceRanges, "b/listeners=0")]
+    public void ListenerSet_with_an_access_annotation_blocks_its_hostname(string annotation, string budgets)
+    {
+        cluster.Budgets = NamespaceBudgets.Parse(budgets);
+        AddListenerSet("b", Admin, annotation);
+        AddListenerSetRoute("b");
+
+        var table = new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports));
+
+        Assert.Null(table.Find(new FakeRequest(Host, "/")));
+        Assert.Equal("a/open", table.Find(new FakeRequest("www.example", "/"))?.Route);
+    }
+
+    [Fact]
+    public void ListenerSet_over_budget_blocks_its_hostname_on_the_port_of_another_ListenerSet()
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("b/listeners=0");
+        AddListenerSet("a", Admin with { Port = 81, Hostname = null });
+        AddListenerSetRoute("a");
+        AddListenerSet("b", Admin with { Port = 81, Filters = new([Auth]) });
+
+        var table = new RouteTable(cluster.Translate().Snapshot.Ports.Single(port => port.Port == 81));
+
+        Assert.Null(table.Find(new FakeRequest(Host, "/")));
+        Assert.Equal("a/inner", table.Find(new FakeRequest("www.example", "/"))?.Route);
+    }
+
+    [Theory]
+    [InlineData("filters")]
+    [InlineData("missing CA")]
+    [InlineData("conflict")]
+    public void Rejected_listener_of_a_Gateway_blocks_its_server_name(string cause)
+    {
+        var passthrough = Admin with { Protocol = "TLS", Tls = new ListenerTls("Passthrough") };
+        var https = Admin with { Name = "https", Protocol = "HTTPS" };
+        Listener[] rejected = cause switch
+        {
+            "filters" => [passthrough with { Filters = new([Auth]) }],
+            "missing CA" => [https],
+            _ => [passthrough, https with { Filters = new([Auth]) }],
+        };
+        var validation = new FrontendTlsValidation([new CaCertificateReference("missing")]);
+        cluster.ModifyGateway(spec => spec with
+        {
+            Listeners = [passthrough with { Name = "any", Hostname = null }, .. rejected],
+            Tls = cause == "missing CA" ? new GatewayTls(new FrontendTls(new FrontendTlsConfig(validation))) : null,
+        });
+
+        var table = new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports));
+
+        Assert.Equal("any", table.FindListener("www.example")!.Name);
+        Assert.True(table.FindListener(Host) is { Hostname: Host, Certificates: null, Streams: null, Rules: [] });
+    }
+
+    [Theory]
+    [InlineData("HTTP", null)]
+    [InlineData("HTTPS", Host)]
+    public void Guard_does_not_replace_a_served_listener_or_block_another_protocol(string protocol, string? hostname)
+    {
+        AddListenerSet("b", Admin with { Protocol = protocol, Hostname = hostname }, Annotations.SourceRanges);
+
+        var port = Assert.Single(cluster.Translate().Snapshot.Ports);
+
+        Assert.Equal("l0", Assert.Single(port.Listeners).Name);
+    }
+
+    private void AddListenerSet(string ns, Listener listener, string annotation = "example.com/note") =>
+        cluster.ListenerSets.Add(new ListenerSet
+        {
+            Metadata = new ObjectMeta
+            {
+                Namespace = ns, Name = "set", Annotations = new Dictionary<string, string> { [annotation] = "x" },
+            },
+            Spec = new ListenerSetSpec
+            {
+                ParentRef = new ParentReference("front", Namespace: "a"),
+                Listeners = [listener],
+            },
+        });
+
+    private void AddListenerSetRoute(string ns)
+    {
+        var route = cluster.AddRoute("inner", "front", [], RoutingTestCluster.CreateBackendRule("web"), ns).Routes[^1];
+        cluster.Routes[^1] = route with
+        {
+            Spec = route.Spec with { ParentRefs = [new ParentReference("set", Kind: "ListenerSet")] },
+        };
+    }
+}
