@@ -184,6 +184,39 @@ public sealed class DistributionTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Proxy_logs_every_part_error_once_per_interval_however_many_there_are()
+    {
+        var time = new ManualTime();
+        var client = new SnapshotClient(rig.CreateConnector(1), "p", time, rig.Logs);
+        List<ProxyError> errors = [.. Enumerable.Range(0, 1_000).Select(i => new ProxyError("hostile/g", $"{i}."))];
+        client.Acknowledge("v1", errors);
+
+        errors.Add(new ProxyError("victim/g", "0."));
+        client.Acknowledge("v2", errors);
+        client.Reject(new InvalidOperationException("Rejected as a whole."));
+
+        Assert.True(HasWarning("Gateway victim/g"));
+        Assert.True(HasWarning("Rejected as a whole."));
+        Assert.Equal(1_002, rig.Logs.Warnings.Count());
+        time.Advance(ErrorThrottle.Interval);
+        client.Acknowledge("v2", errors);
+        Assert.Equal(2_003, rig.Logs.Warnings.Count());
+    }
+
+    [Fact]
+    public async Task Leader_receives_the_namespaces_whose_errors_do_not_fit_into_the_report()
+    {
+        var leader = rig.StartReplica(isLeader: true);
+        var client = new SnapshotClient(rig.CreateConnector(leader.Port), "p", TimeProvider.System, rig.Logs);
+        client.Acknowledge("v1", [.. Enumerable.Range(0, 101).Select(i => new ProxyError($"n{i}/g", "Broken."))]);
+        rig.Run(token => client.RunAsync(_ => Task.FromResult(true), token));
+
+        await WaitForAsync("the report", () => leader.Received is not null);
+
+        Assert.Equal(["n100"], leader.Received!.Report.UnlistedNamespaces!);
+    }
+
+    [Fact]
     public void Error_log_is_bounded_and_resumes_in_the_next_interval()
     {
         var time = new ManualTime();

@@ -54,6 +54,30 @@ public sealed class StaleProxyTests
     }
 
     [Fact]
+    public void Errors_of_one_namespace_neither_hide_an_error_of_another_nor_affect_its_other_Gateways()
+    {
+        var flood = Enumerable.Range(0, 5_000).Select(i => new ProxyError($"hostile/g{i}", "Broken."));
+        Report("p", "v1", [.. flood, new ProxyError("a/two", "Cannot listen.")]);
+        var health = Run(11, "v1");
+        Assert.Equal("True", GetProgrammed(health, 0).Status);
+        Assert.Contains("Cannot listen.", GetProgrammed(health, 1).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(200, "a/two", "False")]
+    [InlineData(200, "b/two", "True")]
+    [InlineData(5_000, "a/two", "False")]
+    public void Gateway_whose_error_may_be_missing_from_the_report_is_not_programmed(
+        int namespaceCount, string failingGateway, string expected)
+    {
+        var flood = Enumerable.Range(0, namespaceCount).Select(i => new ProxyError($"hostile-{i}/g", "Broken."));
+        Report("p", "v1", [.. flood, new ProxyError(failingGateway, "Cannot listen.")]);
+        var health = Run(11, "v1");
+        Assert.Equal(expected, GetProgrammed(health, 1).Status);
+        Assert.InRange(health.Stale.Length, 1, 1_100);
+    }
+
+    [Fact]
     public void Proxy_that_follows_continuous_changes_is_never_stale()
     {
         for (var i = 0; i < 200; i++)
@@ -100,8 +124,9 @@ public sealed class StaleProxyTests
         Status = new PodStatus(Conditions: [new Condition { Type = "Ready", Status = "True" }]),
     };
 
-    private void Report(string pod, string version, params ProxyError[] errors) =>
-        reports[pod] = new ReceivedReport(new ProxyReport(pod, version, errors), IsConnected: true);
+    /// <summary>Delivers a report, which both the proxy and the controller truncate.</summary>
+    private void Report(string pod, string version, params ProxyError[] errors) => reports[pod] =
+        new ReceivedReport(new ProxyReport(pod, version, errors).Truncate().Truncate(), IsConnected: true);
 
     /// <summary>Evaluates the proxies once per second, and returns the last result.</summary>
     private ProxyHealth Run(int seconds, string version)

@@ -21,6 +21,10 @@ internal sealed class ProxyMonitor(
     private static readonly TimeSpan EvaluationInterval = TimeSpan.FromSeconds(1);
 
     private readonly ErrorThrottle errors = new(time, logger);
+
+    /// <summary>Tenants can cause part errors, so these must not use up the limit for the other errors.</summary>
+    private readonly ErrorThrottle partErrors = new(time, logger);
+
     private volatile ProxyHealth health = ProxyHealth.Unknown;
 
     /// <summary>The latest result. The instance changes only when its content does.</summary>
@@ -59,8 +63,13 @@ internal sealed class ProxyMonitor(
     {
         if (next.IsComplete == health.IsComplete && next.Stale.SequenceEqual(health.Stale))
             return;
-        foreach (var proxy in next.Stale.Except(health.Stale).Where(proxy => errors.ShouldLog(proxy.Detail)))
-            Log.ProxyStale(logger, proxy.Detail);
+        foreach (var proxy in next.Stale.Except(health.Stale))
+        {
+            var throttle = proxy.Cause == StaleCause.PartiallyApplied ? partErrors : errors;
+            if (throttle.ShouldLog(proxy.Detail))
+                Log.ProxyStale(logger, proxy.Detail);
+        }
+
         health = next;
     }
 

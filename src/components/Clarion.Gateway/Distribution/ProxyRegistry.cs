@@ -14,6 +14,10 @@ internal sealed class ProxyRegistry(TimeProvider time, ILogger logger)
 
     private readonly Lock gate = new();
     private readonly ErrorThrottle errors = new(time, logger);
+
+    /// <summary>Tenants can cause part errors, so these must not use up the limit for the other errors.</summary>
+    private readonly ErrorThrottle partErrors = new(time, logger);
+
     private readonly Dictionary<string, (ProxyReport Report, ProxySession? Session)> proxies = [];
     private bool isLeader;
 
@@ -33,11 +37,10 @@ internal sealed class ProxyRegistry(TimeProvider time, ILogger logger)
 
     public void OnReport(ProxySession session, ProxyReport report)
     {
-        foreach (var error in report.Errors.Select(error => error.Message).Append(report.Rejection))
-        {
-            if (error is not null && errors.ShouldLog($"{report.Pod} {error}"))
-                Log.ProxyReportedError(logger, report.Pod, error);
-        }
+        foreach (var error in report.Errors.Where(error => partErrors.ShouldLog($"{report.Pod} {error.Message}")))
+            Log.ProxyReportedError(logger, report.Pod, error.Message);
+        if (report.Rejection is { } rejection && errors.ShouldLog($"{report.Pod} {rejection}"))
+            Log.ProxyReportedError(logger, report.Pod, rejection);
 
         lock (gate)
         {

@@ -31,11 +31,27 @@ internal sealed class SnapshotClient(ControllerConnector connector, string pod, 
     private volatile ProxyReport report = new(pod, "", []);
     private int failureCount;
 
+    /// <summary>
+    /// The part errors of the last acknowledgment, which have all been logged. The configuration bounds their number.
+    /// They bypass <see cref="errors"/>, whose limit would let one tenant's errors hide all others.
+    /// </summary>
+    private HashSet<ProxyError> loggedPartErrors = [];
+
+    /// <summary>The <see cref="TimeProvider"/> timestamp at which all part errors were last logged.</summary>
+    private long partErrorsLoggedAt = time.GetTimestamp();
+
     /// <summary>Reports that a version is in effect, except for the parts that the errors name.</summary>
     public void Acknowledge(string version, IReadOnlyList<ProxyError> partErrors)
     {
-        foreach (var error in partErrors.Where(error => errors.ShouldLog(error.Message)))
+        if (time.GetElapsedTime(partErrorsLoggedAt) >= ErrorThrottle.Interval)
+        {
+            loggedPartErrors.Clear();
+            partErrorsLoggedAt = time.GetTimestamp();
+        }
+
+        foreach (var error in partErrors.Where(loggedPartErrors.Add))
             Log.PartNotApplied(logger, error.Gateway, error.Message);
+        loggedPartErrors = [.. partErrors];
         SetReport(new ProxyReport(pod, version, partErrors));
     }
 

@@ -22,8 +22,10 @@ public enum StaleCause
 
 /// <summary>A ready proxy that does not serve the current configuration.</summary>
 /// <param name="Detail">A complete sentence with the pod and the cause. It contains no time and no version.</param>
-/// <param name="Gateway">The NAMESPACE/NAME of the affected Gateway, or null if all Gateways are affected.</param>
-public sealed record StaleProxy(string Pod, StaleCause Cause, string Detail, string? Gateway = null);
+/// <param name="Gateway">The NAMESPACE/NAME of the only affected Gateway, or null.</param>
+/// <param name="Namespace">The only affected namespace, or null.</param>
+public sealed record StaleProxy(
+    string Pod, StaleCause Cause, string Detail, string? Gateway = null, string? Namespace = null);
 
 /// <summary>The result of comparing the proxies' reports with the current configuration.</summary>
 /// <param name="Stale">The stale proxies by pod name. A proxy has one entry for each part that it cannot apply.</param>
@@ -63,7 +65,8 @@ public sealed record ProxyHealth(ImmutableArray<StaleProxy> Stale, bool IsComple
             return existing.Message;
 
         var name = gateway.Metadata.Key.ToString();
-        var problems = Stale.Where(proxy => (proxy.Gateway ?? name) == name).ToList();
+        var ns = gateway.Metadata.Key.Namespace;
+        var problems = Stale.Where(proxy => (proxy.Gateway ?? name) == name && (proxy.Namespace ?? ns) == ns).ToList();
         if (problems.Count == 0)
             return null;
         var listed = problems.Take(MaxListedProblems).ToList();

@@ -11,20 +11,49 @@ public sealed record ControllerGreeting(bool IsLeader);
 /// <param name="Version">The version that the proxy has applied, or empty if it needs a complete snapshot.</param>
 /// <param name="Errors">The parts of that version that are not in effect, at most <see cref="MaxErrors"/>.</param>
 /// <param name="Rejection">The reason why the proxy rejected the last change as a whole, or null.</param>
-public sealed record ProxyReport(string Pod, string Version, IReadOnlyList<ProxyError> Errors, string? Rejection = null)
+/// <param name="UnlistedNamespaces">
+/// The namespaces that have a Gateway none of whose errors fit into <paramref name="Errors"/>, or null if there are
+/// none. The entry <see cref="AllNamespaces"/> replaces a list that is too long.
+/// </param>
+public sealed record ProxyReport(
+    string Pod,
+    string Version,
+    IReadOnlyList<ProxyError> Errors,
+    string? Rejection = null,
+    IReadOnlyList<string>? UnlistedNamespaces = null)
 {
     /// <summary>The maximum number of errors in a report. The proxy's own log has the others.</summary>
     public const int MaxErrors = 100;
 
+    /// <summary>The entry of <see cref="UnlistedNamespaces"/> that stands for every namespace.</summary>
+    public const string AllNamespaces = "*";
+
+    /// <summary>The maximum length of <see cref="UnlistedNamespaces"/>. The list then takes up to 66 KB.</summary>
+    private const int MaxUnlistedNamespaces = 1_000;
+
     /// <summary>The maximum length of an error in characters, so that several errors fit into one condition.</summary>
     public const int MaxErrorLength = 500;
 
-    /// <summary>Returns the report with its errors cut to the limits.</summary>
-    public ProxyReport Truncate() => this with
+    /// <summary>
+    /// Returns the report with its errors cut to the limits. The namespaces take turns, and so do the Gateways of each
+    /// namespace, so that one tenant's errors cannot displace those of another.
+    /// </summary>
+    public ProxyReport Truncate()
     {
-        Errors = [.. Errors.Take(MaxErrors).Select(error => error with { Message = Truncate(error.Message) })],
-        Rejection = Rejection is null ? null : Truncate(Rejection),
-    };
+        var listed = Errors.Interleave(error => error.Gateway).Interleave(GetNamespace).Take(MaxErrors).ToList();
+        var unlisted = Errors.ExceptBy(listed.Select(error => error.Gateway), error => error.Gateway)
+            .Select(GetNamespace).Union(UnlistedNamespaces ?? []).ToList();
+        if (unlisted.Count > MaxUnlistedNamespaces)
+            unlisted = [AllNamespaces];
+        return this with
+        {
+            Errors = [.. listed.Select(error => error with { Message = Truncate(error.Message) })],
+            Rejection = Rejection is null ? null : Truncate(Rejection),
+            UnlistedNamespaces = unlisted.Count > 0 ? unlisted : null,
+        };
+    }
+
+    private static string GetNamespace(ProxyError error) => error.Gateway.Split('/')[0];
 
     private static string Truncate(string text) =>
         text.Length > MaxErrorLength ? $"{text[..(MaxErrorLength - 3)]}..." : text;

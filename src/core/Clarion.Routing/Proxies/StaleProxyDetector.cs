@@ -85,7 +85,19 @@ public sealed class StaleProxyDetector(Instant termStart)
         [
             .. received!.Report.Errors.Select(error => new StaleProxy(
                 name, StaleCause.PartiallyApplied, $"{subject} reports an error: {error.Message}", error.Gateway)),
+            .. (received.Report.UnlistedNamespaces ?? []).Select(ns => CreateUnlistedProblem(name, subject, ns)),
         ];
+    }
+
+    /// <summary>Marks all Gateways of a namespace, because the report does not show which ones have errors.</summary>
+    private static StaleProxy CreateUnlistedProblem(string pod, string subject, string ns)
+    {
+        var isEveryNamespace = ns == ProxyReport.AllNamespaces;
+        var scope = isEveryNamespace ? "many namespaces" : $"namespace {ns}";
+        return new StaleProxy(
+            pod, StaleCause.PartiallyApplied,
+            $"{subject} has more errors for Gateways in {scope} than it can report, and only its log lists them all.",
+            Namespace: isEveryNamespace ? null : ns);
     }
 
     private sealed class Progress(Instant firstSeenAt)
