@@ -34,6 +34,11 @@ internal static partial class Log
     [LoggerMessage(1540, LogLevel.Information, "Stored new certificates in Secret {Namespace}/{Name}")]
     public static partial void CredentialsStored(ILogger logger, string @namespace, string name);
 
+    [LoggerMessage(1514, LogLevel.Warning,
+        "Discarding a certificate in Secret {Namespace}/{Name} because it cannot be read: {Error}")]
+    public static partial void StoredCertificateUnreadable(
+        ILogger logger, string @namespace, string name, string error);
+
     [LoggerMessage(1513, LogLevel.Warning, "Cannot listen for proxies on port {Port}, retrying: {Error}")]
     public static partial void SnapshotServerListenFailed(ILogger logger, int port, string error);
 

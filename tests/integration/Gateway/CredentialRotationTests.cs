@@ -9,8 +9,8 @@ using Clarion.Gateway.Controller;
 using Clarion.Gateway.Distribution;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Clocks;
+using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Gateway;
 
@@ -24,6 +24,7 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
     private const string ProxySecret = ProxyCredentialProvisioner.ProxySecretName;
 
     private readonly ManualTime time = new();
+    private readonly TestLogs logs = new();
     private readonly DirectoryInfo volume = Directory.CreateTempSubdirectory("clarion-credentials-");
     private KubernetesClient? client;
     private string ns = "";
@@ -50,6 +51,7 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
     public async ValueTask DisposeAsync()
     {
         volume.Delete(recursive: true);
+        logs.Dispose();
         if (client is not null)
             await client.DisposeAsync();
         GC.SuppressFinalize(this);
@@ -122,6 +124,27 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
         Assert.True(isClosed);
         Assert.False(await CanConnectAsync(replicas[0].Server));
         await RefreshVolumeAsync();
+        Assert.True(await CanConnectAsync(replicas[0].Server));
+    }
+
+    [Theory]
+    [InlineData(AuthoritySecret, "ca.key")]
+    [InlineData(AuthoritySecret, "ca.crt")]
+    [InlineData(ProxySecret, "tls.key")]
+    public async Task Unreadable_certificate_is_replaced_and_the_cause_is_logged(string name, string entry)
+    {
+        Assert.Empty(logs.Warnings);
+        var key = new ObjectKey(ns, name);
+        Assert.True((await client!.GetAsync(Kinds.Secret, key, Cancellation)).TryGet(out var secret, out _));
+        var data = new Dictionary<string, string>(secret.Data!) { [entry] = Convert.ToBase64String("garbage"u8) };
+        Assert.True((await client.FillSecretAsync(key, secret, data, Cancellation)).IsSuccess);
+
+        await ReconcileAllAsync();
+        await RefreshVolumeAsync();
+
+        var warning = Assert.Single(logs.Warnings);
+        Assert.Contains($"Secret {key}", warning, StringComparison.Ordinal);
+        Assert.Contains("PEM", warning, StringComparison.Ordinal);
         Assert.True(await CanConnectAsync(replicas[0].Server));
     }
 
@@ -207,7 +230,7 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
         return verification!;
     }
 
-    private ProxyCredentialProvisioner CreateReplica() => new(client!, ns, time, NullLogger.Instance);
+    private ProxyCredentialProvisioner CreateReplica() => new(client!, ns, time, logs);
 
     private async Task ReconcileAllAsync()
     {

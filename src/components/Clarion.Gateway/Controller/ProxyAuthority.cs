@@ -50,10 +50,15 @@ internal sealed class ProxyAuthority
     /// The signing key that this replica already uses, if any. It replaces a missing key, so that the running replicas
     /// and those that start later agree.
     /// </param>
-    public static ProxyAuthority Renew(Secret? secret, byte[]? knownSigningKey, DateTimeOffset now)
+    /// <param name="onUnreadable">Called with the cause for each stored CA that cannot be read.</param>
+    public static ProxyAuthority Renew(
+        Secret? secret, byte[]? knownSigningKey, DateTimeOffset now, Action<string> onUnreadable)
     {
-        var cas = SplitPem(ReadText(secret, ProxyTrust.CaFile))
-            .Zip(SplitPem(ReadText(secret, CaKeysEntry)), TryReadCertificate)
+        var certificates = SplitPem(ReadText(secret, ProxyTrust.CaFile)).ToList();
+        var keys = SplitPem(ReadText(secret, CaKeysEntry)).ToList();
+        var cas = Enumerable.Range(0, Math.Max(certificates.Count, keys.Count))
+            .Select(i => TryReadCertificate(
+                certificates.ElementAtOrDefault(i) ?? "", keys.ElementAtOrDefault(i) ?? "", onUnreadable))
             .OfType<X509Certificate2>()
             .Where(ca => IsUsableCa(ca, now))
             .ToList();
@@ -75,10 +80,11 @@ internal sealed class ProxyAuthority
 
     /// <summary>Returns the entries that the proxies' Secret must have. They contain no key of a CA.</summary>
     /// <param name="secret">The proxies' Secret. Its certificate is kept unless it is due for renewal.</param>
-    public Dictionary<string, string> GetProxyData(Secret? secret)
+    /// <param name="onUnreadable">Called with the cause if the stored certificate cannot be read.</param>
+    public Dictionary<string, string> GetProxyData(Secret? secret, Action<string> onUnreadable)
     {
         using var stored = TryReadCertificate(
-            ReadText(secret, ProxyTrust.CertificateFile), ReadText(secret, ProxyTrust.KeyFile));
+            ReadText(secret, ProxyTrust.CertificateFile), ReadText(secret, ProxyTrust.KeyFile), onUnreadable);
         using var certificate =
             stored is not null && ProxyTrust.IsCurrent(stored, CertificateUsage.Client, TrustedCas, now)
                 ? stored
@@ -107,18 +113,27 @@ internal sealed class ProxyAuthority
         && ca.Extensions.OfType<X509BasicConstraintsExtension>().Any(extension => extension.CertificateAuthority);
 
     /// <summary>Returns a certificate with its ECDSA key, or null if the text is anything else.</summary>
-    private static X509Certificate2? TryReadCertificate(string certificatePem, string keyPem)
+    /// <param name="onUnreadable">Called with the cause, unless the Secret has not been filled yet.</param>
+    private static X509Certificate2? TryReadCertificate(
+        string certificatePem, string keyPem, Action<string> onUnreadable)
     {
+        if (certificatePem.Length == 0 && keyPem.Length == 0)
+            return null;
         try
         {
             var certificate = ProxyTrust.ReadCertificate(certificatePem, keyPem);
             using var key = certificate.GetECDsaPrivateKey();
-            return key is null ? null : certificate;
+            if (key is not null)
+                return certificate;
+            certificate.Dispose();
+            onUnreadable("The key is not an ECDSA key.");
         }
-        catch (CryptographicException)
+        catch (CryptographicException exception)
         {
-            return null;
+            onUnreadable(exception.Message);
         }
+
+        return null;
     }
 
     private static IEnumerable<string> SplitPem(string text)

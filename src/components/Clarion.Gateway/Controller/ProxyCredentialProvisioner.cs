@@ -28,6 +28,7 @@ internal sealed class ProxyCredentialProvisioner(
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
+    private readonly ErrorThrottle readErrors = new(time, logger);
     private byte[]? signingKey;
     private string? lastError;
 
@@ -74,15 +75,23 @@ internal sealed class ProxyCredentialProvisioner(
         if (error is not null)
             return error;
 
-        var authority = ProxyAuthority.Renew(authoritySecret, signingKey, time.GetUtcNow());
+        var authority = ProxyAuthority.Renew(
+            authoritySecret, signingKey, time.GetUtcNow(), cause => LogUnreadable(AuthoritySecretName, cause));
         error = await WriteAsync(AuthoritySecretName, authoritySecret, authority.GetAuthorityData(), cancellationToken);
         if (error is not null)
             return error;
 
         signingKey ??= authority.SigningKey;
         Server.Update(authority.Issuer, authority.TrustedCas);
-        return await WriteAsync(ProxySecretName, proxySecret, authority.GetProxyData(proxySecret), cancellationToken)
+        var proxyData = authority.GetProxyData(proxySecret, cause => LogUnreadable(ProxySecretName, cause));
+        return await WriteAsync(ProxySecretName, proxySecret, proxyData, cancellationToken)
             ?? await WriteViewerTokenAsync(authority, cancellationToken);
+    }
+
+    private void LogUnreadable(string secretName, string cause)
+    {
+        if (readErrors.ShouldLog($"{secretName} {cause}"))
+            Log.StoredCertificateUnreadable(logger, gatewayNamespace, secretName, cause);
     }
 
     private async Task<ApiError?> WriteViewerTokenAsync(ProxyAuthority authority, CancellationToken cancellationToken)

@@ -33,13 +33,13 @@ public sealed class FailuresEndpointTests : IDisposable
             Handlers = { [ProxyFailuresView.Path] = endpoint.HandleAsync },
         }.RunAsync(System.Net.IPAddress.Loopback, port, "", stopSource.Token);
 
-        var authority = ProxyAuthority.Renew(null, null, ManualTime.Start);
+        var authority = ProxyAuthority.Renew(null, null, ManualTime.Start, Assert.Fail);
         var token = Encoding.ASCII.GetString(
             Convert.FromBase64String(authority.GetViewerData()[ProxyFailuresView.TokenEntry]));
         await Eventually.WaitUntilAsync(
             "a proxy without the hash rejects the token", UpstreamRig.WaitTimeout, _ => QueryAsync(port, token),
             response => response.Status == 503, Cancellation);
-        foreach (var (name, value) in authority.GetProxyData(null))
+        foreach (var (name, value) in authority.GetProxyData(null, Assert.Fail))
         {
             await File.WriteAllBytesAsync(
                 Path.Combine(credentials.FullName, name), Convert.FromBase64String(value), Cancellation);
