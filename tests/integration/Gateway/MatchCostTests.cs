@@ -1,7 +1,11 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Gateway;
@@ -54,6 +58,73 @@ public sealed class MatchCostTests : ProxyTest
 
         Assert.Equal((true, false), completed);
         Assert.Equal(RuleSelection.Selected, await expensiveSelection);
+    }
+
+    [Fact]
+    public async Task Full_match_queue_rejects_only_the_requests_of_its_namespace()
+    {
+        using var selector = new RuleSelector();
+        using var release = new ManualResetEventSlim();
+        var path = $"/{new string('a', 1_000)}";
+        var table = new RouteTable(CreatePort(CreateExpensiveRule()));
+        var neighborTable = new RouteTable(CreatePort(CreateExpensiveRule() with { Route = "b/www" }));
+        var running = CreateExchange(path);
+        running.Context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.Headers =
+            new BlockingHeaders(Environment.CurrentManagedThreadId, release);
+
+        var selections = Enumerable.Range(0, 129).Select(_ => CreateExchange(path)).Prepend(running)
+            .Select(exchange => selector.SelectAsync(exchange, table).AsTask()).ToList();
+        var neighborSelection = selector.SelectAsync(CreateExchange(path), neighborTable).AsTask();
+        release.Set();
+
+        Assert.Equal(RuleSelection.Selected, await neighborSelection);
+        Assert.Equal(
+            [.. Enumerable.Repeat(RuleSelection.Selected, 129), RuleSelection.QueueFull],
+            await Task.WhenAll(selections));
+    }
+
+    [Fact]
+    public async Task Request_that_overflows_the_match_queue_gets_503()
+    {
+        await ServeAsync(CreatePort(CreateExpensiveRule()));
+        var request = Encoding.ASCII.GetBytes($"GET /{new string('a', 30_000)} HTTP/1.1\r\nHost: a.example\r\n\r\n");
+        var sockets = new List<Socket>();
+        try
+        {
+            // A request takes 100 times as many steps to leave the queue as to enter it.
+            await Eventually.WaitUntilAsync(
+                "a 503 response", TimeSpan.FromMinutes(1), _ => Task.FromResult(SendRequestsAndFind503()),
+                Cancellation);
+        }
+        finally
+        {
+            sockets.ForEach(socket => socket.Dispose());
+        }
+
+        await Eventually.WaitUntilAsync(
+            "the reason in the access log", TimeSpan.FromMinutes(1),
+            _ => Task.FromResult(Logs.Lines.Any(line => line.Contains("MatchQueueFull", StringComparison.Ordinal))),
+            Cancellation);
+
+        bool SendRequestsAndFind503()
+        {
+            var buffer = new byte["HTTP/1.1 503".Length];
+            foreach (var socket in sockets.Where(socket => socket.Available >= buffer.Length))
+            {
+                socket.Receive(buffer, SocketFlags.Peek);
+                if (buffer.AsSpan().EndsWith("503"u8))
+                    return true;
+            }
+
+            for (var i = 0; i < 150 && sockets.Count < 900; i++)
+            {
+                sockets.Add(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
+                sockets[^1].Connect(IPAddress.Loopback, Port);
+                sockets[^1].Send(request);
+            }
+
+            return false;
+        }
     }
 
     private static HttpRule CreateExpensiveRule() => CreateRule() with

@@ -1,9 +1,11 @@
+using System.Text.Json;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing;
 using Clarion.Routing.Budgets;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
 using static Clarion.Tests.Unit.Routing.RouteTableTests;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
@@ -142,6 +144,68 @@ public sealed class BudgetTests
         Assert.Equal("a/rest", FindRoute(result, "/shop"));
     }
 
+    [Theory]
+    [InlineData(true, "a/admin")]
+    [InlineData(false, "a/open")]
+    public void Calls_for_a_rejected_GRPCRoute_fall_through_only_without_an_access_control(
+        bool isRestricted, string expectedRoute)
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
+        cluster.AddService("admin", "10.0.0.2").AddRoute("open", "front", [], CreateBackendRule("web"), ageDays: 1);
+        var rule = new GrpcRouteRule
+        {
+            Matches = [new GrpcRouteMatch(new GrpcMethodMatch(Service: "shop.Admin"))],
+            BackendRefs = [new BackendReference("admin", Port: 80)],
+        };
+        cluster.GrpcRoutes.Add(new GrpcRoute
+        {
+            Metadata = CreateMetadata("admin", ageDays: 0, isRestricted),
+            Spec = new GrpcRouteSpec { ParentRefs = [new ParentReference("front")], Rules = [rule] },
+        });
+
+        var result = cluster.Translate();
+
+        var table = new RouteTable(result.Snapshot.Ports[0]);
+        var selected = table.Find(new FakeRequest("x", "/shop.Admin/Delete") { IsGrpc = true })!;
+        Assert.Equal(Rejected, FormatCondition(result.Routes[new("GRPCRoute", new("a", "admin"))][0].Conditions[0]));
+        Assert.Equal(expectedRoute, selected.Route);
+        Assert.Equal(isRestricted, selected.Backends.Count == 0);
+        Assert.Equal("a/open", table.Find(new FakeRequest("x", "/shop.Cart/Add") { IsGrpc = true })?.Route);
+    }
+
+    [Theory]
+    [InlineData(true, "a/admin")]
+    [InlineData(false, "a/open")]
+    public void Connections_for_a_rejected_TLSRoute_fall_through_only_without_an_access_control(
+        bool isRestricted, string expectedRoute)
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
+        cluster.AddService("admin", "10.0.0.2")
+            .ModifyListeners(listener => listener with { Protocol = "TLS", Tls = new ListenerTls("Passthrough") });
+        AddTlsRoute(CreateMetadata("open", ageDays: 1, isRestricted: false), "*.example", "web");
+        AddTlsRoute(CreateMetadata("admin", ageDays: 0, isRestricted), "admin.example", "admin");
+
+        var result = cluster.Translate();
+
+        var table = new RouteTable(result.Snapshot.Ports[0]);
+        var selected = table.FindStream("admin.example")!;
+        Assert.Equal(Rejected, FormatCondition(result.Routes[new("TLSRoute", new("a", "admin"))][0].Conditions[0]));
+        Assert.Equal(expectedRoute, selected.Route);
+        Assert.Equal(isRestricted, selected.Backends.Count == 0);
+        Assert.Equal("a/open", table.FindStream("www.example")?.Route);
+
+        void AddTlsRoute(ObjectMeta metadata, string hostname, string service) => cluster.TlsRoutes.Add(new StreamRoute
+        {
+            Metadata = metadata,
+            Spec = new StreamRouteSpec
+            {
+                ParentRefs = [new ParentReference("front")],
+                Hostnames = [hostname],
+                Rules = [new StreamRouteRule([new BackendReference(service, Port: 80)])],
+            },
+        });
+    }
+
     [Fact]
     public void Namespace_serves_nothing_if_its_rejected_routes_have_too_many_access_controls_to_guard()
     {
@@ -238,6 +302,28 @@ public sealed class BudgetTests
         Assert.Null(listeners[1].Certificates);
     }
 
+    [Theory]
+    [InlineData(9, Accepted)]
+    [InlineData(10, Rejected)]
+    public void Budget_covers_the_copy_of_the_client_CA_bundle_in_each_listener(int listenerCount, string expected)
+    {
+        const int Limit = 1_000_000;
+        cluster.Budgets = NamespaceBudgets.Parse($"configBytes={Limit}");
+        // By default, JSON needs six bytes for this Base64 character.
+        cluster.CaCertificates[new ObjectKey("a", "ca")] = new string('+', Limit / 10);
+        var tls = new FrontendTlsConfig(new FrontendTlsValidation([new CaCertificateReference("ca")]));
+        cluster.AddGateway("mutual", [.. Enumerable.Range(0, listenerCount).Select(i => $"443 {i}.example")])
+            .ModifyListeners(listener => listener with { Protocol = "HTTPS" })
+            .ModifyGateway(spec => spec with { Tls = new GatewayTls(new FrontendTls(tls)) });
+
+        var result = cluster.Translate();
+
+        var json = JsonSerializer.SerializeToUtf8Bytes(result.Parts.FullUpdate, SnapshotJson.Default.SnapshotChange);
+        var accepted = result.Gateways[new ObjectKey("a", "mutual")].Conditions![0];
+        Assert.Equal(expected, FormatCondition(accepted));
+        Assert.InRange(json.Length, 0, Limit);
+    }
+
     [Fact]
     public void Backend_of_a_BackendTLSPolicy_over_budget_is_not_used_without_TLS()
     {
@@ -283,6 +369,14 @@ public sealed class BudgetTests
     [InlineData("proxyPorts=1,proxyPorts=2")]
     public void Invalid_budget_option_is_rejected(string text) =>
         Assert.Throws<FormatException>(() => NamespaceBudgets.Parse(text));
+
+    private static ObjectMeta CreateMetadata(string name, int ageDays, bool isRestricted) => new()
+    {
+        Namespace = "a",
+        Name = name,
+        CreationTimestamp = DateTimeOffset.UnixEpoch.AddDays(-ageDays),
+        Annotations = isRestricted ? Restricted : null,
+    };
 
     private static HttpRoute Restrict(HttpRoute route) =>
         route with { Metadata = route.Metadata with { Annotations = Restricted } };

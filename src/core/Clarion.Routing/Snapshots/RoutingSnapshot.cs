@@ -125,7 +125,7 @@ public sealed record GatewayListener(
 /// Whether clients with a missing or invalid certificate are also accepted.
 /// </param>
 public sealed record ClientValidation(
-    [property: JsonPropertyName("authorities")] string CaCertificates,
+    [property: JsonPropertyName("authorities"), JsonConverter(typeof(PemConverter))] string CaCertificates,
     [property: JsonPropertyName("allowsAny")] bool AllowsInsecureFallback);
 
 /// <summary>The settings for TLS connections to a backend.</summary>
@@ -138,12 +138,14 @@ public sealed record ClientValidation(
 /// <param name="IsVerified">Whether the backend's certificate is verified.</param>
 public sealed record BackendTlsSettings(
     string Hostname,
-    [property: JsonPropertyName("authorities")] string? CaCertificates,
+    [property: JsonPropertyName("authorities"), JsonConverter(typeof(PemConverter))] string? CaCertificates,
     [property: JsonPropertyName("names")] string SubjectAltNames = "",
     bool IsVerified = true);
 
 /// <summary>A certificate chain and its private key, in PEM format.</summary>
-public sealed record TlsCertificate(string Chain, string Key)
+public sealed record TlsCertificate(
+    [property: JsonConverter(typeof(PemConverter))] string Chain,
+    [property: JsonConverter(typeof(PemConverter))] string Key)
 {
     public override string ToString() => "***";
 }
