@@ -9,6 +9,9 @@ namespace Clarion.Gateway.Controller;
 /// <param name="Send">Sends the request with the given timeout. Returns the error, or null on success.</param>
 internal sealed record ApiWrite(string Kind, string Name, Func<TimeSpan, CancellationToken, Task<ApiError?>> Send)
 {
+    /// <summary>The namespace of the object, or an empty string if the object is cluster-scoped.</summary>
+    public string Namespace => Name[..Math.Max(Name.IndexOf('/', StringComparison.Ordinal), 0)];
+
     public static ApiWrite Create<T>(KubernetesClient client, ObjectKind<T> kind, T target)
         where T : class, IObject =>
         new ApiWrite(kind.Kind, $"{target.Metadata.Key}", async (timeout, token) =>

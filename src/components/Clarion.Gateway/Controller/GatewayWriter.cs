@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Api;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.LeaderElection;
@@ -21,8 +22,6 @@ internal sealed class GatewayWriter(
     TimeProvider time,
     ILogger logger)
 {
-    private const int MaxConcurrentWrites = 16;
-
     private static readonly Backoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     /// <summary>
@@ -81,6 +80,7 @@ internal sealed class GatewayWriter(
         CancellationToken cancellationToken)
     {
         using var changes = informers.WatchStatuses(signal.Set);
+        var scheduler = new WriteScheduler(TryWriteAsync, time);
         TranslationResult? lastWrittenResult = null;
         ProxyHealth? lastHealth = null;
         Instant? retryAt = null;
@@ -94,10 +94,15 @@ internal sealed class GatewayWriter(
             if (translation.LeaderResult is { } current
                 && (hasStatusChanged || !ReferenceEquals(current, lastWrittenResult) || retryAt <= Instant.Now(time)))
             {
-                var writeTask = WriteAllAsync(getWrites(current), cancellationToken);
-                var succeeded = await signal.WaitWithHeartbeatAsync(writeTask, cancellationToken);
-                failures = succeeded ? 0 : failures + 1;
-                retryAt = succeeded ? null : Instant.Now(time) + Backoff.GetDelay(failures - 1);
+                var pass = scheduler.RunPassAsync(getWrites(current), cancellationToken);
+                var result = await signal.WaitWithHeartbeatAsync(pass, cancellationToken);
+                failures = result == WritePassResult.NeedsRetry ? failures + 1 : 0;
+                retryAt = result switch
+                {
+                    WritePassResult.Complete => null,
+                    WritePassResult.Interrupted => Instant.Now(time),
+                    _ => Instant.Now(time) + Backoff.GetDelay(failures - 1),
+                };
                 lastWrittenResult = current;
             }
 
@@ -106,21 +111,7 @@ internal sealed class GatewayWriter(
         }
     }
 
-    /// <returns>True if no write needs to be retried.</returns>
-    private async Task<bool> WriteAllAsync(IEnumerable<ApiWrite> writes, CancellationToken cancellationToken)
-    {
-        var allSucceeded = true;
-        await Parallel.ForEachAsync(
-            writes,
-            new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentWrites, CancellationToken = cancellationToken },
-            async (write, token) =>
-            {
-                if (!await TryWriteAsync(write, token))
-                    Volatile.Write(ref allSucceeded, false);
-            });
-        return allSucceeded;
-    }
-
+    /// <returns>False if the write must be retried.</returns>
     private async Task<bool> TryWriteAsync(ApiWrite write, CancellationToken cancellationToken)
     {
         // Check the lease before every write: nothing else stops a former leader from writing.
@@ -141,7 +132,7 @@ internal sealed class GatewayWriter(
         if (previousError != error.Message)
             Log.WriteFailed(logger, write.Kind, write.Name, error.Message);
         writeErrors[key] = error.Message;
-        if (previousError is null)
+        if (previousError is null && write.Kind == Kinds.Service.Kind)
             translation.OnWriteError();
         return false;
     }
