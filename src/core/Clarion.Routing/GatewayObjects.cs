@@ -78,6 +78,12 @@ public sealed record GatewayObjects
     /// </summary>
     public required Func<ObjectKey, string?> FindCaCertificates { get; init; }
 
+    /// <summary>Returns whether a TLS Secret is waiting to be parsed in a later translation.</summary>
+    public Func<ObjectKey, bool> IsTlsSecretPending { get; init; } = _ => false;
+
+    /// <summary>Returns whether a CA bundle is waiting to be parsed in a later translation.</summary>
+    public Func<ObjectKey, bool> IsCaBundlePending { get; init; } = _ => false;
+
     /// <summary>
     /// Returns the key to pass to <see cref="FindCaCertificates"/>, or null if the reference has an unsupported kind.
     /// </summary>

@@ -16,7 +16,7 @@ public sealed class CertificateLimitTests
         using var authority = new TestCertificateAuthority();
         var bundle = string.Join('\n', Enumerable.Repeat(authority.CertificatePem, count));
 
-        Assert.Equal(isUsable, new CertificateReader().ReadCaCertificates(bundle) is not null);
+        Assert.Equal(isUsable, CertificateReader.ReadCaCertificates(bundle) is not null);
     }
 
     [Theory]
@@ -43,10 +43,19 @@ public sealed class CertificateLimitTests
         using var authority = new TestCertificateAuthority();
         var certificate = authority.Issue("a.example");
         var oversizedKey = PemEncoding.WriteString("RSA PRIVATE KEY", new byte[9_000]);
-        var reader = new CertificateReader();
 
-        Assert.NotNull(reader.Read(CreateSecret(certificate.Chain, certificate.Key)));
-        Assert.Null(reader.Read(CreateSecret(certificate.Chain, $"{certificate.Key}\n{oversizedKey}")));
+        Assert.NotNull(CertificateReader.Read(CreateSecret(certificate.Chain, certificate.Key)));
+        Assert.Null(CertificateReader.Read(CreateSecret(certificate.Chain, $"{certificate.Key}\n{oversizedKey}")));
+    }
+
+    [Fact]
+    public void Text_around_the_private_key_is_not_sent_to_the_proxies()
+    {
+        using var authority = new TestCertificateAuthority();
+        var certificate = authority.Issue("a.example");
+        var padded = $"{new string('\u0001', 10_000)}\n{certificate.Key}";
+
+        Assert.Equal(certificate.Key, CertificateReader.Read(CreateSecret(certificate.Chain, padded))!.Key);
     }
 
     private static Secret CreateSecret(string chain, string key) => new()

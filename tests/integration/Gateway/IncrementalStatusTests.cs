@@ -19,11 +19,13 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
         NullLoggerFactory.Instance);
 
     private readonly GatewayInformers informers;
+    private readonly InputReader reader;
     private int lastVersion;
 
     public IncrementalStatusTests()
     {
         informers = new GatewayInformers(client, "gateway", TimeProvider.System, NullLogger.Instance);
+        reader = new InputReader(informers);
         informers.Classes.Cache.Put(new GatewayClass
         {
             Metadata = CreateMetadata("clarion") with { Namespace = null },
@@ -45,8 +47,9 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
     [Fact]
     public void Only_routes_and_backend_EndpointSlices_avoid_a_full_translation()
     {
-        using var inputs = new InputWatcher(informers, () => { });
+        using var inputs = new InputWatcher(informers, reader, () => { });
         Assert.Null(TakeChanges(inputs));
+        reader.Services.Find(new ObjectKey("a", "web"));
 
         informers.HttpRoutes.Cache.Put(CreateRoute("www"));
         informers.EndpointSlices.Cache.Put(CreateSlice("endpointslice-controller.k8s.io"));
@@ -63,7 +66,7 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
     [Fact]
     public void Status_is_checked_only_for_changed_routes_and_unfinished_writes()
     {
-        using var inputs = new InputWatcher(informers, () => { });
+        using var inputs = new InputWatcher(informers, reader, () => { });
         using var reconciler = new StatusReconciler(client, informers);
         var translator = new Translator();
         for (var i = 0; i < 20; i++)

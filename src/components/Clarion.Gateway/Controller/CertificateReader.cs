@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -7,35 +6,25 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Controller;
 
-/// <summary>Parses TLS Secrets and CA bundles. Results are cached per object, because parsing is slow.</summary>
-internal sealed class CertificateReader
+/// <summary>Parses TLS Secrets and CA bundles. Parsing is slow, so the caller caches the results.</summary>
+internal static class CertificateReader
 {
     /// <summary>The maximum number of certificates in a chain. A typical chain has one or two intermediates.</summary>
     private const int MaxChainLength = 10;
 
-    private readonly ConditionalWeakTable<Secret, TlsCertificate?> certificateCache = [];
-
-    private readonly ConditionalWeakTable<string, string?> caCache = [];
-
-    /// <summary>
-    /// Returns the CA certificates in a PEM bundle, or null if it contains none, too many or an invalid one.
-    /// </summary>
-    public string? ReadCaCertificates(string? text) =>
-        text is null ? null : caCache.GetValue(text, ParseCaCertificates);
-
-    /// <summary>
-    /// Returns a Secret's certificate chain and key. Returns null if either is missing, invalid or too long, or if the
-    /// key does not match the certificate.
-    /// </summary>
-    public TlsCertificate? Read(Secret secret) => certificateCache.GetValue(secret, Parse);
+    /// <summary>Returns whether two Secrets have the same chain and key.</summary>
+    public static bool HasSameContent(Secret first, Secret second) =>
+        first.Data?.GetValueOrDefault("tls.crt") == second.Data?.GetValueOrDefault("tls.crt")
+        && first.Data?.GetValueOrDefault("tls.key") == second.Data?.GetValueOrDefault("tls.key");
 
     /// <summary>Returns the approximate size of a Secret's chain and key in bytes, without decoding them.</summary>
     public static int GetSize(Secret secret) =>
         (GetEncodedLength(secret, "tls.crt") + GetEncodedLength(secret, "tls.key")) / 4 * 3;
 
-    private static int GetEncodedLength(Secret secret, string key) => secret.Data?.GetValueOrDefault(key)?.Length ?? 0;
-
-    private static string? ParseCaCertificates(string text)
+    /// <summary>
+    /// Returns the CA certificates in a PEM bundle, or null if it contains none, too many or an invalid one.
+    /// </summary>
+    public static string? ReadCaCertificates(string text)
     {
         if (!CertificateLimits.AllowsBundle(text))
             return null;
@@ -58,7 +47,11 @@ internal sealed class CertificateReader
         }
     }
 
-    private static TlsCertificate? Parse(Secret secret)
+    /// <summary>
+    /// Returns a Secret's certificate chain and key. Returns null if either is missing, invalid or too long, or if the
+    /// key does not match the certificate.
+    /// </summary>
+    public static TlsCertificate? Read(Secret secret)
     {
         if (secret.Data?.GetValueOrDefault("tls.crt") is not { } encodedChain
             || secret.Data.GetValueOrDefault("tls.key") is not { } encodedKey)
@@ -77,7 +70,8 @@ internal sealed class CertificateReader
                 return null;
             // Loading the leaf certificate verifies that the key matches it.
             using var leaf = X509Certificate2.CreateFromPem(chainPem, keyPem);
-            return new TlsCertificate(string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), keyPem);
+            return new TlsCertificate(
+                string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), RemoveOtherText(keyPem));
         }
         catch (Exception exception) when (exception is CryptographicException or FormatException or ArgumentException
             or NotSupportedException)
@@ -90,6 +84,23 @@ internal sealed class CertificateReader
                 certificate.Dispose();
         }
     }
+
+    /// <summary>Keeps only the private keys, because other text can be six times as long in a snapshot.</summary>
+    private static string RemoveOtherText(string keyPem)
+    {
+        var keys = new List<string>();
+        for (var rest = keyPem.AsSpan(); PemEncoding.TryFind(rest, out var block); rest = rest[block.Location.End..])
+        {
+            if (!rest[block.Label].EndsWith("PRIVATE KEY", StringComparison.Ordinal))
+                continue;
+            var key = Convert.FromBase64String(rest[block.Base64Data].ToString());
+            keys.Add(PemEncoding.WriteString(rest[block.Label], key));
+        }
+
+        return string.Join('\n', keys);
+    }
+
+    private static int GetEncodedLength(Secret secret, string key) => secret.Data?.GetValueOrDefault(key)?.Length ?? 0;
 
     private static string DecodeBase64(string encoded) => Encoding.ASCII.GetString(Convert.FromBase64String(encoded));
 }

@@ -111,17 +111,12 @@ internal sealed class GatewayInformers
     public IEnumerable<IInformer> Unsynced => All.Except(UnsupportedPolicies).Where(informer =>
         !informer.IsSynced && !(informer.IsCrdMissing && informer != Classes && informer != Gateways));
 
-    /// <summary>Subscribes to the inputs of the translation other than routes and EndpointSlices.</summary>
-    public ChangeDetector WatchOtherInputs(Action notify)
+    /// <summary>Subscribes to the Gateway API resources other than routes, and ignores status changes.</summary>
+    public ChangeDetector WatchGatewaysAndPolicies(Action notify)
     {
         var changes = new ChangeDetector(notify);
         WatchGatewaysAndPolicies(changes, statusOnly: false);
         changes.Watch(ReferenceGrants);
-        changes.Watch(Namespaces);
-        changes.Watch(Services);
-        changes.Watch(TlsSecrets);
-        changes.Watch(CaConfigMaps);
-        changes.Watch(TrustBundles);
         return changes;
     }
 

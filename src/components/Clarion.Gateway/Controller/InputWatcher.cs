@@ -1,3 +1,4 @@
+using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
@@ -12,16 +13,24 @@ namespace Clarion.Gateway.Controller;
 /// </summary>
 internal sealed class InputWatcher : IDisposable
 {
+    private readonly InputReader reader;
     private readonly ChangeDetector otherInputs;
     private readonly ChangeDetector routesAndEndpoints;
     private TranslationChanges changes = new();
     private bool needsFullTranslation = true;
 
+    /// <param name="reader">The source of the translation's objects, which records the objects in use.</param>
     /// <param name="notify">Called when changes are pending. It must not block.</param>
-    public InputWatcher(GatewayInformers informers, Action notify)
+    public InputWatcher(GatewayInformers informers, InputReader reader, Action notify)
     {
-        otherInputs = informers.WatchOtherInputs(notify);
+        this.reader = reader;
+        otherInputs = informers.WatchGatewaysAndPolicies(notify);
+        otherInputs.Watch(informers.Namespaces, reader.Namespaces.IsAffectedBy);
+        otherInputs.Watch(informers.TlsSecrets, reader.TlsSecrets.IsAffectedBy);
+        otherInputs.Watch(informers.CaConfigMaps, reader.CaConfigMaps.IsAffectedBy);
+        otherInputs.Watch(informers.TrustBundles, reader.TrustBundles.IsAffectedBy);
         routesAndEndpoints = informers.WatchRoutes(notify, OnRouteChange);
+        routesAndEndpoints.Watch(informers.Services, OnServiceChange);
         routesAndEndpoints.Watch(informers.EndpointSlices, OnSliceChange);
 
         // The translation does not depend on the proxy pods, but a new result makes the leader update the slices.
@@ -31,7 +40,7 @@ internal sealed class InputWatcher : IDisposable
     /// <summary>Collects the pending changes, and returns whether any of them was relevant.</summary>
     public bool ConsumeChanges()
     {
-        var hasOtherChanges = otherInputs.ConsumeChanges();
+        var hasOtherChanges = otherInputs.ConsumeChanges() || reader.NeedsFullTranslation;
         needsFullTranslation |= hasOtherChanges;
         return routesAndEndpoints.ConsumeChanges() || hasOtherChanges;
     }
@@ -61,16 +70,40 @@ internal sealed class InputWatcher : IDisposable
         return true;
     }
 
-    private bool OnSliceChange(ObjectChange<EndpointSlice> change)
+    private bool OnServiceChange(ObjectChange<Service> change)
     {
-        foreach (var slice in new[] { change.Before, change.After }.OfType<EndpointSlice>())
+        if (reader.Services.IsAffectedBy(change))
         {
-            // The slices of Gateways record the proxy ports, and they make a Service unusable as a backend.
-            needsFullTranslation |= ProxyEndpointSlices.IsProxySlice(slice);
-            if (slice.Metadata.Labels?.GetValueOrDefault(EndpointSlice.ServiceNameLabel) is { } service)
-                changes.EndpointServices.Add(new ObjectKey(change.Key.Namespace, service));
+            needsFullTranslation = true;
+            return true;
         }
 
-        return true;
+        // The leader manages further fields of a Gateway's Service, and a new result makes it check them.
+        return reader.Services.WasLookedUp(change.Key)
+            && change.After?.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway") == true;
+    }
+
+    private bool OnSliceChange(ObjectChange<EndpointSlice> change)
+    {
+        var isRelevant = false;
+        foreach (var slice in new[] { change.Before, change.After }.OfType<EndpointSlice>())
+        {
+            // The leader also deletes the slices of Gateways that it no longer translates.
+            var isProxySlice = ProxyEndpointSlices.IsProxySlice(slice);
+            isRelevant |= isProxySlice;
+
+            // The translation reads the slices of a Service only after it has looked up the Service.
+            var name = slice.Metadata.Labels?.GetValueOrDefault(EndpointSlice.ServiceNameLabel);
+            var service = new ObjectKey(change.Key.Namespace, name ?? "");
+            if (!reader.Services.WasLookedUp(service))
+                continue;
+
+            // The slices of Gateways record the proxy ports, and they make a Service unusable as a backend.
+            needsFullTranslation |= isProxySlice;
+            changes.EndpointServices.Add(service);
+            isRelevant = true;
+        }
+
+        return isRelevant;
     }
 }

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using Clarion.Api;
-using Clarion.Api.Meta;
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
-using Clarion.Model.Selectors;
 using Clarion.Routing;
 using Clarion.Routing.Attachment;
 using Clarion.Routing.Budgets;
@@ -29,7 +27,7 @@ internal sealed class TranslationLoop(
     /// <summary>How often to check whether the initial sync is complete.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly CertificateReader certificates = new();
+    private readonly InputReader reader = new(informers);
     private readonly Translator translator = new();
     private ProxyPortAllocator ports = new();
     private ProxyEndpointSlices? slices;
@@ -73,8 +71,8 @@ internal sealed class TranslationLoop(
     public ConcurrentDictionary<(string Kind, string Name), string> WriteErrors { get; } = [];
 
     /// <summary>
-    /// Requests a translation after an entry was added to <see cref="WriteErrors"/>, because a status may need to
-    /// report the error.
+    /// Requests a translation after a Service was added to <see cref="WriteErrors"/>, because the status of its
+    /// Gateway reports the error.
     /// </summary>
     public void OnWriteError()
     {
@@ -87,7 +85,7 @@ internal sealed class TranslationLoop(
         slices ??= new ProxyEndpointSlices(await credentials.CreateSignerAsync(cancellationToken));
         using var loopSignal = new LoopSignal(time);
         Volatile.Write(ref signal, loopSignal);
-        using var inputs = new InputWatcher(informers, loopSignal.Set);
+        using var inputs = new InputWatcher(informers, reader, loopSignal.Set);
         var isPending = true;
         while (true)
         {
@@ -102,6 +100,8 @@ internal sealed class TranslationLoop(
             {
                 isPending = false;
                 Translate(inputs.TakeChanges());
+                if (reader.NeedsFullTranslation)
+                    loopSignal.Set();
                 await Task.Delay(DebounceInterval, time, cancellationToken);
             }
 
@@ -113,7 +113,12 @@ internal sealed class TranslationLoop(
     /// <param name="changes">The changes to routes and endpoints, or null for a full translation.</param>
     private void Translate(TranslationChanges? changes)
     {
-        var objects = ReadObjects();
+        var objects = reader.Read(isFullTranslation: changes is null) with
+        {
+            Budgets = Budgets,
+            FindServiceWriteError = service => WriteErrors.GetValueOrDefault((Kinds.Service.Kind, $"{service}")),
+            FindProxyPort = (gateway, port) => ports.Find(gateway, port),
+        };
         if (changes is null)
         {
             objects = GatewayAdmission.Apply(objects);
@@ -127,54 +132,6 @@ internal sealed class TranslationLoop(
         Volatile.Write(ref current, result);
         Volatile.Write(ref leaderResult, hasAllocatedPorts ? result : null);
         OnChange?.Invoke();
-    }
-
-    /// <summary>
-    /// Captures the informers' immutable stores, so that they do not change during the translation. Certificates are
-    /// parsed on demand.
-    /// </summary>
-    private GatewayObjects ReadObjects()
-    {
-        var namespaces = informers.Namespaces.Store;
-        var services = informers.Services.Store;
-        var slices = informers.EndpointSlices.Store;
-        var grants = informers.ReferenceGrants.Store;
-        var policies = informers.BackendTlsPolicies.Store;
-        var secrets = informers.TlsSecrets.Store;
-        var caConfigMaps = informers.CaConfigMaps.Store;
-        var bundles = informers.TrustBundles.Store;
-        return new GatewayObjects()
-        {
-            Classes = informers.Classes.Store.Objects,
-            Gateways = informers.Gateways.Store.Objects,
-            ListenerSets = informers.ListenerSets.Store.Objects,
-            HttpRoutes = informers.HttpRoutes.Store.Objects,
-            GrpcRoutes = informers.GrpcRoutes.Store.Objects,
-            TlsRoutes = informers.TlsRoutes.Store.Objects,
-            TcpRoutes = informers.TcpRoutes.Store.Objects,
-            UdpRoutes = informers.UdpRoutes.Store.Objects,
-            BackendTlsPolicies = policies.Objects,
-            ReferenceGrants = grants.Objects,
-            GetNamespaceLabels = name => namespaces.TryGet(new ObjectKey("", name), out var ns)
-                ? LabelSet.From(ns.Metadata.Labels) : null,
-            FindService = key => services.TryGet(key, out var service) ? service : null,
-            GetEndpointSlices = key => slices.Find(GatewayInformers.ServiceIndex, key.ToString()),
-            FindCertificate = key => secrets.TryGet(key, out var secret) ? certificates.Read(secret) : null,
-            TlsSecretExists = key => secrets.TryGet(key, out _),
-            FindCaCertificates = key => certificates.ReadCaCertificates(FindCaBundle(key)),
-            Budgets = Budgets,
-            GetTlsSecretSize = key => secrets.TryGet(key, out var secret) ? CertificateReader.GetSize(secret) : 0,
-            FindCaBundleText = FindCaBundle,
-            FindServiceWriteError = service => WriteErrors.GetValueOrDefault((Kinds.Service.Kind, $"{service}")),
-            FindProxyPort = (gateway, port) => ports.Find(gateway, port),
-        };
-
-        string? FindCaBundle(ObjectKey key)
-        {
-            if (caConfigMaps.TryGet(key, out var configMap))
-                return configMap.Data?.Certificates;
-            return bundles.TryGet(key, out var bundle) ? bundle.Spec?.TrustBundle : null;
-        }
     }
 
     private void AllocatePorts(GatewayObjects objects)

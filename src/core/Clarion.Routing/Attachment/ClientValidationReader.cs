@@ -64,6 +64,6 @@ internal static class ClientValidationReader
 
         return objects.FindCaCertificates(key) is { } pem
             ? (pem, null)
-            : (null, CaCertificateErrors.CreateNotFound(key));
+            : (null, CaCertificateErrors.CreateNotFound(key, objects));
     }
 }

@@ -55,6 +55,9 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
         if (objects.FindCertificate(secretKey) is { } certificate)
             return (new ListenerCertificate(secretKey.ToString(), certificate), null);
 
+        if (objects.IsTlsSecretPending(secretKey))
+            return (null, CreatePendingError(invalidReason, $"Secret {secretKey}"));
+
         if (objects.TlsSecretExists(secretKey))
         {
             return (null, new RoutingError(
@@ -67,4 +70,11 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
         return (null, new RoutingError(
             invalidReason, $"Secret {secretKey} not found.", $"Create a kubernetes.io/tls Secret or correct {field}."));
     }
+
+    /// <summary>Creates the error for certificates that the controller has not parsed yet.</summary>
+    /// <param name="source">The kind and name of the object that contains the certificates.</param>
+    public static RoutingError CreatePendingError(RoutingReason reason, string source) => new(
+        reason,
+        $"{source} is waiting to be loaded because many certificates changed at the same time.",
+        "Wait a few seconds.");
 }

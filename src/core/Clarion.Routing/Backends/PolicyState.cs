@@ -50,7 +50,7 @@ internal sealed class PolicyState
             else if (objects.FindCaCertificates(key) is { } pem)
                 caCertificates.Add(pem);
             else
-                errors.Add(CaCertificateErrors.CreateNotFound(key));
+                errors.Add(CaCertificateErrors.CreateNotFound(key, objects));
         }
 
         MissingPorts = [.. Targets.Where(target => IsMissingPort(objects.FindService(target.Service), target.Port))];

@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Attachment;
 
 namespace Clarion.Routing.Reasons;
 
@@ -14,8 +15,11 @@ internal static class CaCertificateErrors
         "Reference a ConfigMap or a ClusterTrustBundle in caCertificateRefs.");
 
     /// <param name="key">The key of a ConfigMap or, with an empty namespace, of a ClusterTrustBundle.</param>
-    public static RoutingError CreateNotFound(ObjectKey key)
+    public static RoutingError CreateNotFound(ObjectKey key, GatewayObjects objects)
     {
+        if (objects.IsCaBundlePending(key))
+            return ListenerCertificate.CreatePendingError(RoutingReason.InvalidCACertificateRef, $"CA bundle {key}");
+
         if (key.Namespace.Length == 0)
         {
             return new RoutingError(

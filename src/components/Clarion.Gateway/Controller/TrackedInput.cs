@@ -1,0 +1,47 @@
+using Clarion.Api.Meta;
+using Clarion.Kubernetes.Informers;
+
+namespace Clarion.Gateway.Controller;
+
+/// <summary>
+/// Records which objects of one resource the translation has looked up, including those that do not exist. A change to
+/// any other object cannot affect the result. An instance is owned by one loop.
+/// </summary>
+/// <param name="isEquivalent">Returns whether two versions agree in every field that the translation reads.</param>
+internal sealed class TrackedInput<T>(Informer<T> informer, Func<T, T, bool> isEquivalent)
+    where T : class, IObject
+{
+    private Dictionary<ObjectKey, T?> lookups = [];
+
+    public int LookupCount => lookups.Count;
+
+    /// <summary>Forgets all lookups, at the start of a full translation.</summary>
+    public void Reset() => lookups = [];
+
+    /// <summary>Returns an object, or null. Every lookup returns the same version until <see cref="Reset"/>.</summary>
+    public T? Find(ObjectKey key)
+    {
+        if (!lookups.TryGetValue(key, out var found))
+        {
+            informer.Store.TryGet(key, out found);
+            lookups.Add(key, found);
+        }
+
+        return found;
+    }
+
+    public bool WasLookedUp(ObjectKey key) => lookups.ContainsKey(key);
+
+    /// <summary>
+    /// Returns whether a change affects the translation. The new version is compared with the version that was looked
+    /// up, which can be newer than the change's previous version.
+    /// </summary>
+    public bool IsAffectedBy(ObjectChange<T> change)
+    {
+        if (!lookups.TryGetValue(change.Key, out var used))
+            return false;
+        if (used is null || change.After is null)
+            return !ReferenceEquals(used, change.After);
+        return !isEquivalent(used, change.After);
+    }
+}
