@@ -81,6 +81,24 @@ public sealed class NetworkAddressTests
     }
 
     [Fact]
+    public void Held_gateway_address_does_not_hide_that_the_second_requested_address_is_in_use()
+    {
+        var second = IpAddress.ParseOrThrow("fd00::1");
+        cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        cluster.Put("holder", request => request with { Families = [IpFamily.IPv6], RequestedAddresses = [second] });
+        Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { AssignedAddresses = [First] }));
+
+        cluster.Put("a", request => request with
+        {
+            FamilyPolicy = FamilyPolicy.RequireDualStack,
+            Families = [IpFamily.IPv4, IpFamily.IPv6],
+            RequestedAddresses = [First, second],
+        });
+
+        Assert.Equal(AllocationReason.AddressInUse, cluster.Outcomes["a"].Reason);
+    }
+
+    [Fact]
     public void Single_address_on_a_node_is_not_chosen_but_can_be_requested()
     {
         cluster.Report("n1", new NodeNetwork { SingleAddresses = [First] });

@@ -86,6 +86,13 @@ internal sealed class AddressSelector(
         && request.RequestedAddresses.All(address => request.Families.Contains(address.Family));
 
     /// <summary>
+    /// Returns whether the Service may request an address of a pool, regardless of whether it is in use. An address
+    /// that is not assignable, such as a subnet or gateway address, qualifies only if the Service already holds it.
+    /// </summary>
+    public static bool CanRequest(ServiceState service, PoolState pool, IpAddress address) =>
+        pool.IsAssignable(address) || service.Addresses.Contains(address);
+
+    /// <summary>
     /// Selects at least one address that the Service has or had before, and completes the pair from the same pool.
     /// </summary>
     private bool TrySelectPrevious(ServiceState service, out AddressSelection selection)
@@ -119,8 +126,7 @@ internal sealed class AddressSelector(
         {
             if (!ReferenceEquals(pools.Find(address), pool))
                 return false;
-            var isAssignable = pool.IsAssignable(address) || service.Addresses.Contains(address);
-            if (!isAssignable || !addresses.IsAvailableTo(address, service))
+            if (!CanRequest(service, pool, address) || !addresses.IsAvailableTo(address, service))
                 return false;
             pair = pair.With(address);
         }

@@ -53,7 +53,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         // address.
         foreach (var address in request.RequestedAddresses)
         {
-            if (ExplainAddress(request, address) is { } failure)
+            if (ExplainAddress(service, address) is { } failure)
                 return failure;
         }
 
@@ -66,18 +66,21 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         throw new InvariantException("a requested address that passes every check is assigned");
     }
 
-    private (AllocationReason Reason, string? Detail)? ExplainAddress(ServiceRequest request, IpAddress address)
+    private (AllocationReason Reason, string? Detail)? ExplainAddress(ServiceState service, IpAddress address)
     {
-        if (pools.Configuration.FindHost(address) is { } host)
+        var request = service.Request;
+        var pool = pools.Find(address);
+        var canRequest = pool is not null && AddressSelector.CanRequest(service, pool, address);
+        if (!canRequest && pools.Configuration.FindHost(address) is { } host)
             return (AllocationReason.AddressOfHost, $"Requested address {host}");
-        if (pools.Find(address) is not { } pool)
+        if (pool is null)
         {
             return pools.IsFrozen(address, request.RequestedPool)
                 ? (AllocationReason.PoolRefused, $"The pool for requested address {address} is invalid")
                 : (AllocationReason.AddressNotInPool, $"Requested address {address} is not in any pool");
         }
 
-        if (pools.FindHost(address) is { } owner)
+        if (!canRequest && pools.FindHost(address) is { } owner)
             return (AllocationReason.AddressOfNetwork, $"Requested address {owner}");
         if (request.RequestedPool is { } name && name != pool.Name)
         {
@@ -93,7 +96,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
                 $"Requested address {address} is in pool \"{pool.Name}\", which is reserved for other Services");
         }
 
-        if (pool.IsAvoided(address))
+        if (!canRequest && pool.IsAvoided(address))
         {
             return (AllocationReason.AddressAvoided,
                 $"Requested address {address} is excluded by avoidBuggyIPs in pool \"{pool.Name}\"");
