@@ -16,8 +16,12 @@ public sealed class CapacityTests
     public void One_namespace_cannot_fill_the_capacity(bool hasManyBackends, bool hasManyClients, int expected)
     {
         var limiter = new RequestLimiter(Capacity);
-        var admitted = Enumerable.Range(1, 2 * Capacity).Count(i => limiter.TryAcquire(
-            "noisy/a", hasManyBackends ? $"{i}" : "a", new IPAddress(hasManyClients ? i : 1), 1, out _));
+        var admitted = Enumerable.Range(1, 2 * Capacity).Count(request =>
+        {
+            var backend = hasManyBackends ? $"{request}" : "a";
+            var client = new IPAddress(hasManyClients ? request : 1);
+            return limiter.TryAcquire("noisy/a", backend, client, 1, out _);
+        });
         Assert.InRange(admitted, expected - 5, expected + 5);
         Assert.True(limiter.TryAcquire("quiet/a", "b", IPAddress.Loopback, 1, out _));
     }

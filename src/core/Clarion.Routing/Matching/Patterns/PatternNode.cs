@@ -22,8 +22,21 @@ internal abstract record PatternNode(long Size)
         : PatternNode(Choices.Sum(choice => choice.Size + 2) - 2);
 
     /// <param name="Max">The maximum count, which is at least 1, or null if it is unlimited.</param>
-    public sealed record Repetition(PatternNode Item, int Min, int? Max)
-        : PatternNode(Max is { } max ? (Item.Size * max) + (max - Min) : (Item.Size * Math.Max(Min, 1)) + 2);
+    public sealed record Repetition(PatternNode Item, int Min, int? Max) : PatternNode(GetSize(Item, Min, Max))
+    {
+        /// <summary>An unlimited repetition has one instruction that enters its loop and one that repeats it.</summary>
+        private const int LoopInstructions = 2;
+
+        private static long GetSize(PatternNode item, int min, int? max)
+        {
+            if (max is not { } copies)
+                return (item.Size * Math.Max(min, 1)) + LoopInstructions;
+
+            // Each optional copy is preceded by an instruction that can skip it.
+            var optionalCopies = copies - min;
+            return (item.Size * copies) + optionalCopies;
+        }
+    }
 }
 
 internal enum AssertionKind
