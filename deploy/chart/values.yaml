@@ -138,6 +138,9 @@ speaker:
 gateway:
   # Install the gateway controller, the proxies and the GatewayClass `clarion`. Requires the Gateway API CRDs.
   enabled: false
+  # The Gateway components already run in `gateway.namespace` and do not belong to this release, for example because
+  # they were installed from `clarion-gateway.yaml`. `controller.removeDeadEndpoints` then covers them too.
+  external: false
   # Namespace of the gateway controller and the proxies. It must differ from the release's namespace.
   namespace: clarion-gateway
   # Create `gateway.namespace` with the `restricted` Pod Security Standard, and delete it with the Gateway components.

@@ -196,7 +196,7 @@ spec:
             - --webhook-mode={{ .Values.controller.webhookMode }}
             {{- if $removesDeadEndpoints }}
             - --remove-dead-endpoints
-            {{- if .Values.gateway.enabled }}
+            {{- if or .Values.gateway.enabled .Values.gateway.external }}
             - --gateway-namespace={{ .Values.gateway.namespace }}
             {{- end }}
             {{- end }}

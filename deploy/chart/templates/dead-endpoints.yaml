@@ -59,7 +59,7 @@ subjects:
   - kind: ServiceAccount
     name: controller
     namespace: {{ toYaml .Release.Namespace }}
-{{- if .Values.gateway.enabled }}
+{{- if or .Values.gateway.enabled .Values.gateway.external }}
 ---
 # Find the proxies of a dead node.
 apiVersion: rbac.authorization.k8s.io/v1

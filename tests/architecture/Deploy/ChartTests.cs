@@ -99,6 +99,18 @@ public sealed class ChartTests
                 .Distinct());
     }
 
+    [Fact]
+    public void Dead_endpoint_removal_covers_Gateway_components_that_are_installed_separately()
+    {
+        SkipIfHelmIsMissing();
+        var lines = GetTrimmedLines(Helm.RenderTemplate(
+            Repository.Root, "--set=controller.removeDeadEndpoints=true,gateway.external=true")).ToList();
+
+        Assert.Contains("- --gateway-namespace=clarion-gateway", lines);
+        // Only the Role and the RoleBinding for listing the proxies are in that namespace.
+        Assert.Equal(2, lines.Count(line => line == "namespace: clarion-gateway"));
+    }
+
     /// <summary>GitOps tools render the chart without a cluster, and again for every comparison.</summary>
     [Fact]
     public void Chart_reads_nothing_from_the_cluster_and_generates_no_keys()
