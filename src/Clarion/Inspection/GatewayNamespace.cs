@@ -2,6 +2,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
+using Clarion.Routing;
 
 namespace Clarion.Inspection;
 
@@ -12,29 +13,30 @@ internal static class GatewayNamespace
     public const string Default = "clarion-gateway";
 
     /// <summary>
-    /// Lists the pods of the Gateway components. Any tenant can give a pod the same labels, so the default namespace
-    /// takes precedence, and the result never mixes namespaces.
+    /// Lists the pods of the Gateway components. Any tenant can give a pod the same labels, so only the namespace that
+    /// the gateway controller has recorded on its GatewayClass counts. Until there is such a record, the default
+    /// namespace and then Clarion's own namespace are searched.
     /// </summary>
-    /// <returns>The pods, or null if the user lacks the permission to find them.</returns>
+    /// <returns>The pods, which are all in one namespace, or null if the user cannot read them or the record.</returns>
     public static async Task<IReadOnlyList<Pod>?> ListPodsAsync(
         ClusterSession session, CancellationToken cancellationToken)
     {
-        foreach (var ns in (string?[])[Default, null])
+        var classResult = await session.ListAsync(Kinds.GatewayClass, new ListQuery(), cancellationToken);
+        if (!classResult.TryGet(out var classes, out var error) && error.Reason != ApiErrorReason.KindNotServed)
+            return null;
+
+        var recorded = classes?.Items.Select(StatusConditions.FindComponentNamespace).OfType<string>().FirstOrDefault();
+        string[] namespaces = recorded is null ? [Default, session.Namespace] : [recorded];
+        foreach (var ns in namespaces)
         {
             var result = await session.ListAsync(
                 Kinds.Pod, new ListQuery(ns, Labels.GatewayPodSelector), cancellationToken);
             if (!result.TryGet(out var pods, out _))
-                continue;
+                return null;
             if (pods.Items.Count > 0)
-            {
-                var firstNamespace = pods.Items.Select(pod => pod.Metadata.Namespace).Min(StringComparer.Ordinal);
-                return [.. pods.Items.Where(pod => pod.Metadata.Namespace == firstNamespace)];
-            }
-
-            if (ns is null)
-                return [];
+                return pods.Items;
         }
 
-        return null;
+        return [];
     }
 }

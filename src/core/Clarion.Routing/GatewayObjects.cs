@@ -104,6 +104,9 @@ public sealed record GatewayObjects
     /// <summary>Returns the proxy port for a Gateway port, or null if none is allocated.</summary>
     public required Func<ObjectKey, int, int?> FindProxyPort { get; init; }
 
+    /// <summary>The time at which the validity periods of certificates are checked.</summary>
+    public DateTimeOffset Now { get; init; }
+
     /// <summary>The limits of each namespace.</summary>
     public NamespaceBudgets Budgets { get; init; } = NamespaceBudgets.Default;
 

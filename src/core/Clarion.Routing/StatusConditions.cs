@@ -18,6 +18,33 @@ public static class StatusConditions
     /// </summary>
     public const string SettingsIgnored = "clarion-lb.dev/SettingsIgnored";
 
+    /// <summary>
+    /// The type of the condition that lists the certificates of a listener or Gateway that have expired or are not yet
+    /// valid. The condition exists only while there are such certificates.
+    /// </summary>
+    public const string CertificateNotValid = "clarion-lb.dev/CertificateNotValid";
+
+    /// <summary>
+    /// The type of the GatewayClass condition whose message is the namespace of the gateway controller and the proxies.
+    /// A GatewayClass is cluster-scoped, so tenants cannot forge the condition.
+    /// </summary>
+    private const string ComponentNamespace = "clarion-lb.dev/ComponentNamespace";
+
+    /// <summary>Creates the condition that records the namespace of the Gateway components on a GatewayClass.</summary>
+    /// <param name="generation">The generation of the GatewayClass.</param>
+    public static Condition CreateComponentNamespace(long? generation, string ns) =>
+        Create(ComponentNamespace, generation) with { Reason = "Recorded", Message = ns };
+
+    /// <summary>Returns the recorded namespace, or null if the class has none or is not one of Clarion's.</summary>
+    public static string? FindComponentNamespace(GatewayClass gatewayClass)
+    {
+        ArgumentNullException.ThrowIfNull(gatewayClass);
+        if (gatewayClass.Spec.ControllerName != Translator.ControllerName)
+            return null;
+        return gatewayClass.Status.Conditions?
+            .FirstOrDefault(condition => condition is { Type: ComponentNamespace, Message.Length: > 0 })?.Message;
+    }
+
     /// <summary>Creates the conditions of one of Clarion's GatewayClasses.</summary>
     public static IReadOnlyList<Condition> CreateForClass(GatewayClass gatewayClass)
     {
@@ -34,6 +61,26 @@ public static class StatusConditions
     internal static IEnumerable<Condition> CreateSettingsIgnored(
         long? generation, IEnumerable<RoutingError> warnings) =>
         RoutingError.Combine(warnings) is { } warning ? [Create(SettingsIgnored, generation).WithWarning(warning)] : [];
+
+    /// <summary>Creates the <see cref="SettingsIgnored"/> condition for one of an object's parents.</summary>
+    /// <param name="parentWarning">The short warning that concerns only this parent, or null.</param>
+    /// <param name="objectWarning">
+    /// The combined warnings of the object, or null. There can be thousands, so they are not combined again.
+    /// </param>
+    internal static IEnumerable<Condition> CreateSettingsIgnored(
+        long? generation, RoutingError? parentWarning, RoutingError? objectWarning)
+    {
+        if ((parentWarning ?? objectWarning) is not { } first)
+            return [];
+        var condition = Create(SettingsIgnored, generation).WithWarning(first);
+        if (parentWarning is null || objectWarning is null)
+            return [condition];
+        return [condition with { Message = $"{parentWarning.Message} {objectWarning.Message}" }];
+    }
+
+    /// <summary>Creates the <see cref="CertificateNotValid"/> condition, or nothing if there is no warning.</summary>
+    internal static IEnumerable<Condition> CreateCertificateNotValid(long? generation, RoutingError? warning) =>
+        warning is null ? [] : [Create(CertificateNotValid, generation).WithWarning(warning)];
 
     /// <summary>
     /// Creates a condition that is False if there is an error. Otherwise it is True, with its type as the reason.

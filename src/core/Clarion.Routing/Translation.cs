@@ -19,6 +19,7 @@ internal sealed class Translation
     private readonly RouteLedger ledger;
     private readonly Dictionary<ObjectKey, GatewayState> gateways;
     private readonly RouteParents parents;
+    private readonly StreamClaims streamClaims = new();
     private readonly Dictionary<RouteId, RouteState> routes = [];
     private readonly ImmutableDictionary<RouteId, ImmutableArray<RouteParentStatus>>.Builder routeStatuses =
         ImmutableDictionary.CreateBuilder<RouteId, ImmutableArray<RouteParentStatus>>();
@@ -44,6 +45,7 @@ internal sealed class Translation
         ledger.Settle();
         foreach (var state in routes.Values)
             Attach(state);
+        UpdateRouteStatuses([.. routes.Keys]);
         var ports = gateways.Values.SelectMany(AddGateway).ToList();
         var previousParts = previous?.Result.Parts ?? PartitionedSnapshot.Empty;
         Result = new TranslationResult(
@@ -56,7 +58,11 @@ internal sealed class Translation
             backends.Policies.ToImmutableDictionary(policy => policy.Key, policy => policy.Status),
             ports.DistinctBy(port => (port.Gateway, port.Port))
                 .ToDictionary(port => (port.Gateway, port.Port), port => port.ProxyPort),
-            new RouteChangeLog());
+            new RouteChangeLog())
+        {
+            ValidUntil = gateways.Values.SelectMany(gateway => gateway.ReportedCertificates)
+                .Min(certificate => certificate.FindNextValidityChange(objects.Now)),
+        };
         ClearChanges();
     }
 
@@ -82,12 +88,13 @@ internal sealed class Translation
         var otherRoutes = ledger.Settle().Where(id => !changes.Routes.ContainsKey(id)).ToList();
         foreach (var id in otherRoutes)
             Detach(routes[id]);
-        List<RouteId> changedRoutes = [.. changes.Routes.Keys, .. otherRoutes];
+        HashSet<RouteId> changedRoutes = [.. changes.Routes.Keys, .. otherRoutes];
         foreach (var id in changedRoutes.Where(routes.ContainsKey))
             Attach(routes[id]);
         foreach (var backend in refreshedBackends)
             usedBackends.UpdateEndpoints(backend);
-        UpdateResult(changedRoutes);
+        UpdateRouteStatuses(changedRoutes);
+        UpdateResult([.. changedRoutes]);
     }
 
     /// <summary>Finds a route's listeners and files its claim. A route without a Clarion parent is skipped.</summary>
@@ -105,7 +112,8 @@ internal sealed class Translation
 
     private void Attach(RouteState state)
     {
-        routeStatuses[state.Id] = state.Attach(ledger.FindRejection(state.Id));
+        state.Attach(ledger.FindRejection(state.Id));
+        streamClaims.Add(state);
         if (state.Part is { } part)
             changedParts[part.Key] = part;
         foreach (var backend in state.Backends)
@@ -117,6 +125,7 @@ internal sealed class Translation
     private void Detach(RouteState state)
     {
         state.Detach();
+        streamClaims.Remove(state);
         routeStatuses.Remove(state.Id);
         if (state.Part is { } part)
             changedParts[part.Key] = null;
@@ -124,6 +133,14 @@ internal sealed class Translation
             usedBackends.RemoveUser(backend);
         changedGateways.UnionWith(state.Gateways);
         changedPolicies.UnionWith(state.Policies);
+    }
+
+    /// <param name="changedRoutes">The changed routes. Routes whose shadowing has changed are added.</param>
+    private void UpdateRouteStatuses(HashSet<RouteId> changedRoutes)
+    {
+        changedRoutes.UnionWith(streamClaims.Settle());
+        foreach (var id in changedRoutes.Where(routes.ContainsKey))
+            routeStatuses[id] = routes[id].GetStatuses(parents, streamClaims);
     }
 
     /// <summary>Adds a Gateway's ports, certificates and authorization servers, and returns the ports.</summary>

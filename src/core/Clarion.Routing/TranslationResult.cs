@@ -31,6 +31,12 @@ public sealed record TranslationResult(
     IReadOnlyDictionary<(string Gateway, int Port), int> ProxyPorts,
     RouteChangeLog RouteChanges)
 {
+    /// <summary>
+    /// The next time at which a certificate expires or becomes valid, or null if there is none. After that time, the
+    /// statuses need a full translation.
+    /// </summary>
+    public DateTimeOffset? ValidUntil { get; init; }
+
     /// <summary>The snapshot as a proxy sees it.</summary>
     public RoutingSnapshot Snapshot => Parts.Assembled;
 

@@ -50,7 +50,8 @@ public sealed class Translator
     /// </summary>
     /// <param name="changes">
     /// All changes since the previous call, or null if they are unknown or include other resources. With changes, the
-    /// cost does not depend on the number of routes, except in a namespace that is over budget.
+    /// cost does not depend on the number of routes, except in a namespace that is over budget and when a route starts
+    /// or stops shadowing other routes.
     /// </param>
     public TranslationResult Update(GatewayObjects objects, TranslationChanges? changes = null)
     {

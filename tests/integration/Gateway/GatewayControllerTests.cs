@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Clarion.Gateway.Controller;
 using Clarion.Gateway.Proxy;
@@ -36,6 +38,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
             + "caCertificateRefs: [{group: certificates.k8s.io, kind: ClusterTrustBundle, name: ca}]}"),
     ];
 
+    private readonly AdjustableClock clock = new();
     private string binariesFolder = "";
     private LocalApiServer server = null!;
 
@@ -136,6 +139,40 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Controller_records_its_namespace_and_reports_a_certificate_that_expires_later()
+    {
+        const string GetReasons = "get gateway one -o jsonpath={.status.listeners..reason}";
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=site", key, HashAlgorithmName.SHA256);
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, clock.GetUtcNow().AddHours(1));
+        await RunKubectlAsync("create -f -", $$"""
+            {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "site"}, "type": "kubernetes.io/tls",
+             "stringData": {"tls.crt": "{{certificate.ExportCertificatePem().ReplaceLineEndings("\\n")}}",
+               "tls.key": "{{key.ExportPkcs8PrivateKeyPem().ReplaceLineEndings("\\n")}}"} }
+            """);
+        await RunKubectlAsync("patch gateway one --type merge -p 'spec: {addresses: [{routability: Cluster}], "
+            + "listeners: [{name: a, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: site}]}}]}'");
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        var controller = RunControllerAsync("first", stop.Token);
+        try
+        {
+            await WaitForOutputAsync("ResolvedRefs Programmed", GetReasons);
+            Assert.DoesNotContain("CertificateExpired", await RunKubectlAsync(GetReasons), StringComparison.Ordinal);
+
+            clock.Offset = TimeSpan.FromHours(2);
+            await WaitForOutputAsync("Programmed NoConflicts CertificateExpired", GetReasons);
+
+            await WaitForOutputAsync("default", "get gatewayclass one -o 'jsonpath="
+                + $"{{.status.conditions[?(@.type==\"clarion-lb.dev/ComponentNamespace\")].message}}'");
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await controller;
+        }
+    }
+
     private Task<string> SetProxyReadinessAsync(string status) => RunKubectlAsync(
         "patch pod proxy --subresource status --type merge -p 'status: {podIP: 192.0.2.7, podIPs: [{ip: 192.0.2.7}], "
         + $"conditions: [{{type: Ready, status: \"{status}\"}}]}}'");
@@ -197,7 +234,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
             server.CreateConfiguration() with { Server = new Uri($"https://127.0.0.1:{apiPort}") }, TimeProvider.System,
             NullLoggerFactory.Instance);
         using var controller = new GatewayController(
-            pod, "default", proxyPort, client, TimeProvider.System, NullLoggerFactory.Instance);
+            pod, "default", proxyPort, client, clock, NullLoggerFactory.Instance);
         await controller.RunAsync(cancellationToken);
     }
 
@@ -210,4 +247,12 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         $"{binariesFolder}/kubectl --server https://127.0.0.1:{server.Port} --token {server.Token} -n default "
         + $"--insecure-skip-tls-verify --cache-dir {server.Folder}/cache {arguments}") with { Input = input })
         .RunOrThrowAsync(Cancellation);
+
+    /// <summary>The system's time provider with a wall clock that a test can set ahead.</summary>
+    private sealed class AdjustableClock : TimeProvider
+    {
+        public TimeSpan Offset { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Offset;
+    }
 }

@@ -56,6 +56,8 @@ internal sealed class RoutingTestCluster
 
     public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
 
+    public DateTimeOffset Now { get; set; }
+
     /// <summary>Translates the current objects.</summary>
     /// <param name="translator">The translator to update incrementally, or null to use a new one.</param>
     /// <param name="changes">The changes since its last call, or null for a full translation.</param>
@@ -82,6 +84,7 @@ internal sealed class RoutingTestCluster
         FindCaCertificates = CaCertificates.GetValueOrDefault,
         FindProxyPort = (_, port) => 20_000 + port,
         Budgets = Budgets,
+        Now = Now,
         FindCaBundleText = CaCertificates.GetValueOrDefault,
     };
 

@@ -52,6 +52,7 @@ internal sealed record Finding(FindingLevel Level, string Subject, ReasonText Re
             .. FindInObjects(dryRun).Concat(health.Select(FromHealth).Distinct())
                 .Concat(FindDroppedRequests(speakers))
                 .Concat(GatewayFindings.Find(gateways))
+                .Concat(GatewayFindings.CheckDeadEndpointRemoval(dryRun.Snapshot, gateways))
                 .Select(finding => finding.WithNamespace(dryRun.Snapshot))
                 .OrderBy(finding => finding.Level),
         ];

@@ -20,6 +20,7 @@ internal enum FindingReason
     UnknownCondition,
     ParentNotFound,
     BackendWithoutPods,
+    DeadEndpointRemovalMissesGateways,
 }
 
 /// <summary>The catalog of messages and remedies for <see cref="FindingReason"/>.</summary>
@@ -93,6 +94,9 @@ internal static class FindingReasons
         FindingReason.BackendWithoutPods => (
             "A backend has no ready endpoints, so its share of the requests fails with 503.",
             "Check the Service's selector and pods with kubectl get endpointslices."),
+        FindingReason.DeadEndpointRemovalMissesGateways => (
+            "Dead endpoint removal does not cover the Gateway proxies and their backends.",
+            "Set the Helm value gateway.external=true, and set gateway.namespace to the namespace of the proxies."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

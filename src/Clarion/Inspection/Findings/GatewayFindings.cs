@@ -1,7 +1,9 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Inputs;
 using Clarion.Routing;
 using Clarion.Routing.Attachment;
+using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
 
 namespace Clarion.Inspection.Findings;
@@ -21,9 +23,7 @@ internal static class GatewayFindings
         .. view.Objects.Routes.OrderBy(entry => entry.Route.Metadata.Key).SelectMany(
             entry => FindForRoute(view, entry.Kind, entry.Route)),
         .. from policy in view.Objects.BackendTlsPolicies
-           from status in policy.Status.Ancestors ?? []
-           where status.ControllerName == Translator.ControllerName
-           from condition in GetProblemConditions(status.Conditions)
+           from condition in GetPolicyProblems(view, policy)
            select FromCondition($"BackendTLSPolicy/{policy.Metadata.Key}", condition),
     ];
 
@@ -35,6 +35,21 @@ internal static class GatewayFindings
             pods.Count == 0
                 ? "The workload has no pods"
                 : $"No pod is Ready ({string.Join("; ", pods.Select(pod => $"{pod.Name}: {pod.NotReadyReason}"))})");
+
+    /// <summary>Reports if dead endpoint removal looks for the proxies in the wrong namespace.</summary>
+    public static IEnumerable<Finding> CheckDeadEndpointRemoval(ClusterSnapshot snapshot, GatewayView view)
+    {
+        if (view.Pods is not [{ Object.Metadata.Namespace: var proxyNamespace }, ..])
+            return [];
+        return HealthInputReader.SelectDeadEndpointRemovers(snapshot.ClarionPods.Items)
+            .Select(pod => ComponentContainer.GetOption(pod, "--gateway-namespace") ?? snapshot.Namespace)
+            .Where(watchedNamespace => watchedNamespace != proxyNamespace)
+            .Distinct()
+            .Select(watchedNamespace => Finding.Create(
+                FindingLevel.Problem, FindingReason.DeadEndpointRemovalMissesGateways, "Deployment/controller",
+                $"The controller looks for the proxies in namespace {watchedNamespace}, but they run in "
+                    + $"{proxyNamespace}"));
+    }
 
     /// <summary>
     /// Derives a Gateway's findings from the status of the Gateway, its listeners and its ListenerSets. The CLI does
@@ -96,8 +111,18 @@ internal static class GatewayFindings
     public static IEnumerable<Condition> GetProblemConditions(IEnumerable<Condition>? conditions) => (conditions ?? [])
         .Where(condition => condition is { Type: "Accepted" or "ResolvedRefs" or "Programmed", Status: not "True" }
             or { Type: "PartiallyInvalid" or StatusConditions.SettingsIgnored, Status: "True" }
+            or { Type: StatusConditions.CertificateNotValid, Status: "True" }
             or { Reason: nameof(RoutingReason.AnnotationIgnored) })
         .DistinctBy(condition => (condition.Reason, condition.Message));
+
+    private static IEnumerable<Condition> GetPolicyProblems(GatewayView view, BackendTlsPolicy policy)
+    {
+        var statuses = (policy.Status.Ancestors ?? [])
+            .Where(status => status.ControllerName == Translator.ControllerName).ToList();
+        return statuses.Count == 0
+            ? MissingPolicyTargets.CreateConditions(policy, view.Objects)
+            : statuses.SelectMany(status => GetProblemConditions(status.Conditions));
+    }
 
     /// <summary>
     /// Converts the conditions of a Gateway or ListenerSet and of its listeners. A listener that is not programmed

@@ -71,7 +71,10 @@ internal static class CertificateReader
             // Loading the leaf certificate verifies that the key matches it.
             using var leaf = X509Certificate2.CreateFromPem(chainPem, keyPem);
             return new TlsCertificate(
-                string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), RemoveOtherText(keyPem));
+                string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), RemoveOtherText(keyPem))
+            {
+                Validity = (leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime()),
+            };
         }
         catch (Exception exception) when (exception is CryptographicException or FormatException or ArgumentException
             or NotSupportedException)

@@ -25,6 +25,7 @@ internal sealed class GatewayInformers
 
     public GatewayInformers(KubernetesClient client, string clarionNamespace, TimeProvider time, ILogger logger)
     {
+        ComponentNamespace = clarionNamespace;
         Classes = new Informer<GatewayClass>(client, Kinds.GatewayClass, InformerScope.All, time, logger);
         Gateways = new Informer<Api.Gateways.Gateway>(client, Kinds.Gateway, InformerScope.All, time, logger);
         HttpRoutes = new Informer<HttpRoute>(client, Kinds.HttpRoute, InformerScope.All, time, logger);
@@ -55,6 +56,9 @@ internal sealed class GatewayInformers
         Proxies = new Informer<Pod>(
             client, Kinds.Pod, new InformerScope(clarionNamespace, Labels.GatewayProxyPodSelector), time, logger);
     }
+
+    /// <summary>The namespace of the gateway controllers and the proxies.</summary>
+    public string ComponentNamespace { get; }
 
     public Informer<GatewayClass> Classes { get; }
 

@@ -13,7 +13,10 @@ internal static class StatusMerger
     /// The condition types that Clarion sets only in some cases. They are removed when the desired status lacks them.
     /// </summary>
     private static readonly string[] OptionalConditionTypes =
-        ["OverlappingTLSConfig", "InsecureFrontendValidationMode", "ResolvedRefs", StatusConditions.SettingsIgnored];
+    [
+        "OverlappingTLSConfig", "InsecureFrontendValidationMode", "ResolvedRefs", StatusConditions.SettingsIgnored,
+        StatusConditions.CertificateNotValid,
+    ];
 
     /// <summary>The maximum length of <c>status.ancestors</c> that the API server accepts.</summary>
     private const int MaxAncestors = 16;

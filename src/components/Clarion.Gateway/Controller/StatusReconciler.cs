@@ -77,7 +77,11 @@ internal sealed class StatusReconciler : IDisposable
         var gatewayClass = informers.Classes.Store.TryGet(translatedClass.Metadata.Key, out var existing)
             ? existing
             : translatedClass;
-        var conditions = StatusConditions.CreateForClass(gatewayClass);
+        IReadOnlyList<Condition> conditions =
+        [
+            .. StatusConditions.CreateForClass(gatewayClass),
+            StatusConditions.CreateComponentNamespace(gatewayClass.Metadata.Generation, informers.ComponentNamespace),
+        ];
         var desired = new GatewayClassStatus(
             StatusMerger.MergeConditions(gatewayClass.Status.Conditions, conditions, now),
             [.. SupportedFeatures.Select(name => new SupportedFeature(name))]);

@@ -96,6 +96,13 @@ internal sealed class TranslationLoop(
                 isPending = true;
             }
 
+            // A certificate can expire without any change to an object. The loop wakes up at least once per second.
+            if (time.GetUtcNow() > current?.ValidUntil)
+            {
+                inputs.RequestFullTranslation();
+                isPending = true;
+            }
+
             if (isPending && !informers.Unsynced.Any())
             {
                 isPending = false;
@@ -115,6 +122,7 @@ internal sealed class TranslationLoop(
     {
         var objects = reader.Read(isFullTranslation: changes is null) with
         {
+            Now = time.GetUtcNow(),
             Budgets = Budgets,
             FindServiceWriteError = service => WriteErrors.GetValueOrDefault((Kinds.Service.Kind, $"{service}")),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),

@@ -20,6 +20,7 @@ internal sealed class GatewayState
     private readonly Func<ObjectKey, int, int?> findProxyPort;
     private readonly ListenerCertificate? backendClientCertificate;
     private readonly RoutingError? backendClientCertificateError;
+    private readonly RoutingError? backendClientCertificateWarning;
     private readonly ILookup<(int Port, PortProtocol Protocol), ListenerState> guardedListeners;
 
     /// <summary>The reason why the Gateway's Service cannot be created, or null if none is known.</summary>
@@ -47,6 +48,7 @@ internal sealed class GatewayState
             (backendClientCertificate, backendClientCertificateError) = ListenerCertificate.Resolve(
                 ("Gateway", gateway.Metadata.Namespace ?? ""), reference, "tls.backend.clientCertificateRef",
                 RoutingReason.InvalidClientCertificateRef, objects);
+            backendClientCertificateWarning = backendClientCertificate?.FindValidityWarning(objects.Now);
         }
 
         var serviceKey = GatewayService.FindKey(gateway, objects.FindService);
@@ -111,6 +113,10 @@ internal sealed class GatewayState
         .Append(FindAcceptanceError() is null ? backendClientCertificate : null)
         .OfType<ListenerCertificate>();
 
+    /// <summary>The certificates whose validity affects a status, even on listeners that are not served.</summary>
+    public IEnumerable<ListenerCertificate> ReportedCertificates => AllListeners
+        .SelectMany(listener => listener.Certificates).Append(backendClientCertificate).OfType<ListenerCertificate>();
+
     public GatewayStatus Status
     {
         get
@@ -144,6 +150,8 @@ internal sealed class GatewayState
             if (settings.Limits.Warning is { } limitWarning && accepted.Message != limitWarning.Message)
                 ignored = ignored.Append(limitWarning);
             conditions.AddRange(StatusConditions.CreateSettingsIgnored(generation, ignored));
+            conditions.AddRange(
+                StatusConditions.CreateCertificateNotValid(generation, backendClientCertificateWarning));
 
             return new GatewayStatus(
                 addresses,

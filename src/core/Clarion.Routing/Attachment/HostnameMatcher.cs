@@ -17,6 +17,9 @@ internal static class HostnameMatcher
     /// <summary>Returns whether at least one host matches both hostnames.</summary>
     public static bool Intersects(string first, string second) => Covers(first, second) || Covers(second, first);
 
+    /// <summary>Returns the intersection of two hostnames that intersect.</summary>
+    public static string GetNarrower(string first, string second) => Covers(first, second) ? second : first;
+
     /// <summary>Returns whether every host that matches <c>narrow</c> also matches <c>wide</c>.</summary>
     private static bool Covers(string wide, string narrow) =>
         wide.Length == 0 || wide == narrow

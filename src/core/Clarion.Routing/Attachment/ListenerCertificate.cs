@@ -1,3 +1,4 @@
+using System.Globalization;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Reasons;
@@ -77,4 +78,35 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
         reason,
         $"{source} is waiting to be loaded because many certificates changed at the same time.",
         "Wait a few seconds.");
+
+    /// <summary>Returns a warning if the certificate is outside its validity period (RFC 5280, 4.1.2.5).</summary>
+    public RoutingError? FindValidityWarning(DateTimeOffset now)
+    {
+        if (Value.Validity is not var (notBefore, notAfter))
+            return null;
+        if (now > notAfter)
+        {
+            return new RoutingError(
+                RoutingReason.CertificateExpired, $"The certificate in Secret {Name} expired at {Format(notAfter)}.");
+        }
+
+        if (now < notBefore)
+        {
+            return new RoutingError(
+                RoutingReason.CertificateNotYetValid,
+                $"The certificate in Secret {Name} is not valid before {Format(notBefore)}.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the next boundary of the validity period, or null if the period is over or unknown.</summary>
+    public DateTimeOffset? FindNextValidityChange(DateTimeOffset now)
+    {
+        if (Value.Validity is not var (notBefore, notAfter) || now > notAfter)
+            return null;
+        return now < notBefore ? notBefore : notAfter;
+    }
+
+    private static string Format(DateTimeOffset time) => time.ToString("u", CultureInfo.InvariantCulture);
 }

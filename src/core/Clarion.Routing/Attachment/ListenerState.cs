@@ -16,6 +16,7 @@ internal sealed class ListenerState
     private readonly NamespaceRule allowedNamespaces;
     private readonly ClientValidation? clientValidation;
     private readonly RoutingError? referenceError;
+    private readonly RoutingError? validityWarning;
 
     /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
     /// <param name="conflict">The listener's protocol or hostname conflict with another listener, or null.</param>
@@ -44,6 +45,8 @@ internal sealed class ListenerState
         SupportedKinds = requestedKinds.Count == 0 ? protocolKinds : [.. protocolKinds.Where(requestedKinds.Contains)];
         if (IsTls && !IsPassthrough)
             (Certificates, referenceError) = ListenerCertificate.ResolveAll(owner, listener, objects);
+        validityWarning = RoutingError.Combine(
+            Certificates.Select(certificate => certificate.FindValidityWarning(objects.Now)));
 
         var kindErrors = requestedKinds.Except(protocolKinds).Select(invalidKind => new RoutingError(
             RoutingReason.InvalidRouteKinds,
@@ -74,6 +77,9 @@ internal sealed class ListenerState
     }
 
     public ListenerId Id { get; }
+
+    /// <summary>The Gateway that serves the listener.</summary>
+    public ObjectKey GatewayKey => gateway.Metadata.Key;
 
     public Listener Spec => listener;
 
@@ -109,6 +115,9 @@ internal sealed class ListenerState
     /// Whether the listener requests a client certificate but also accepts clients without a valid one.
     /// </summary>
     public bool AllowsInsecureFallback => clientValidation?.AllowsInsecureFallback == true;
+
+    /// <summary>Whether the listener forwards its traffic without applying BackendTLSPolicies.</summary>
+    public bool BypassesBackendTls => IsPassthrough || Protocol == PortProtocol.Udp;
 
     /// <summary>The valid server certificates, in the order of <c>tls.certificateRefs</c>.</summary>
     public IReadOnlyList<ListenerCertificate> Certificates { get; } = [];
@@ -184,6 +193,7 @@ internal sealed class ListenerState
                     + "wrong listener receives a 421 response, which makes browsers open a new connection.",
                 ObservedGeneration = generation,
             }),
+            .. StatusConditions.CreateCertificateNotValid(generation, validityWarning),
         ];
         return new ListenerStatus(
             Name, SupportedKinds, AttachedRouteCount, StatusConditions.Shorten(conditions, siblings.Count));

@@ -32,8 +32,11 @@ internal sealed class RouteState
     /// <summary>The last result for each parentRef. The Gateway is null if Clarion does not manage it.</summary>
     private readonly (ObjectKey? Gateway, RoutingReason? FailureReason)[] outcomes;
 
-    /// <summary>The condition that lists the settings without effect, if there are any.</summary>
-    private readonly Condition[] ignoredSettings;
+    /// <summary>The combined warnings for the settings without effect, or null if there are none.</summary>
+    private readonly RoutingError? ignoredSettings;
+
+    /// <summary>The warning for each parentRef under which the route is shadowed. Empty if there is none.</summary>
+    private RoutingError?[] shadowWarnings = [];
 
     private BackendResolver backends;
     private RouteCost? cost;
@@ -57,10 +60,7 @@ internal sealed class RouteState
         outcomes = new (ObjectKey?, RoutingReason?)[route.ParentRefs.Count];
         references = RouteReferences.Read(kind, route, backends);
         rules = references;
-        ignoredSettings =
-        [
-            .. StatusConditions.CreateSettingsIgnored(route.Metadata.Generation, IgnoredRouteFields.Find(kind, route)),
-        ];
+        ignoredSettings = RoutingError.Combine(IgnoredRouteFields.Find(kind, route));
     }
 
     public IRoute Route => route;
@@ -69,6 +69,9 @@ internal sealed class RouteState
 
     /// <summary>The route's part of the snapshot, or null if the route has no rules on any listener.</summary>
     public SnapshotPart? Part { get; private set; }
+
+    /// <summary>The listeners that <see cref="FindListeners"/> has found.</summary>
+    public IReadOnlyCollection<ListenerState> Listeners => attachedListeners;
 
     /// <summary>The Clarion Gateways that the route references, once for each parentRef.</summary>
     public IEnumerable<ObjectKey> Gateways => outcomes.Select(outcome => outcome.Gateway).OfType<ObjectKey>();
@@ -120,12 +123,9 @@ internal sealed class RouteState
         ledger.Set(Id, route.Metadata, cost.CreateClaim(tableCount, backendCharges));
     }
 
-    /// <summary>
-    /// Attaches the route to the listeners that were found, and returns its status for each Clarion parent. Returns the
-    /// same array as before if no result changed.
-    /// </summary>
+    /// <summary>Attaches the route to the listeners that were found.</summary>
     /// <param name="rejection">The ledger's verdict, or null if the route is within budget.</param>
-    public ImmutableArray<RouteParentStatus> Attach(BudgetRejection? rejection)
+    public void Attach(BudgetRejection? rejection)
     {
         var isAttached = attachedListeners.Count > 0;
         if (verdict != (isAttached, rejection))
@@ -135,17 +135,31 @@ internal sealed class RouteState
         }
 
         CountUses(1);
+        Part = isAttached && rejection is not { HasGuard: false } ? CreatePart() : null;
+    }
+
+    /// <summary>
+    /// Returns the route's status for each Clarion parent, after all routes are attached. Returns the same array as
+    /// before if no result changed.
+    /// </summary>
+    public ImmutableArray<RouteParentStatus> GetStatuses(RouteParents parents, StreamClaims streamClaims)
+    {
+        var currentWarnings = route is StreamRoute ? FindShadowWarnings(parents, streamClaims) : [];
+        if (!currentWarnings.SequenceEqual(shadowWarnings))
+            statuses = default;
+        shadowWarnings = currentWarnings;
         if (statuses.IsDefault)
         {
             statuses =
             [
-                .. route.ParentRefs.Zip(outcomes)
-                    .Where(pair => pair.Second.Gateway is not null)
-                    .Select(pair => CreateParentStatus(pair.First, pair.Second.FailureReason)),
+                .. Enumerable.Range(0, outcomes.Length)
+                    .Where(index => outcomes[index].Gateway is not null)
+                    .Select(index => CreateParentStatus(
+                        route.ParentRefs[index], outcomes[index].FailureReason,
+                        shadowWarnings.ElementAtOrDefault(index))),
             ];
         }
 
-        Part = isAttached && rejection is not { HasGuard: false } ? CreatePart() : null;
         return statuses;
     }
 
@@ -154,6 +168,24 @@ internal sealed class RouteState
 
     private static IEnumerable<Backend> GetBackends(RouteRules source) =>
         source.BackendLookups.Select(lookup => lookup.Resolution.Backend).OfType<Backend>();
+
+    private static bool Selects(ParentReference parent, ListenerState listener) =>
+        (parent.SectionName ?? listener.Name) == listener.Name && (parent.Port ?? listener.Port) == listener.Port;
+
+    /// <summary>Returns, for each parentRef, the warning for the first listener that shadows the route.</summary>
+    private RoutingError?[] FindShadowWarnings(RouteParents parents, StreamClaims streamClaims)
+    {
+        var warnings = streamClaims.FindWarnings(this);
+        if (warnings.Count == 0)
+            return [];
+        return
+        [
+            .. route.ParentRefs.Select(parent => (parents.Find(parent, route)?.Listeners ?? [])
+                .Where(listener => Selects(parent, listener))
+                .Select(listener => warnings.GetValueOrDefault(listener))
+                .FirstOrDefault(warning => warning is not null)),
+        ];
+    }
 
     private void CountUses(int difference)
     {
@@ -167,6 +199,8 @@ internal sealed class RouteState
         {
             foreach (var gateway in Gateways)
                 policy.CountAncestor(gateway, difference);
+            foreach (var listener in attachedListeners.Where(listener => listener.BypassesBackendTls))
+                policy.CountBypass(listener, difference);
         }
     }
 
@@ -227,8 +261,7 @@ internal sealed class RouteState
         var isAttached = false;
         foreach (var listener in listeners)
         {
-            if ((parent.SectionName ?? listener.Name) != listener.Name
-                || (parent.Port ?? listener.Port) != listener.Port)
+            if (!Selects(parent, listener))
                 continue;
             if (!listener.Allows(rules.Kind, route.Metadata.Namespace ?? "", objects.GetNamespaceLabels))
             {
@@ -247,7 +280,8 @@ internal sealed class RouteState
         return isAttached ? null : failureReason;
     }
 
-    private RouteParentStatus CreateParentStatus(ParentReference parent, RoutingReason? failureReason)
+    private RouteParentStatus CreateParentStatus(
+        ParentReference parent, RoutingReason? failureReason, RoutingError? shadowWarning)
     {
         var generation = route.Metadata.Generation;
         failureReason ??= rules.HasNoUsableRules ? RoutingReason.UnsupportedValue : null;
@@ -257,7 +291,7 @@ internal sealed class RouteState
         [
             rules.AnnotationWarning is null ? accepted : accepted.WithWarning(rules.AnnotationWarning),
             StatusConditions.Create("ResolvedRefs", generation, references.ReferenceError),
-            .. ignoredSettings,
+            .. StatusConditions.CreateSettingsIgnored(generation, shadowWarning, ignoredSettings),
         ];
         if (failureReason is null && rules.DroppedRulesError is { } droppedRulesError)
         {

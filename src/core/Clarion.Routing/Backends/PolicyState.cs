@@ -1,6 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Attachment;
 using Clarion.Routing.Budgets;
 using Clarion.Routing.Ignored;
 using Clarion.Routing.Reasons;
@@ -25,6 +26,10 @@ internal sealed class PolicyState
 
     /// <summary>The number of uses by each Gateway.</summary>
     private readonly SortedDictionary<ObjectKey, int> ancestors = [];
+
+    /// <summary>The number of uses by each Gateway's UDP or TLS passthrough listeners, which ignore it.</summary>
+    private readonly Dictionary<(ObjectKey Gateway, PortProtocol Protocol), int> bypasses = [];
+    private readonly List<RoutingError> missingServices = [];
     private readonly RoutingError? referenceError;
     private readonly RoutingError? budgetError;
 
@@ -53,9 +58,11 @@ internal sealed class PolicyState
                 errors.Add(CaCertificateErrors.CreateNotFound(key, objects));
         }
 
+        missingServices.AddRange(MissingPolicyTargets.Find(policy, objects));
         MissingPorts = [.. Targets.Where(target => IsMissingPort(objects.FindService(target.Service), target.Port))];
         errors.AddRange(MissingPorts.Select(target => new RoutingError(
-            RoutingReason.TargetNotFound, $"Service {target.Service} has no port named \"{target.Port}\".")));
+            RoutingReason.TargetNotFound, $"Service {target.Service} has no port named \"{target.Port}\".",
+            "Set sectionName to the name of a port, or omit it to target all ports.")));
         referenceError = RoutingError.Combine(errors);
 
         if (caCertificates.Count > 0 || validation.WellKnownCACertificates is "System")
@@ -95,13 +102,18 @@ internal sealed class PolicyState
             [
                 StatusConditions.Create("Accepted", generation, FindAcceptanceError()),
                 StatusConditions.Create("ResolvedRefs", generation, referenceError),
-                .. StatusConditions.CreateSettingsIgnored(generation, FindIgnoredSettings()),
             ];
+            var ignoredSettings = RoutingError.Combine(FindIgnoredSettings().Concat(missingServices));
             return new PolicyStatus(
             [
                 .. ancestors.Keys.Take(MaxAncestors).Select(gateway => new PolicyAncestorStatus(
                     new ParentReference(gateway.Name, Translator.Group, "Gateway", gateway.Namespace),
-                    Translator.ControllerName, conditions)),
+                    Translator.ControllerName,
+                    [
+                        .. conditions,
+                        .. StatusConditions.CreateSettingsIgnored(
+                            generation, RoutingError.Combine(FindBypasses(gateway)), ignoredSettings),
+                    ])),
             ]);
         }
     }
@@ -117,8 +129,37 @@ internal sealed class PolicyState
             ancestors[gateway] = count;
     }
 
+    /// <summary>Records one more or one less route to a target on a listener that bypasses the policy.</summary>
+    /// <param name="difference">1 or -1.</param>
+    public void CountBypass(ListenerState listener, int difference)
+    {
+        var key = (listener.GatewayKey, listener.Protocol);
+        bypasses[key] = bypasses.GetValueOrDefault(key) + difference;
+    }
+
     private static bool IsMissingPort(Service? service, string? name) =>
         name is not null && service is not null && service.Spec.Ports?.Any(port => port.Name == name) != true;
+
+    private IEnumerable<RoutingError> FindBypasses(ObjectKey gateway)
+    {
+        if (bypasses.GetValueOrDefault((gateway, PortProtocol.Udp)) > 0)
+        {
+            yield return new RoutingError(
+                RoutingReason.FieldIgnored,
+                $"BackendTLSPolicy {Key} does not apply to the UDP traffic of Gateway {gateway}, which is forwarded "
+                    + "without TLS.",
+                "Select a TCP port with sectionName in targetRefs, or delete the policy.");
+        }
+
+        if (bypasses.GetValueOrDefault((gateway, PortProtocol.Tls)) > 0)
+        {
+            yield return new RoutingError(
+                RoutingReason.FieldIgnored,
+                $"BackendTLSPolicy {Key} does not apply to the TLS passthrough traffic of Gateway {gateway}, for which "
+                    + "only the client can verify the backend.",
+                "Use tls.mode Terminate, or use a Service port that the policy does not target.");
+        }
+    }
 
     private IEnumerable<RoutingError> FindIgnoredSettings()
     {

@@ -36,6 +36,9 @@ public enum RoutingReason
     TargetNotFound,
     UnsupportedPolicy,
     BudgetExceeded,
+    RouteShadowed,
+    CertificateExpired,
+    CertificateNotYetValid,
 }
 
 /// <summary>
@@ -76,8 +79,11 @@ public static class RoutingReasons
             "A field has no effect, or only a part of its value is used.",
             "Remove the field that the condition's message names."),
         RoutingReason.TargetNotFound => (
-            "A policy targets a Service port that does not exist, so the policy does not apply.",
-            "Set sectionName to the name of a port, or omit it to target all ports."),
+            "A policy targets a Service or port that does not exist, so the policy does not apply.",
+            "Correct the name in targetRefs. Set sectionName to the name of a port, or omit it to target all ports."),
+        RoutingReason.RouteShadowed => (
+            "An older or more specific route receives all traffic for a listener or hostname of the route.",
+            "Delete one of the routes, or attach them to different listeners. TLSRoutes can use different hostnames."),
         RoutingReason.UnsupportedPolicy => (
             "Clarion does not implement this kind of policy, so the policy has no effect.", "Delete the policy."),
         _ => GetGatewayText(reason),
@@ -141,6 +147,12 @@ public static class RoutingReasons
         RoutingReason.InvalidClientCertificateRef => (
             "The client certificate for backend TLS does not exist or is invalid.",
             "Reference a kubernetes.io/tls Secret in tls.backend.clientCertificateRef."),
+        RoutingReason.CertificateExpired => (
+            "A certificate has expired. The proxies keep using it, but peers that verify it reject the connection.",
+            "Renew the certificate in the Secret."),
+        RoutingReason.CertificateNotYetValid => (
+            "A certificate is not valid yet. The proxies use it, but peers that verify it reject the connection.",
+            "Check the clocks of the issuer and the nodes, or use a certificate that is already valid."),
         RoutingReason.Conflicted => (
             "An older BackendTLSPolicy has the same target and takes precedence.",
             "Delete one of the policies, or select different ports with sectionName in targetRefs."),

@@ -147,6 +147,10 @@ public sealed record TlsCertificate(
     [property: JsonConverter(typeof(PemConverter))] string Chain,
     [property: JsonConverter(typeof(PemConverter))] string Key)
 {
+    /// <summary>The leaf certificate's validity period, for the status. Null if unknown, as in the proxies.</summary>
+    [JsonIgnore]
+    public (DateTimeOffset NotBefore, DateTimeOffset NotAfter)? Validity { get; init; }
+
     public override string ToString() => "***";
 }
 

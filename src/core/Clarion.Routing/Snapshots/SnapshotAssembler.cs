@@ -10,7 +10,7 @@ namespace Clarion.Routing.Snapshots;
 public sealed class SnapshotAssembler
 {
     /// <summary>Orders routes oldest first, then by NAMESPACE/NAME, as Gateway API requires.</summary>
-    private static readonly Comparer<SnapshotPart> ByAge = Comparer<SnapshotPart>.Create((left, right) =>
+    internal static readonly Comparer<SnapshotPart> ByAge = Comparer<SnapshotPart>.Create((left, right) =>
     {
         var order = Nullable.Compare(left.Route!.CreatedAt, right.Route!.CreatedAt);
         return order != 0 ? order : string.CompareOrdinal(left.Key.Name, right.Key.Name);

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Clarion.Tests.Integration.Commands.Reading;
 
 /// <summary>Tests the listener and route output of <c>clarion gateway</c>.</summary>
@@ -72,14 +74,79 @@ public sealed class GatewayCommandTests
                  spec: {gatewayClassName: clarion, listeners: [{name: https, port: 443, protocol: HTTPS}]},
                  status: {listeners: [{name: https, attachedRoutes: 0, supportedKinds: [], conditions: [
                    {type: ResolvedRefs, status: 'False', reason: InvalidCertificateRef, message: shop/missing},
+                   {type: clarion-lb.dev/CertificateNotValid, status: 'True', reason: CertificateExpired, message: old},
                    {type: Programmed, status: 'False', reason: FromNewerVersion, message: unheard-of}]}]}}
                 """);
 
         var run = await RecordedCli.RunAsync(api, "explain gateway/front -n shop");
 
         Assert.Contains("Listener https: shop/missing", run.Output, StringComparison.Ordinal);
+        Assert.Contains("Listener https: old", run.Output, StringComparison.Ordinal);
         Assert.Contains("Listener https: unheard-of", run.Output, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("edge")]
+    [InlineData(null)]
+    public async Task Pods_of_a_tenant_are_not_taken_for_the_Gateway_components(string? recordedNamespace)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Remove("Pod", "gateway-proxy-1").Remove("Pod", "gateway-controller-7c")
+            .Add(CreateProxyYaml("a-tenant", isReady: true))
+            .Add(CreateProxyYaml("edge", isReady: false));
+        if (recordedNamespace is not null)
+        {
+            api.Add(CreateProxyYaml("clarion-gateway", isReady: true)).Remove("GatewayClass", "clarion").Add($$$"""
+                {kind: GatewayClass, metadata: {name: clarion}, spec: {controllerName: clarion-lb.dev/gateway},
+                 status: {conditions: [
+                   {type: clarion-lb.dev/ComponentNamespace, status: 'True', message: {{{recordedNamespace}}}}]}}
+                """);
+        }
+
+        var output = (await RecordedCli.RunAsync(api, "warnings")).Output;
+
+        Assert.Contains("DaemonSet/gateway-proxy", output, StringComparison.Ordinal);
+        Assert.Equal(recordedNamespace is not null, output.Contains("proxy-in-edge", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("--remove-dead-endpoints", true)]
+    [InlineData("--remove-dead-endpoints --gateway-namespace=edge", true)]
+    [InlineData("--remove-dead-endpoints --gateway-namespace=clarion-gateway", false)]
+    [InlineData("controller", false)]
+    public async Task Dead_endpoint_removal_that_misses_the_proxies_is_reported(string arguments, bool isReported)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Add(CreateProxyYaml("clarion-gateway", isReady: true)).Modify(
+            "Pod", "controller-5b",
+            pod => pod["spec"]!["containers"]![0]!["args"] = JsonSerializer.SerializeToNode(arguments.Split(' ')));
+
+        var output = (await RecordedCli.RunAsync(api, "warnings")).Output;
+
+        Assert.Equal(isReported, output.Contains("gateway.external", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("typo", true)]
+    [InlineData("web", false)]
+    public async Task BackendTLSPolicy_for_a_missing_Service_is_reported(string service, bool isReported)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Add($$$"""
+            {kind: BackendTLSPolicy, metadata: {name: tls, namespace: shop},
+             spec: {targetRefs: [{group: '', kind: Service, name: {{{service}}}}], validation: {hostname: a}} }
+            """);
+
+        var output = (await RecordedCli.RunAsync(api, "warnings")).Output;
+
+        Assert.Equal(isReported, output.Contains("BackendTLSPolicy/shop/tls", StringComparison.Ordinal));
+    }
+
+    private static string CreateProxyYaml(string ns, bool isReady) => $$"""
+        kind: Pod
+        metadata: {name: proxy-in-{{ns}}, namespace: {{ns}}, labels: {app: metallb, component: gateway-proxy} }
+        status: {phase: Running, conditions: [{type: Ready, status: '{{isReady}}'}]}
+        """;
 
     private static string CreateRouteYaml(string name, string match) => $$$"""
         {{{{ApiVersionField}}}, kind: HTTPRoute, metadata: {name: {{{name}}}, namespace: shop},

@@ -14,7 +14,7 @@ namespace Clarion.Tests.Integration.Gateway.Fields;
 
 /// <summary>
 /// One valid object of each Gateway API resource that Clarion implements, as JSON that a test can edit. Services,
-/// Secrets and ConfigMaps named <c>web</c> and <c>other</c> exist in every namespace.
+/// Secrets and ConfigMaps named <c>web</c>, <c>raw</c> and <c>other</c> exist in every namespace.
 /// </summary>
 internal sealed class ExampleCluster(JsonObject objects)
 {
@@ -47,13 +47,13 @@ internal sealed class ExampleCluster(JsonObject objects)
           spec: {parentRefs: [{name: front}], rules: [{backendRefs: [{name: web, port: 80}]}]}
         tlsroutes:
           metadata: {name: www, namespace: a}
-          spec: {parentRefs: [{name: front}], rules: [{backendRefs: [{name: web, port: 80}]}]}
+          spec: {parentRefs: [{name: front}], rules: [{backendRefs: [{name: raw, port: 80}]}]}
         tcproutes:
           metadata: {name: www, namespace: a}
           spec: {parentRefs: [{name: front}], rules: [{backendRefs: [{name: web, port: 80}]}]}
         udproutes:
           metadata: {name: www, namespace: a}
-          spec: {parentRefs: [{name: front}], rules: [{backendRefs: [{name: web, port: 80}]}]}
+          spec: {parentRefs: [{name: front}], rules: [{backendRefs: [{name: raw, port: 80}]}]}
         backendtlspolicies:
           metadata: {name: web, namespace: a}
           spec:
@@ -152,7 +152,7 @@ internal sealed class ExampleCluster(JsonObject objects)
             condition => $"{kind} {condition.Type}={condition.Status} {condition.Reason}: {condition.Message}");
     }
 
-    private static bool Exists(ObjectKey key) => key.Name is "web" or "other";
+    private static bool Exists(ObjectKey key) => key.Name is "web" or "raw" or "other";
 
     private T[] Read<T>(string resource, JsonTypeInfo<T> json) => [objects[resource].Deserialize(json)!];
 }

@@ -125,6 +125,28 @@ public sealed class IgnoredSettingsTests
         "BackendTLSPolicy ResolvedRefs=False TargetNotFound",
         "typo");
 
+    [Theory]
+    [InlineData("tlsroutes.spec.rules.0.backendRefs.0.name", "web", "TLS passthrough")]
+    [InlineData("udproutes.spec.rules.0.backendRefs.0.name", "web", "UDP")]
+    [InlineData("backendtlspolicies.spec.targetRefs", "[{kind: Service, name: web}, {kind: Service, name: x}]", "a/x")]
+    public void BackendTLSPolicy_without_effect_stays_accepted_and_reports_why(string path, string value, string cause)
+    {
+        var result = Translate(path, value);
+
+        AssertCondition(result, $"BackendTLSPolicy {Ignored}", cause);
+        AssertCondition(result, "BackendTLSPolicy Accepted=True", "");
+    }
+
+    [Fact]
+    public void BackendTLSPolicy_for_a_TLSRoute_on_a_terminating_listener_has_no_ignored_settings()
+    {
+        var cluster = new ExampleCluster()
+            .Set("tlsroutes.spec.rules.0.backendRefs.0.name".Split('.'), "web")
+            .Set("gateways.spec.listeners.1.tls".Split('.'), ExampleCluster.Parse("{certificateRefs: [{name: web}]}"));
+
+        Assert.DoesNotContain(Ignored, cluster.Describe(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Route_to_an_XBackend_reports_the_unsupported_kind() => AssertCondition(
         Translate($"{Rule}.backendRefs.0", "{group: gateway.networking.x-k8s.io, kind: XBackend, name: web}"),

@@ -1,0 +1,106 @@
+using Clarion.Routing.Reasons;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Routing.Attachment;
+
+/// <summary>
+/// Finds the TLSRoutes, TCPRoutes and UDPRoutes that are shadowed: another route receives all their traffic for a
+/// hostname of a listener. The precedence is that of <see cref="Matching.RouteTable.FindStream"/>.
+/// </summary>
+/// <remarks>The number of claims is limited by <see cref="Budgets.RouteCost"/>, which charges for each one.</remarks>
+internal sealed class StreamClaims
+{
+    private static readonly Comparer<Claim> ByPrecedence = Comparer<Claim>.Create((left, right) =>
+    {
+        var order = right.Specificity.CompareTo(left.Specificity);
+        return order != 0 ? order : SnapshotAssembler.ByAge.Compare(left.Route.Part, right.Route.Part);
+    });
+
+    private readonly Dictionary<Target, SortedSet<Claim>> claimsByTarget = [];
+
+    /// <summary>The winner at the last <see cref="Settle"/> of each target whose claims have changed since.</summary>
+    private Dictionary<Target, RouteId?> previousWinners = [];
+
+    /// <summary>Adds the claims of a route after it was attached.</summary>
+    public void Add(RouteState route)
+    {
+        foreach (var (target, claim) in GetClaims(route))
+        {
+            if (!claimsByTarget.TryGetValue(target, out var claims))
+            {
+                claims = new SortedSet<Claim>(ByPrecedence);
+                claimsByTarget.Add(target, claims);
+            }
+
+            previousWinners.TryAdd(target, claims.Min?.Route.Id);
+            claims.Add(claim);
+        }
+    }
+
+    /// <summary>Removes the claims of a route. The route must not have changed since <see cref="Add"/>.</summary>
+    public void Remove(RouteState route)
+    {
+        foreach (var (target, claim) in GetClaims(route))
+        {
+            var claims = claimsByTarget[target];
+            previousWinners.TryAdd(target, claims.Min!.Route.Id);
+            claims.Remove(claim);
+            if (claims.Count == 0)
+                claimsByTarget.Remove(target);
+        }
+    }
+
+    /// <summary>Returns the routes that claim a target whose winner has changed since the last call.</summary>
+    public HashSet<RouteId> Settle()
+    {
+        var affectedRoutes = new HashSet<RouteId>();
+        foreach (var (target, previousWinner) in previousWinners)
+        {
+            if (claimsByTarget.TryGetValue(target, out var claims) && claims.Min!.Route.Id != previousWinner)
+                affectedRoutes.UnionWith(claims.Select(claim => claim.Route.Id));
+        }
+
+        previousWinners = [];
+        return affectedRoutes;
+    }
+
+    /// <summary>Returns a warning for each listener on which a route is shadowed.</summary>
+    public Dictionary<ListenerState, RoutingError> FindWarnings(RouteState route) => GetClaims(route)
+        .Select(entry => entry.Target)
+        .Where(target => claimsByTarget[target].Min!.Route != route)
+        .GroupBy(target => target.Listener)
+        .ToDictionary(targets => targets.Key, targets => CreateWarning(targets.First(), targets.Count() - 1));
+
+    private static IEnumerable<(Target Target, Claim Claim)> GetClaims(RouteState route)
+    {
+        if (route.Part?.Route!.Streams is not [var rule, ..])
+            return [];
+        return
+            from listener in route.Listeners
+            from hostname in rule.Hostnames
+            where HostnameMatcher.Intersects(listener.Hostname, hostname)
+            group hostname by new Target(listener, HostnameMatcher.GetNarrower(listener.Hostname, hostname)) into names
+            select (names.Key, new Claim(route, names.Max(GetSpecificity)));
+    }
+
+    /// <summary>Ranks hostnames that match the same host: an exact name first, then the longest wildcard.</summary>
+    private static int GetSpecificity(string hostname) =>
+        hostname.Length == 0 || hostname[0] == '*' ? hostname.Length : int.MaxValue;
+
+    private RoutingError CreateWarning(Target target, int otherHostnameCount)
+    {
+        var winner = claimsByTarget[target].Min!.Route.Id;
+        var hostname = target.Hostname.Length == 0 ? "" : $" for hostname {target.Hostname}";
+        var others = otherHostnameCount == 0 ? "" : $" Further shadowed hostnames: {otherHostnameCount}.";
+        return new RoutingError(
+            RoutingReason.RouteShadowed,
+            $"{winner.Kind} {winner.Key} takes precedence and receives all traffic{hostname} on listener "
+                + $"\"{target.Listener.Name}\".{others}");
+    }
+
+    /// <summary>The traffic that only one route can receive.</summary>
+    /// <param name="Hostname">The intersection of the listener's and a route's hostname. Empty for all hosts.</param>
+    private readonly record struct Target(ListenerState Listener, string Hostname);
+
+    private sealed record Claim(RouteState Route, int Specificity);
+}
