@@ -13,7 +13,11 @@ namespace Clarion.Tests.E2E.Faults;
 /// </remarks>
 internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> faults, CancellationToken cancellation)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
+    /// <summary>
+    /// The limit for each wait. The slowest failover is that of a hung speaker, which takes about 46 s: three readiness
+    /// probes time out, and the grace period for the speaker's restart follows.
+    /// </summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
     /// <summary>The time that a speaker gets to report an announcement that the client has already used.</summary>
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(3);
@@ -75,7 +79,9 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
             List<string> problems = [.. outages, .. alarms, .. observation.FindErrors()];
             if (SingleFault is { } fault)
                 problems.AddRange([.. FindUnexpectedClients(observation), .. observation.FindWrongDiagnoses(fault)]);
-            if (problems.Count == 0 || outages.Count > 0 || (alarms.Count > 0 && hadFalseAlarm) || hasTimedOut)
+            // A false alarm counts only if it outlasts the report delay, even at the end of the timeout.
+            var isFinal = alarms.Count > 0 ? hadFalseAlarm : hasTimedOut;
+            if (problems.Count == 0 || outages.Count > 0 || isFinal)
                 return problems;
 
             hadFalseAlarm = alarms.Count > 0;
