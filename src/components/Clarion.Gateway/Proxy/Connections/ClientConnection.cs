@@ -66,6 +66,12 @@ internal sealed class ClientConnection
     /// <summary>The facts on which the connection was allowed, or null if it has not been checked yet.</summary>
     public ConnectionGrant? Grant { get; set; }
 
+    /// <summary>
+    /// Whether the connection has delivered the headers of a request, or is relayed to a backend. Until then, the
+    /// connection is pending, for example in its TLS handshake.
+    /// </summary>
+    public bool IsEstablished { get; set; }
+
     /// <summary>The memory that the connection occupies, in bytes.</summary>
     public long ChargedBytes => Volatile.Read(ref chargedBytes);
 
@@ -134,6 +140,7 @@ internal sealed class ClientConnection
 
     public void AddRequest(Exchange exchange)
     {
+        IsEstablished = true;
         int count;
         lock (requests)
         {

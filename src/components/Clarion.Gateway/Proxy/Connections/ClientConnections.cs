@@ -6,8 +6,8 @@ namespace Clarion.Gateway.Proxy.Connections;
 
 /// <summary>
 /// Tracks open client connections and enforces the connection limit, the memory budget and the idle timeout. At the
-/// connection limit, it closes the longest-idle connections of the client that has the most connections. Above the
-/// memory budget, it closes the connections that <see cref="EvictionPolicy"/> chooses.
+/// connection limit, it closes the longest-idle connections of the client that has the most connections, starting with
+/// pending ones. Above the memory budget, it closes the connections that <see cref="EvictionPolicy"/> chooses.
 /// </summary>
 internal sealed class ClientConnections : IDisposable
 {
@@ -88,10 +88,12 @@ internal sealed class ClientConnections : IDisposable
     {
         lock (gate)
         {
-            var busiestClient = Open.GroupBy(connection => connection.Client.Key).MaxBy(group => group.Count());
+            var pending = Open.Where(connection => !connection.IsEstablished).ToList();
+            var eligible = pending.Count > limit / EvictionPolicy.PendingShareDivisor ? pending : Open;
+            var busiestClient = eligible.GroupBy(connection => connection.Client.Key).MaxBy(group => group.Count());
             // If no client holds more than 1% of the limit, evict across all clients. Otherwise a distributed attack
             // could get a legitimate client evicted, such as an office behind one NAT address.
-            var candidates = busiestClient?.Count() > limit / 100 ? busiestClient : Open;
+            var candidates = busiestClient?.Count() > limit / 100 ? busiestClient : eligible;
             // Behind source NAT all clients have one address, so prefer the route or Gateway with the most connections.
             var victims = candidates.GroupBy(connection => connection.Owner)
                 .OrderByDescending(group => group.Count())

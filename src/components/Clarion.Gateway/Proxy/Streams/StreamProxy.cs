@@ -103,6 +103,7 @@ internal sealed class StreamProxy(RequestStatistics statistics, ILogger logger)
         var (socket, stream) = await upstream.ConnectAsync(endpoint, null, isLastResort, CancellationToken.None);
         await using var upstreamEnd = new StreamEnd(socket, stream);
         socket.IsStream = true;
+        ClientConnection.Current?.IsEstablished = true;
         endpoint.BeginRequest();
         Interlocked.Increment(ref connectionCount);
         try
