@@ -9,21 +9,21 @@ namespace Clarion.Gateway.Proxy;
 /// </summary>
 internal sealed class BackendCache
 {
-    private IReadOnlyDictionary<string, IReadOnlyList<string>> previousEndpoints = RoutingSnapshot.Empty.Endpoints;
-    private Dictionary<string, EndpointPool> pools = [];
+    private TrieDictionary<IReadOnlyList<string>> previousEndpoints = new();
+    private TrieDictionary<EndpointPool> pools = new();
     private Dictionary<(BackendTlsSettings Tls, TlsCertificate? ClientCertificate), Upstream> upstreams = [];
 
     /// <summary>
     /// Returns the endpoint pool of each backend, by backend name. An endpoint that belongs to several backends has
     /// separate health state in each.
     /// </summary>
-    public IReadOnlyDictionary<string, EndpointPool> UpdateEndpointPools(RoutingSnapshot snapshot)
+    public TrieDictionary<EndpointPool> UpdateEndpointPools(RoutingSnapshot snapshot)
     {
-        var endpoints = snapshot.Endpoints;
-        if (ReferenceEquals(endpoints, previousEndpoints))
-            return pools;
-        pools = endpoints.ToDictionary(
-            backend => backend.Key, backend => UpdatePool(backend.Key, backend.Value), StringComparer.Ordinal);
+        var endpoints = snapshot.Endpoints as TrieDictionary<IReadOnlyList<string>>
+            ?? new TrieDictionary<IReadOnlyList<string>>().Update(
+                snapshot.Endpoints.Select(backend => (backend.Key, (IReadOnlyList<string>?)backend.Value)));
+        pools = pools.Update(endpoints.FindChangedKeys(previousEndpoints)
+            .Select(backend => (backend, UpdatePool(backend, endpoints.Find(backend)))));
         previousEndpoints = endpoints;
         return pools;
     }
@@ -61,11 +61,13 @@ internal sealed class BackendCache
     /// <summary>The client for all backends that do not use TLS.</summary>
     public Upstream CleartextUpstream { get; } = new(null, null);
 
-    private EndpointPool UpdatePool(string backend, IReadOnlyList<string> addresses)
+    /// <returns>The pool, or null if the backend was removed.</returns>
+    private EndpointPool? UpdatePool(string backend, IReadOnlyList<string>? addresses)
     {
-        var pool = pools.GetValueOrDefault(backend) ?? new EndpointPool();
-        if (addresses != previousEndpoints.GetValueOrDefault(backend))
-            pool.SetAddresses(addresses);
+        if (addresses is null)
+            return null;
+        var pool = pools.Find(backend) ?? new EndpointPool();
+        pool.SetAddresses(addresses);
         return pool;
     }
 }

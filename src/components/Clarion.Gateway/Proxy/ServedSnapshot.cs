@@ -15,7 +15,9 @@ internal sealed class ServedSnapshot
     private readonly Dictionary<(int Port, bool IsUdp), (GatewayPort Port, RouteTable Table)> ports = [];
     private readonly List<ProxyError> errors = [];
     private readonly IReadOnlyDictionary<string, ServedCertificate?> certificates;
-    private readonly IReadOnlyDictionary<string, EndpointPool> endpointPools;
+    private readonly TrieDictionary<EndpointPool> endpointPools;
+    private readonly IReadOnlyDictionary<string, BackendTlsSettings> backendTls;
+    private readonly HashSet<string?> backendClientCertificates;
     private readonly IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> upstreams;
     private readonly Upstream cleartextUpstream;
 
@@ -35,11 +37,20 @@ internal sealed class ServedSnapshot
         if (this.certificates.Values.Contains(null))
             errors.AddRange(GetCertificateErrors(snapshot, certificates));
         TrustedCas.Preload(snapshot.Ports.SelectMany(port => port.Listeners)
-            .Select(listener => listener.ClientValidation?.CaCertificates)
-            .Concat(snapshot.BackendTls.Values.Select(tls => tls.CaCertificates)));
+            .Select(listener => listener.ClientValidation?.CaCertificates));
         endpointPools = backends.UpdateEndpointPools(snapshot);
-        upstreams = backends.UpdateUpstreams(snapshot, this.certificates);
         cleartextUpstream = backends.CleartextUpstream;
+        backendTls = snapshot.BackendTls;
+        backendClientCertificates = [.. snapshot.Ports.Select(port => port.BackendClientCertificate)];
+        if (previous is not null && HasSameBackendTls(previous))
+        {
+            upstreams = previous.upstreams;
+        }
+        else
+        {
+            TrustedCas.Preload(backendTls.Values.Select(tls => tls.CaCertificates));
+            upstreams = backends.UpdateUpstreams(snapshot, this.certificates);
+        }
     }
 
     /// <summary>The ports and certificates that are not in effect.</summary>
@@ -66,7 +77,7 @@ internal sealed class ServedSnapshot
     }
 
     /// <summary>Returns the ready endpoints of a backend. The pool can be empty.</summary>
-    public EndpointPool GetEndpoints(string backend) => endpointPools.GetValueOrDefault(backend) ?? EndpointPool.Empty;
+    public EndpointPool GetEndpoints(string backend) => endpointPools.Find(backend) ?? EndpointPool.Empty;
 
     /// <summary>Returns the client that connects from a Gateway port to a backend's endpoints.</summary>
     public Upstream GetUpstream(string backend, GatewayPort port) =>
@@ -79,6 +90,10 @@ internal sealed class ServedSnapshot
         let error = snapshot.Certificates.TryGetValue(name, out var certificate) ? cache.FindError(certificate) : null
         where error is not null
         select new ProxyError(port.Gateway, $"Cannot load certificate {name}: {error.TrimEnd('.')}.")).Distinct();
+
+    private bool HasSameBackendTls(ServedSnapshot other) => ReferenceEquals(backendTls, other.backendTls)
+        && ReferenceEquals(certificates, other.certificates)
+        && backendClientCertificates.SetEquals(other.backendClientCertificates);
 
     /// <summary>Indexes a port. If that fails, the port is closed, because its old rules may allow too much.</summary>
     private void AddPort(GatewayPort port, ServedSnapshot? previous, PathTableCache pathTables)

@@ -1,3 +1,5 @@
+using Clarion.Routing.Snapshots;
+
 namespace Clarion.Routing.Matching;
 
 /// <summary>
@@ -10,10 +12,12 @@ internal sealed class HostTable<T>
     /// <summary>The maximum length of a hostname (RFC 1035, section 2.3.4).</summary>
     private const int MaxHostnameLength = 253;
 
-    private readonly Dictionary<string, T>.AlternateLookup<ReadOnlySpan<char>> exact;
+    private static readonly TrieDictionary<T> NoEntries = new(StringComparison.OrdinalIgnoreCase);
+
+    private readonly TrieDictionary<T> exact;
 
     /// <summary>The wildcard entries, keyed by the text after the asterisk.</summary>
-    private readonly Dictionary<string, T>.AlternateLookup<ReadOnlySpan<char>> suffixes;
+    private readonly TrieDictionary<T> suffixes;
 
     private readonly T? catchAll;
 
@@ -21,22 +25,21 @@ internal sealed class HostTable<T>
     /// <param name="previous">The table that provides all other entries, or null to start empty.</param>
     public HostTable(IEnumerable<(string Hostname, T? Value)> entries, HostTable<T>? previous = null)
     {
-        var exactEntries = Copy(previous?.exact.Dictionary);
-        var suffixEntries = Copy(previous?.suffixes.Dictionary);
+        var exactChanges = new List<(string, T?)>();
+        var suffixChanges = new List<(string, T?)>();
         catchAll = previous?.catchAll;
         foreach (var (hostname, value) in entries)
         {
-            var (table, key) = hostname.StartsWith('*') ? (suffixEntries, hostname[1..]) : (exactEntries, hostname);
             if (hostname.Length == 0)
                 catchAll = value;
-            else if (value is null)
-                table.Remove(key);
+            else if (hostname[0] == '*')
+                suffixChanges.Add((hostname[1..], value));
             else
-                table[key] = value;
+                exactChanges.Add((hostname, value));
         }
 
-        exact = exactEntries.GetAlternateLookup<ReadOnlySpan<char>>();
-        suffixes = suffixEntries.GetAlternateLookup<ReadOnlySpan<char>>();
+        exact = (previous?.exact ?? NoEntries).Update(exactChanges);
+        suffixes = (previous?.suffixes ?? NoEntries).Update(suffixChanges);
     }
 
     /// <summary>Returns the value stored under exactly this hostname, without wildcard matching, or null.</summary>
@@ -44,9 +47,7 @@ internal sealed class HostTable<T>
     {
         if (hostname.Length == 0)
             return catchAll;
-        if (hostname[0] == '*')
-            return suffixes.TryGetValue(hostname.AsSpan(1), out var wildcardValue) ? wildcardValue : null;
-        return exact.TryGetValue(hostname, out var exactValue) ? exactValue : null;
+        return hostname[0] == '*' ? suffixes.Find(hostname.AsSpan(1)) : exact.Find(hostname);
     }
 
     /// <summary>
@@ -60,8 +61,8 @@ internal sealed class HostTable<T>
         {
             // Longer suffixes cannot match. Hashing them all would take quadratic time for a host with many dots.
             position = Math.Max(host.Length - MaxHostnameLength, 0);
-            if (exact.TryGetValue(host, out var wildcardValue))
-                return wildcardValue;
+            if (exact.Find(host) is { } exactValue)
+                return exactValue;
         }
 
         while (position < host.Length)
@@ -71,7 +72,7 @@ internal sealed class HostTable<T>
                 break;
             var suffix = host[(position + dot)..];
             position += dot + 1;
-            if (suffix.Length < host.Length && suffixes.TryGetValue(suffix, out var wildcardValue))
+            if (suffix.Length < host.Length && suffixes.Find(suffix) is { } wildcardValue)
                 return wildcardValue;
         }
 
@@ -80,7 +81,4 @@ internal sealed class HostTable<T>
         position = host.Length + 1;
         return catchAll;
     }
-
-    private static Dictionary<string, T> Copy(Dictionary<string, T>? table) =>
-        new Dictionary<string, T>(table ?? [], StringComparer.OrdinalIgnoreCase);
 }

@@ -23,12 +23,11 @@ internal sealed class PathTable
     private readonly Dictionary<string, Candidate[]>.AlternateLookup<ReadOnlySpan<char>> prefixes;
 
     private readonly int maxPrefixLength;
-    private readonly HttpRule[] rules;
 
     /// <param name="rules">The rules, oldest route first.</param>
     public PathTable(HttpRule[] rules)
     {
-        this.rules = rules;
+        Rules = rules;
         var candidates = rules.SelectMany(rule => CandidatesByRule.GetValue(rule, CreateCandidates)).ToList();
         exact = BuildLookup(candidates.Where(candidate => candidate.IsExact), path => path);
         regexCandidates =
@@ -41,8 +40,8 @@ internal sealed class PathTable
         maxPrefixLength = prefixes.Dictionary.Keys.Select(prefix => prefix.Length).DefaultIfEmpty().Max();
     }
 
-    /// <summary>Returns whether the table was built from the given rules.</summary>
-    public bool HasSameRules(IEnumerable<HttpRule> otherRules) => rules.SequenceEqual(otherRules);
+    /// <summary>The rules that the table was built from, oldest route first.</summary>
+    public HttpRule[] Rules { get; }
 
     /// <summary>Returns the rule that matches a request, or null if there is none or the meter is exhausted.</summary>
     public HttpRule? Find(IRoutableRequest request, MatchMeter? meter)

@@ -25,11 +25,17 @@ public sealed class RouteTable
     }
 
     /// <summary>Returns the listener for a host, or null if there is none.</summary>
-    public GatewayListener? FindListener(ReadOnlySpan<char> host)
-    {
-        var position = -1;
-        return listeners.FindNext(host, ref position)?.Listener;
-    }
+    public GatewayListener? FindListener(ReadOnlySpan<char> host) => FindListenerTable(host)?.Listener;
+
+    /// <summary>Returns the rules that a route has on the listener for a host.</summary>
+    /// <param name="route">The NAMESPACE/NAME of the route. An HTTPRoute and a GRPCRoute can share it.</param>
+    public IEnumerable<HttpRule> FindRouteRules(ReadOnlySpan<char> host, string route) =>
+        FindListenerTable(host)?.Rules.FindByRoute(route) ?? [];
+
+    /// <summary>Returns the rule that a TLS, TCP or UDP route has on the listener for a host, or null.</summary>
+    /// <param name="route">The NAMESPACE/NAME of the route.</param>
+    public StreamRule? FindRouteStream(ReadOnlySpan<char> host, string route) =>
+        FindListenerTable(host)?.StreamRules.FindByRoute(route).FirstOrDefault();
 
     /// <param name="meter">The limit for the work, or null for no limit.</param>
     /// <returns>The matching rule, or null if there is none or the meter is exhausted.</returns>
@@ -54,78 +60,55 @@ public sealed class RouteTable
     /// <returns>The matching rule, or null if there is none.</returns>
     public StreamRule? FindStream(ReadOnlySpan<char> host)
     {
+        // If several routes have the same hostname, the oldest wins.
         var position = -1;
-        if (listeners.FindNext(host, ref position) is not { Streams: var streams })
-            return null;
-        position = -1;
-        return streams.FindNext(host, ref position);
+        return FindListenerTable(host)?.Streams.FindNext(host, ref position)?[0];
     }
 
+    /// <summary>Builds a listener's tables. Only the hostnames of changed routes are indexed again.</summary>
     private static ListenerTable BuildListenerTable(
         GatewayListener listener, ListenerTable? previous, PathTableCache pathTables)
     {
-        var hosts = previous is not null && ReferenceEquals(previous.Listener.Rules, listener.Rules)
-            ? previous.Hosts
-            : BuildHostTable(listener, previous, pathTables);
-        var streams = previous is not null && ReferenceEquals(previous.Listener.Streams, listener.Streams)
-            ? previous.Streams
-            : BuildStreamTable(listener);
-        return new ListenerTable(listener, hosts, streams);
-    }
-
-    /// <summary>
-    /// Builds a listener's path tables. Unchanged rules at the start and end of the list are skipped, and only the
-    /// hostnames of the remaining rules are rebuilt.
-    /// </summary>
-    private static HostTable<PathTable> BuildHostTable(
-        GatewayListener listener, ListenerTable? previous, PathTableCache pathTables)
-    {
-        var rules = listener.Rules;
-        var oldRules = previous?.Listener.Rules ?? [];
-        var start = rules.Zip(oldRules, ReferenceEquals).TakeWhile(isSame => isSame).Count();
-        var end = rules.Count;
-        var oldEnd = oldRules.Count;
-        while (end > start && oldEnd > start && ReferenceEquals(rules[end - 1], oldRules[oldEnd - 1]))
-        {
-            end--;
-            oldEnd--;
-        }
-
-        var rulesByChangedHostname =
-            rules.Take(start..end).Concat(oldRules.Take(start..oldEnd)).SelectMany(rule => rule.Hostnames)
-            .Where(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname))
-            .Distinct().ToDictionary(hostname => hostname, _ => new List<HttpRule>());
-        if (rulesByChangedHostname.Count == 0 && previous is not null)
-            return previous.Hosts;
-        foreach (var rule in rules)
-        {
-            for (var i = 0; i < rule.Hostnames.Count; i++)
-                rulesByChangedHostname.GetValueOrDefault(rule.Hostnames[i])?.Add(rule);
-        }
-
-        return new HostTable<PathTable>(
-            rulesByChangedHostname.Select(
-                host => (host.Key, BuildPathTable(host.Value, previous?.Hosts.GetEntry(host.Key), pathTables))),
+        var rules = RuleList<HttpRule>.Create(listener.Rules);
+        var streamRules = RuleList<StreamRule>.Create(listener.Streams ?? RuleList<StreamRule>.Empty);
+        if (previous is not null && previous.Rules == rules && previous.StreamRules == streamRules)
+            return previous with { Listener = listener };
+        var changedHosts = rules.FindChangedHostnames(
+            previous?.Rules ?? RuleList<HttpRule>.Empty, IsServed, name => previous?.Hosts.GetEntry(name)?.Rules);
+        var hosts = new HostTable<PathTable>(
+            changedHosts.Select(host =>
+                (host.Hostname, BuildPathTable(host.Rules, previous?.Hosts.GetEntry(host.Hostname), pathTables))),
             previous?.Hosts);
+        var changedStreams = streamRules.FindChangedHostnames(
+            previous?.StreamRules ?? RuleList<StreamRule>.Empty, IsServed, name => previous?.Streams.GetEntry(name));
+        var streams = new HostTable<StreamRule[]>(
+            changedStreams.Select(host => (host.Hostname, host.Rules.Length > 0 ? host.Rules : null)),
+            previous?.Streams);
+        return new ListenerTable(listener, rules, hosts, streamRules, streams);
+
+        bool IsServed(string hostname) => HostnameMatcher.Intersects(listener.Hostname, hostname);
     }
 
     /// <summary>
     /// Builds a path table, or reuses the previous one if its rules are the same. Returns null if there are no rules.
     /// </summary>
-    private static PathTable? BuildPathTable(List<HttpRule> rules, PathTable? previous, PathTableCache pathTables)
+    private static PathTable? BuildPathTable(HttpRule[] rules, PathTable? previous, PathTableCache pathTables)
     {
-        if (rules.Count == 0)
+        if (rules.Length == 0)
             return null;
-        return previous?.HasSameRules(rules) == true ? previous : pathTables.GetOrCreate([.. rules]);
+        return previous?.Rules.SequenceEqual(rules) == true ? previous : pathTables.GetOrCreate(rules);
     }
 
-    /// <summary>Builds a listener's stream table. If several routes have the same hostname, the oldest wins.</summary>
-    private static HostTable<StreamRule> BuildStreamTable(GatewayListener listener) => new(
-        from rule in listener.Streams ?? []
-        from hostname in rule.Hostnames
-        group rule by hostname into hostRules
-        select (hostRules.Key, hostRules.FirstOrDefault()));
+    private ListenerTable? FindListenerTable(ReadOnlySpan<char> host)
+    {
+        var position = -1;
+        return listeners.FindNext(host, ref position);
+    }
 
     private sealed record ListenerTable(
-        GatewayListener Listener, HostTable<PathTable> Hosts, HostTable<StreamRule> Streams);
+        GatewayListener Listener,
+        RuleList<HttpRule> Rules,
+        HostTable<PathTable> Hosts,
+        RuleList<StreamRule> StreamRules,
+        HostTable<StreamRule[]> Streams);
 }

@@ -158,7 +158,7 @@ public sealed record TlsCertificate(
 /// <param name="Route">The NAMESPACE/NAME of the route.</param>
 /// <param name="Hostnames">The SNI hostnames that the rule matches.</param>
 public sealed record StreamRule(
-    string Route, IReadOnlyList<string> Hostnames, IReadOnlyList<WeightedBackend> Backends)
+    string Route, IReadOnlyList<string> Hostnames, IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
     /// <summary>The allowed client ranges, or null to allow all clients.</summary>
     [JsonPropertyName("sources")]
@@ -176,7 +176,7 @@ public sealed record HttpRule(
     IReadOnlyList<string> Hostnames,
     IReadOnlyList<HttpRouteMatch> Matches,
     IReadOnlyList<HttpRouteFilter> Filters,
-    IReadOnlyList<WeightedBackend> Backends)
+    IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
     /// <summary>
     /// An internal path match type for gRPC matches that name a method but no service. It compares only the last path

@@ -9,26 +9,14 @@ namespace Clarion.Routing.Snapshots;
 /// </summary>
 public sealed class SnapshotAssembler
 {
-    /// <summary>Orders routes oldest first, then by NAMESPACE/NAME, as Gateway API requires.</summary>
-    internal static readonly Comparer<SnapshotPart> ByAge = Comparer<SnapshotPart>.Create((left, right) =>
-    {
-        var order = Nullable.Compare(left.Route!.CreatedAt, right.Route!.CreatedAt);
-        return order != 0 ? order : string.CompareOrdinal(left.Key.Name, right.Key.Name);
-    });
-
     private readonly Dictionary<PartKey, SnapshotPart> parts = [];
     private readonly Dictionary<PartKey, string> routeErrors = [];
     private readonly Dictionary<ListenerId, ListenerRoutes> routesByListener = [];
     private readonly SortedDictionary<string, GatewayPort[]> portsByGateway = new(StringComparer.Ordinal);
     private readonly HashSet<string> changedGateways = new(StringComparer.Ordinal);
-    private readonly ImmutableSortedDictionary<string, IReadOnlyList<string>>.Builder endpoints =
-        ImmutableSortedDictionary.CreateBuilder<string, IReadOnlyList<string>>(StringComparer.Ordinal);
-
-    private readonly ImmutableSortedDictionary<string, BackendTlsSettings>.Builder backendTls =
-        ImmutableSortedDictionary.CreateBuilder<string, BackendTlsSettings>(StringComparer.Ordinal);
-
-    private readonly ImmutableSortedDictionary<string, TlsCertificate>.Builder certificates =
-        ImmutableSortedDictionary.CreateBuilder<string, TlsCertificate>(StringComparer.Ordinal);
+    private readonly TrieBuilder<IReadOnlyList<string>> endpoints = new();
+    private readonly TrieBuilder<BackendTlsSettings> backendTls = new();
+    private readonly TrieBuilder<TlsCertificate> certificates = new();
 
     /// <summary>The version after the last change, or an empty string before the first change.</summary>
     public string Version { get; private set; } = "";
@@ -72,10 +60,10 @@ public sealed class SnapshotAssembler
         }
 
         changedGateways.Clear();
-        return new RoutingSnapshot([.. portsByGateway.Values.SelectMany(ports => ports)], endpoints.ToImmutable())
+        return new RoutingSnapshot([.. portsByGateway.Values.SelectMany(ports => ports)], endpoints.Build())
         {
-            BackendTls = backendTls.ToImmutable(),
-            Certificates = certificates.ToImmutable(),
+            BackendTls = backendTls.Build(),
+            Certificates = certificates.Build(),
         };
     }
 
@@ -91,13 +79,21 @@ public sealed class SnapshotAssembler
             backendTls[name] = part.BackendTls;
         if (part.Certificate is not null)
             certificates[name] = part.Certificate;
-        if (part.Route is not null && UnusableMatches.FindError(part.Route) is { } error)
+        if (part.Route is not null)
+            AddRoute(part.Key, part.Route);
+    }
+
+    private void AddRoute(PartKey key, RoutePart route)
+    {
+        if (UnusableMatches.FindError(route) is { } error)
         {
-            routeErrors.Add(part.Key, error);
-            part = part with { Route = UnusableMatches.Disable(part.Route) };
+            routeErrors.Add(key, error);
+            route = UnusableMatches.Disable(route);
         }
 
-        foreach (var listener in part.Route?.Listeners ?? [])
+        var rules = RuleList<HttpRule>.Rank(route.Rules, route.CreatedAt, key.Name);
+        var streams = RuleList<StreamRule>.Rank(route.Streams, route.CreatedAt, key.Name);
+        foreach (var listener in route.Listeners)
         {
             if (!routesByListener.TryGetValue(listener, out var routes))
             {
@@ -105,7 +101,9 @@ public sealed class SnapshotAssembler
                 routesByListener.Add(listener, routes);
             }
 
-            routes.Add(part);
+            routes.Rules.Add(rules);
+            routes.Streams.Add(streams);
+            routes.PartCount++;
             changedGateways.Add(listener.Gateway);
         }
     }
@@ -117,17 +115,19 @@ public sealed class SnapshotAssembler
         if (part.Ports is not null)
             changedGateways.Add(key.Name);
         if (part.Endpoints is not null)
-            endpoints.Remove(key.Name);
+            endpoints[key.Name] = null;
         if (part.BackendTls is not null)
-            backendTls.Remove(key.Name);
+            backendTls[key.Name] = null;
         if (part.Certificate is not null)
-            certificates.Remove(key.Name);
+            certificates[key.Name] = null;
         routeErrors.Remove(key);
         foreach (var listener in part.Route?.Listeners ?? [])
         {
             var routes = routesByListener[listener];
-            routes.Remove(part);
-            if (routes.IsEmpty)
+            routes.Rules.Remove(key.Name, part.Route!.Rules);
+            routes.Streams.Remove(key.Name, part.Route.Streams);
+            routes.PartCount--;
+            if (routes.PartCount == 0)
                 routesByListener.Remove(listener);
             changedGateways.Add(listener.Gateway);
         }
@@ -139,42 +139,49 @@ public sealed class SnapshotAssembler
         [
             .. port.Listeners.Select(listener =>
                 routesByListener.TryGetValue(new ListenerId(port.Gateway, port.Port, listener.Name), out var routes)
-                    ? listener.WithRules(routes.Rules, routes.Streams)
+                    ? listener.WithRules(routes.Rules.Build(), routes.Streams.Build())
                     : listener),
         ],
     };
 
-    /// <summary>The routes of one listener, oldest first.</summary>
+    /// <summary>The routes of one listener.</summary>
     private sealed class ListenerRoutes
     {
-        private readonly List<SnapshotPart> routes = [];
-        private HttpRule[]? rules;
-        private StreamRule[]? streams;
+        public int PartCount { get; set; }
 
-        public bool IsEmpty => routes.Count == 0;
+        public RuleListBuilder<HttpRule> Rules { get; } = new();
 
-        public HttpRule[] Rules => rules ??= [.. routes.SelectMany(part => part.Route!.Rules)];
+        public RuleListBuilder<StreamRule> Streams { get; } = new();
+    }
 
-        public StreamRule[] Streams => streams ??= [.. routes.SelectMany(part => part.Route!.Streams)];
+    private sealed class RuleListBuilder<T>
+        where T : IRouteRule
+    {
+        private readonly TrieBuilder<RankedRule<T>[]> routes = new();
+        private RuleList<T>? list = RuleList<T>.Empty;
 
-        public void Add(SnapshotPart part)
+        public RuleList<T> Build() => list ??= new RuleList<T>(routes.Build());
+
+        /// <param name="rulesByRoute">The result of <see cref="RuleList{T}.Rank"/>.</param>
+        public void Add(RankedRule<T>[][] rulesByRoute)
         {
-            routes.Insert(~routes.BinarySearch(part, ByAge), part);
-            Invalidate(part.Route!);
+            foreach (var rules in rulesByRoute)
+            {
+                // Routes of different kinds can have the same name.
+                var route = rules[0].Rule.Route;
+                routes[route] = routes[route] is { } others ? [.. others, .. rules] : rules;
+                list = null;
+            }
         }
 
-        public void Remove(SnapshotPart part)
+        public void Remove(string part, IReadOnlyList<T> rules)
         {
-            routes.RemoveAt(routes.BinarySearch(part, ByAge));
-            Invalidate(part.Route!);
-        }
-
-        private void Invalidate(RoutePart route)
-        {
-            if (route.Rules.Count > 0)
-                rules = null;
-            if (route.Streams.Count > 0)
-                streams = null;
+            foreach (var route in rules.Select(rule => rule.Route).Distinct())
+            {
+                var others = Array.FindAll(routes[route]!, ranked => ranked.Part != part);
+                routes[route] = others.Length > 0 ? others : null;
+                list = null;
+            }
         }
     }
 }
