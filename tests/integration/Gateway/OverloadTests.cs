@@ -127,7 +127,7 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
     }
 
     [Fact]
-    public async Task UDP_sessions_leave_capacity_for_another_site()
+    public async Task UDP_sessions_do_not_use_the_capacity_for_requests()
     {
         await ApplyAsync(StalledRule, PortProtocol.Udp);
         var proxy = new IPEndPoint(IPAddress.Loopback, otherPort);
@@ -139,8 +139,11 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
                 client.Send("x"u8, proxy);
             }
 
-            return GetShedCount("too_many_requests") > 0;
+            return Statistics.Capacity.ShedCounts.Count > 0;
         });
+        Assert.Equal(0, Capacity.UsedRequestBytes);
+        Assert.InRange(Capacity.UdpSessions.UsedBytes, 1, Capacity.Limits.RequestBytes / 4);
+        Assert.Equal(["too_many_sessions"], Statistics.Capacity.ShedCounts.Keys);
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
     }
 

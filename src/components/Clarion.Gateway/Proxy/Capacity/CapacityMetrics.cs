@@ -16,11 +16,11 @@ internal sealed class CapacityMetrics
             null, "Requests, connections and UDP sessions that were rejected or closed for lack of capacity.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_used_bytes",
-            () => Measure(Source?.Connections.Budget.UsedBytes, Source?.UsedRequestBytes),
+            () => Measure(Source?.Connections.Budget.UsedBytes, Source?.UsedRequestBytes, Source?.UdpSessions.UsedBytes),
             null, "The part of each capacity budget that is in use.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_limit_bytes",
-            () => Measure(Source?.Limits.MemoryBytes, Source?.Limits.RequestBytes),
+            () => Measure(Source?.Limits.MemoryBytes, Source?.Limits.RequestBytes, Source?.UdpSessionLimitBytes),
             null, "The size of each capacity budget, which is derived from the container's memory limit.");
     }
 
@@ -33,10 +33,11 @@ internal sealed class CapacityMetrics
     /// <param name="reason">A label value from a small, fixed set.</param>
     public void CountShedding(string reason) => shedCounts.AddOrUpdate(reason, 1, (_, count) => count + 1);
 
-    private static IEnumerable<Measurement<long>> Measure(long? memoryBytes, long? requestBytes)
+    private static IEnumerable<Measurement<long>> Measure(long? memoryBytes, long? requestBytes, long? udpBytes)
     {
         yield return CreateMeasurement(memoryBytes ?? 0, "budget", "memory");
         yield return CreateMeasurement(requestBytes ?? 0, "budget", "requests");
+        yield return CreateMeasurement(udpBytes ?? 0, "budget", "udp_sessions");
     }
 
     private static Measurement<long> CreateMeasurement(long value, string label, string labelValue) =>

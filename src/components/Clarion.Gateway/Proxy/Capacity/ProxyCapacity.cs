@@ -13,6 +13,9 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// <summary>Mirrored requests get this fraction of <see cref="ProxyLimits.RequestBytes"/> in addition.</summary>
     private const int MirrorDivisor = 8;
 
+    /// <summary>UDP sessions get this fraction of <see cref="ProxyLimits.RequestBytes"/> in addition.</summary>
+    private const int UdpSessionDivisor = 4;
+
     /// <summary>The minimum time between two log lines with the same reason.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
@@ -28,6 +31,7 @@ internal sealed partial class ProxyCapacity : IDisposable
         Limits = limits;
         limiter = new RequestLimiter(limits.RequestBytes);
         Mirrors = new RequestLimiter(limits.RequestBytes / MirrorDivisor);
+        UdpSessions = new RequestLimiter(UdpSessionLimitBytes);
         Connections = new ClientConnections(limits, OnConnectionClosed);
         statistics.Capacity.Source = this;
     }
@@ -38,6 +42,15 @@ internal sealed partial class ProxyCapacity : IDisposable
 
     /// <summary>A separate limiter for mirrored requests, so that copies never displace real requests.</summary>
     public RequestLimiter Mirrors { get; }
+
+    /// <summary>
+    /// A separate limiter for UDP sessions. Their source addresses can be spoofed, so the share of one client does not
+    /// bound them, and they must not displace requests.
+    /// </summary>
+    public RequestLimiter UdpSessions { get; }
+
+    /// <summary>The capacity of <see cref="UdpSessions"/>, in bytes.</summary>
+    public long UdpSessionLimitBytes => Limits.RequestBytes / UdpSessionDivisor;
 
     /// <summary>The part of <see cref="ProxyLimits.RequestBytes"/> that is in use.</summary>
     public long UsedRequestBytes => limiter.UsedBytes;

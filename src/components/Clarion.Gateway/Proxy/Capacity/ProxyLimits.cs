@@ -34,13 +34,13 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
         // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit. Half of
         // that is for the configuration and for garbage that has not been collected yet.
         var memoryBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
-        // Client connections get a third of the file descriptors, and requests, which can each need an upstream
-        // connection, get half. The rest is for listening sockets and idle upstream connections.
+        // Client connections get a third of the file descriptors, and so do requests, which can each need an upstream
+        // connection. The rest is for UDP sessions, mirrored requests, listening sockets and idle upstream connections.
         var fileDescriptors = GetFileDescriptorLimit();
         return new ProxyLimits(
             Math.Min(MaxDefaultConnections, fileDescriptors / 3),
             memoryBytes,
-            Math.Min(memoryBytes / 2, (long)fileDescriptors / 2 * MemoryCosts.Request))
+            Math.Min(memoryBytes / 2, (long)fileDescriptors / 3 * MemoryCosts.Request))
         {
             CgroupStatisticsFile = FindCgroupStatisticsFile(),
         };

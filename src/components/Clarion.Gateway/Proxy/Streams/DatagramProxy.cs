@@ -99,7 +99,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         var isAllowed = getSnapshot().FindPort(port, isUdp: true) is var (gateway, table)
             && gateway.Gateway == session.Gateway
             && SourceRanges.IsAllowed(gateway.AllowedSources, session.Source)
-            && SourceRanges.IsAllowed(table.FindStream("")?.AllowedSources, session.Source);
+            && SourceRanges.IsAllowed(table.FindRouteStream("", session.Route)?.AllowedSources, session.Source);
         if (isAllowed || !sessions.TryRemove(KeyValuePair.Create(session.Client, session)))
             return;
         session.Dispose();
@@ -159,6 +159,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             session = new Session(socket, client, backend, endpoint, error => Report(rule.Route, endpoint, error))
             {
                 Gateway = gateway.Gateway,
+                Route = rule.Route,
                 Source = source,
                 OnClosed = () => Release(key, permit),
             };
@@ -193,17 +194,16 @@ internal sealed class DatagramProxy : IAsyncDisposable
         int clientSessions;
         lock (sessionCountsByClient)
             clientSessions = sessionCountsByClient.GetValueOrDefault(client);
-        if (clientSessions >= SessionsPerFreeSlot * (maxSessions - sessions.Count))
+        var limiter = capacity.UdpSessions;
+        var isPortFull = clientSessions >= SessionsPerFreeSlot * (maxSessions - sessions.Count);
+        if (isPortFull || !limiter.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
         {
             statistics.CountError("too_many_sessions");
             capacity.ReportShedding("too_many_sessions", client, route);
-            if (!TryEvict())
+            if (!TryEvict() || !limiter.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
                 return false;
         }
 
-        if (!capacity.TryAcquire(route, backend, client, MemoryCosts.Request, out permit)
-            && !(TryEvict() && capacity.TryAcquire(route, backend, client, MemoryCosts.Request, out permit)))
-            return false;
         lock (sessionCountsByClient)
             sessionCountsByClient[client] = sessionCountsByClient.GetValueOrDefault(client) + 1;
         return true;
@@ -211,7 +211,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
     private void Release(IPAddress client, Permit permit)
     {
-        capacity.Release(permit);
+        capacity.UdpSessions.Release(permit);
         lock (sessionCountsByClient)
         {
             if (--sessionCountsByClient[client] == 0)
@@ -288,6 +288,9 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
         /// <summary>The NAMESPACE/NAME of the Gateway that owned the port when the session was created.</summary>
         public required string Gateway { get; init; }
+
+        /// <summary>The NAMESPACE/NAME of the route that created the session.</summary>
+        public required string Route { get; init; }
 
         public required Action OnClosed { get; init; }
 
