@@ -114,6 +114,111 @@ public sealed class AccessRevocationTests : ProxyTest
         Assert.False(await EchoesAsync(socket));
     }
 
+    [Theory]
+    [InlineData("next rule moves up", true)]
+    [InlineData("first rule remains", true)]
+    [InlineData("unrelated rule takes its place", true)]
+    [InlineData("edited rule needs authorization", false)]
+    [InlineData("route gets source ranges", false)]
+    [InlineData("route needs authorization", false)]
+    public async Task WebSocket_of_a_removed_rule_is_checked_only_against_its_route_and_its_replacement(
+        string change, bool isKept)
+    {
+        var server = new AuthServer("pod", new HttpExternalAuth("HTTP", new BackendReference("pod")));
+        var open = CreatePathRule("/chat");
+        var guarded = CreatePathRule("/") with { AuthServers = [server] };
+        await ApplyRulesAsync(change == "first rule remains" ? [guarded, open] : [open, guarded]);
+        using var socket = await OpenWebSocketAsync(Revoked, 1, path: "/chat/room");
+        await ApplyRulesAsync(change switch
+        {
+            "unrelated rule takes its place" => [CreatePathRule("/ch") with { AuthServers = [server] }, guarded],
+            "edited rule needs authorization" =>
+                [CreatePathRule("/new"), CreatePathRule("/chat/room") with { AuthServers = [server] }],
+            "route gets source ranges" => [guarded with { AllowedSources = KeptRange }],
+            "route needs authorization" => [guarded with { AuthServers = [server with { HasFixedPath = true }] }],
+            _ => [guarded],
+        });
+        Assert.Equal(isKept, await EchoesAsync(socket));
+
+        static HttpRule CreatePathRule(string prefix) =>
+            CreateRule() with { Matches = [new HttpRouteMatch(new HttpPathMatch("PathPrefix", prefix))] };
+
+        Task ApplyRulesAsync(HttpRule[] rules) =>
+            ApplyAsync(CreatePort([.. rules.Select((rule, index) => rule with { Index = index })]));
+    }
+
+    [Theory]
+    [InlineData(PortProtocol.Tcp)]
+    [InlineData(PortProtocol.Udp)]
+    public async Task Stream_of_a_removed_route_is_not_checked_against_another_route(PortProtocol protocol)
+    {
+        using var backend = new TcpBackend("!");
+        var endpoint = protocol == PortProtocol.Tcp ? backend.Endpoint : $"{udpBackend.LocalEndPoint}";
+        await ApplyAsync(CreateStreamPort(protocol, null), endpoint);
+        using var client = protocol == PortProtocol.Tcp
+            ? await LoopbackClient.ConnectAsync(Revoked, Port)
+            : new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        if (protocol == PortProtocol.Udp)
+            await client.SendToAsync(new byte[1], new IPEndPoint(IPAddress.Loopback, Port), Cancellation);
+        await (protocol == PortProtocol.Tcp ? client : udpBackend).ReceiveAsync(new byte[1], Cancellation);
+
+        await ApplyAsync(CreateStreamPort(protocol, "route", "a/other"), endpoint);
+        Assert.DoesNotContain("access_revoked", Statistics.Errors.Keys);
+        await ApplyAsync(CreateStreamPort(protocol, "route"), endpoint);
+        Assert.Equal(1, Statistics.Errors["access_revoked"]);
+    }
+
+    [Theory]
+    [InlineData("a.example")]
+    [InlineData("")]
+    public async Task Missing_certificate_keeps_a_connection_unless_client_validation_is_added(string serverName)
+    {
+        var port = CreateHttpsPort(null);
+        await ApplyAsync(port);
+        await using var connection = await ConnectTlsAsync(null, serverName: serverName);
+        Assert.True(await IsServedAsync(connection));
+        var listener = port.Listeners[0] with { Certificates = null };
+        await ApplyAsync(port with { Listeners = [listener] });
+        Assert.DoesNotContain("access_revoked", Statistics.Errors.Keys);
+        Assert.True(await IsServedAsync(connection));
+
+        var validation = new ClientValidation(authority.CertificatePem, false);
+        await ApplyAsync(port with { Listeners = [listener with { ClientValidation = validation }] });
+        await AssertClosedAsync(connection);
+    }
+
+    [Fact]
+    public async Task Source_ranges_of_the_Gateway_reject_a_new_connection_to_the_proxy_port()
+    {
+        await ApplyAsync(CreatePort(CreateRule()) with { AllowedSources = KeptRange });
+        await using var revoked = new NetworkStream(await LoopbackClient.ConnectAsync(Revoked, Port), ownsSocket: true);
+        await revoked.WriteAsync(Encoding.ASCII.GetBytes(Request), Cancellation);
+        await AssertClosedAsync(revoked);
+    }
+
+    [Fact]
+    public async Task Source_ranges_that_arrive_during_authorization_reject_the_request()
+    {
+        var queried = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var backend = await TestBackend.StartAsync(_ =>
+        {
+            queried.TrySetResult();
+            return changed.Task;
+        });
+        var listener = new GatewayListener("http", "", [CreateRule()])
+        {
+            AuthServers = [new AuthServer("pod", new HttpExternalAuth("HTTP", new BackendReference("pod")))],
+        };
+        await ApplyAsync(CreatePort() with { Listeners = [listener] }, backend.Endpoint);
+        var response = GetAsync("/");
+        await queried.Task.WaitAsync(CloseTimeout, Cancellation);
+        var restricted = listener with { Rules = [CreateRule() with { AllowedSources = KeptRange }] };
+        await ApplyAsync(CreatePort() with { Listeners = [restricted] }, backend.Endpoint);
+        changed.SetResult();
+        Assert.Equal(HttpStatusCode.Forbidden, (await response).StatusCode);
+    }
+
     [Fact]
     public async Task Proxy_that_is_no_longer_trusted_loses_the_connections_and_requests_of_its_clients()
     {
@@ -265,9 +370,9 @@ public sealed class AccessRevocationTests : ProxyTest
         PortProtocol.Tls);
 
     /// <param name="restrictedLevel">The object that allows only <see cref="Kept"/>, or null.</param>
-    private GatewayPort CreateStreamPort(PortProtocol protocol, string? restrictedLevel)
+    private GatewayPort CreateStreamPort(PortProtocol protocol, string? restrictedLevel, string route = "a/stream")
     {
-        var rule = new StreamRule("a/stream", [""], [new WeightedBackend("pod", 1, [])])
+        var rule = new StreamRule(route, [""], [new WeightedBackend("pod", 1, [])])
         {
             AllowedSources = restrictedLevel == "route" ? KeptRange : null,
         };
@@ -296,11 +401,12 @@ public sealed class AccessRevocationTests : ProxyTest
     }
 
     private async Task<Stream> ConnectTlsAsync(
-        TlsCertificate? certificate, SslProtocols protocol = SslProtocols.None, string source = Kept)
+        TlsCertificate? certificate, SslProtocols protocol = SslProtocols.None, string source = Kept,
+        string serverName = "a.example")
     {
         var options = new SslClientAuthenticationOptions
         {
-            TargetHost = "a.example",
+            TargetHost = serverName,
             EnabledSslProtocols = protocol,
             RemoteCertificateValidationCallback = (_, presented, _, _) => presented is not null,
             ClientCertificates = certificate is null ? null : [TestCertificateAuthority.LoadWithKey(certificate)],
@@ -310,7 +416,8 @@ public sealed class AccessRevocationTests : ProxyTest
         return stream;
     }
 
-    private async Task<WebSocket> OpenWebSocketAsync(string source, int httpVersion, string? forwardedFor = null)
+    private async Task<WebSocket> OpenWebSocketAsync(
+        string source, int httpVersion, string? forwardedFor = null, string path = "/")
     {
         var socket = new ClientWebSocket();
         socket.Options.HttpVersion = httpVersion == 2 ? HttpVersion.Version20 : HttpVersion.Version11;
@@ -318,7 +425,7 @@ public sealed class AccessRevocationTests : ProxyTest
         if (forwardedFor is not null)
             socket.Options.SetRequestHeader("X-Forwarded-For", forwardedFor);
         using var client = LoopbackClient.CreateHttpClient(source, Port);
-        await socket.ConnectAsync(new Uri("ws://a.example/"), client, Cancellation);
+        await socket.ConnectAsync(new Uri($"ws://a.example{path}"), client, Cancellation);
         Assert.True(await EchoesAsync(socket));
         return socket;
     }

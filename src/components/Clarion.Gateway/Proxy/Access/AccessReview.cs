@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Matching;
@@ -18,9 +19,6 @@ namespace Clarion.Gateway.Proxy.Access;
 /// </remarks>
 internal sealed class AccessReview(ServedSnapshot snapshot)
 {
-    private readonly Dictionary<GatewayListener, ILookup<string, HttpRule>> rulesByListener =
-        new(ReferenceEqualityComparer.Instance);
-
     /// <summary>The JSON of settings, by reference. Records that contain lists cannot be compared directly.</summary>
     private readonly Dictionary<object, string> serialized = new(ReferenceEqualityComparer.Instance);
 
@@ -51,7 +49,10 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         return false;
     }
 
-    /// <summary>Returns whether the snapshot allows a request that an older snapshot has allowed.</summary>
+    /// <summary>
+    /// Returns whether the snapshot allows a request that an older snapshot has allowed. The cost depends on the size
+    /// of the request's route, so a socket thread must not call this method.
+    /// </summary>
     public bool IsAllowed(Exchange exchange)
     {
         if (exchange.Listener is not { } oldListener || exchange.Snapshot == snapshot)
@@ -64,11 +65,27 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             return false;
         if (!IsSubset(listener.AuthServers, oldListener.AuthServers))
             return false;
-        // A request outlives its route, so that replacing a route does not interrupt traffic.
-        if (exchange.Rule is not { } oldRule || FindSuccessor(listener, oldRule) is not { } rule)
+        return exchange.Rule is not { } oldRule || IsAllowedByRoute(exchange, oldRule, table);
+    }
+
+    private static List<HttpRule> FindRouteRules(RouteTable table, Exchange exchange, HttpRule rule) =>
+    [
+        .. table.FindRouteRules(RoutableRequest.GetHostname(exchange.Host), rule.Route)
+            .Where(other => other.IsGrpc == rule.IsGrpc),
+    ];
+
+    /// <summary>
+    /// Returns false if a match cannot apply to a path. Regular expressions are not evaluated, and neither are the
+    /// other conditions, because filters may have changed the request's headers.
+    /// </summary>
+    private static bool CanMatchPath(HttpRouteMatch match, ReadOnlySpan<char> path)
+    {
+        if (match.Path is not { Type: null or "Exact" or "PathPrefix", Value: { } value })
             return true;
-        return SourceRanges.IsAllowed(rule.AllowedSources, exchange.Client.Value)
-            && IsSubset(GetAuthServers(rule, exchange.Backend), GetAuthServers(oldRule, exchange.Backend));
+        if (match.Path.Type == "Exact")
+            return path.SequenceEqual(value);
+        var prefix = value.AsSpan().TrimEnd('/');
+        return path.StartsWith(prefix, StringComparison.Ordinal) && path[prefix.Length..] is [] or ['/', ..];
     }
 
     private static IEnumerable<AuthServer> GetAuthServers(HttpRule rule, string? backendName) => rule.Backends
@@ -84,20 +101,36 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         exchange.Context.Abort();
     }
 
-    /// <summary>Finds the current version of a rule by its matches, or by its position if they have changed.</summary>
-    private HttpRule? FindSuccessor(GatewayListener listener, HttpRule oldRule)
+    /// <summary>
+    /// Checks a request against the current version of its route. A request outlives its rule and its route, so that
+    /// replacing them does not interrupt traffic.
+    /// </summary>
+    private bool IsAllowedByRoute(Exchange exchange, HttpRule oldRule, RouteTable table)
     {
-        if (!rulesByListener.TryGetValue(listener, out var rulesByRoute))
-        {
-            rulesByRoute = listener.Rules.ToLookup(rule => rule.Route, StringComparer.Ordinal);
-            rulesByListener[listener] = rulesByRoute;
-        }
+        var rules = FindRouteRules(table, exchange, oldRule);
+        if (rules.Exists(rule => ReferenceEquals(rule, oldRule)))
+            return true;
+        // Source ranges and the external-auth annotation apply to the whole route, even if the rule was removed.
+        var routeServers = rules.SelectMany(rule => rule.AuthServers ?? []).Where(server => server.HasFixedPath);
+        var ruleServers = FindSuccessors(exchange, oldRule, rules)
+            .SelectMany(rule => GetAuthServers(rule, exchange.Backend));
+        return rules.TrueForAll(rule => SourceRanges.IsAllowed(rule.AllowedSources, exchange.Client.Value))
+            && IsSubset(routeServers.Concat(ruleServers), GetAuthServers(oldRule, exchange.Backend));
+    }
 
-        var rules = rulesByRoute[oldRule.Route].Where(rule => rule.IsGrpc == oldRule.IsGrpc).ToList();
-        return rules.Find(rule => ReferenceEquals(rule, oldRule))
-            ?? rules.Find(rule => SerializeMatches(rule) == SerializeMatches(oldRule))
-            ?? rules.Find(rule => rule.Index == oldRule.Index)
-            ?? rules.FirstOrDefault();
+    /// <summary>
+    /// Finds the current version of a rule by its matches. If no rule has these matches, the rule was edited or
+    /// removed, and its successors are the rules with new matches that can apply to the request's path. The position of
+    /// a rule does not identify it, because removing a rule moves the following rules.
+    /// </summary>
+    private IEnumerable<HttpRule> FindSuccessors(Exchange exchange, HttpRule oldRule, List<HttpRule> rules)
+    {
+        if (rules.Find(rule => SerializeMatches(rule) == SerializeMatches(oldRule)) is { } successor)
+            return [successor];
+        var oldTable = exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
+        var oldMatches = FindRouteRules(oldTable, exchange, oldRule).Select(SerializeMatches).ToHashSet();
+        return rules.Where(rule => !oldMatches.Contains(SerializeMatches(rule))
+            && rule.Matches.Any(match => CanMatchPath(match, exchange.RoutableRequest.Path)));
     }
 
     private bool IsSubset(IEnumerable<AuthServer>? required, IEnumerable<AuthServer>? passed) =>

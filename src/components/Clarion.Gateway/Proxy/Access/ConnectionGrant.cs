@@ -16,8 +16,10 @@ internal sealed record ConnectionGrant(int ProxyPort, string Gateway, PortProtoc
     /// <summary>The client address from a PROXY protocol header, or null if the connection had none.</summary>
     public IPAddress? ProxiedClient { get; init; }
 
-    /// <summary>The SNI hostname of a relayed connection, empty for TCP, or null if it is not relayed.</summary>
-    public string? StreamHost { get; init; }
+    /// <summary>
+    /// The SNI hostname (empty for TCP) and the NAMESPACE/NAME of the route, or null if the connection is not relayed.
+    /// </summary>
+    public (string Host, string Route)? Stream { get; init; }
 
     /// <summary>The TLS handshake of an HTTPS connection, or null if there is none.</summary>
     public HttpsHandshake? Handshake { get; init; }
@@ -31,17 +33,18 @@ internal sealed record ConnectionGrant(int ProxyPort, string Gateway, PortProtoc
             return false;
         if (ProxiedClient is not null && !SourceRanges.IsAllowed(port.TrustedProxies ?? [], Remote))
             return false;
-        if (StreamHost is not null)
+        if (Stream is var (host, route))
         {
             // A connection outlives its route, as a request does.
-            return table.FindListener(StreamHost) is { Streams: not null }
-                && SourceRanges.IsAllowed(table.FindStream(StreamHost)?.AllowedSources, ProxiedClient ?? Remote);
+            return table.FindListener(host) is { Streams: not null }
+                && SourceRanges.IsAllowed(table.FindRouteStream(host, route)?.AllowedSources, ProxiedClient ?? Remote);
         }
 
         if (Handshake is null)
             return true;
-        // A listener also has no certificate if its client validation settings are invalid, which must fail closed.
-        return TlsListeners.Find(port, table, Handshake.ServerName) is { Streams: null, Certificates.Count: > 0 } https
+        // Only new handshakes need the listener's certificate. A listener with invalid client validation settings is
+        // not in the snapshot, so that case fails closed.
+        return TlsListeners.Find(port, table, Handshake.ServerName) is { Streams: null } https
             && Handshake.Satisfies(https.ClientValidation);
     }
 }

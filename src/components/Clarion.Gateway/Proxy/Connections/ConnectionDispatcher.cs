@@ -99,7 +99,7 @@ internal sealed class ConnectionDispatcher(
             {
                 if (table.FindStream(serverName) is { } rule
                     && SourceRanges.IsAllowed(rule.AllowedSources, connection.Client.Value)
-                    && AccessReview.TryGrant(connection, grant with { StreamHost = serverName }, getSnapshot))
+                    && AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
                 {
                     await RelayAsync(connection, rule, terminatesTls: hello is not null && !listener.IsPassthrough,
                         () => streams.ServeAsync(client, snapshot, gateway, listener, rule, hello));

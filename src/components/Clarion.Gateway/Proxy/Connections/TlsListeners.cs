@@ -9,6 +9,7 @@ internal static class TlsListeners
     /// <summary>
     /// Returns the listener that performs the handshake, or null if there is none. A client without SNI gets the
     /// listener without a hostname or, if no such listener can serve it, the first HTTPS listener with a certificate.
+    /// If no listener has a certificate, the connections that are still open keep the first HTTPS listener.
     /// </summary>
     /// <param name="serverName">The SNI hostname, or an empty string if the client sent none.</param>
     public static GatewayListener? Find(GatewayPort port, RouteTable table, string serverName)
@@ -16,7 +17,8 @@ internal static class TlsListeners
         var listener = table.FindListener(serverName);
         if (serverName.Length > 0 || ServesHttps(listener) || table.FindStream(serverName) is not null)
             return listener;
-        return port.Listeners.FirstOrDefault(ServesHttps);
+        return port.Listeners.FirstOrDefault(ServesHttps)
+            ?? port.Listeners.FirstOrDefault(candidate => candidate.Streams is null);
     }
 
     /// <summary>Returns whether a connection may carry a request for a listener.</summary>

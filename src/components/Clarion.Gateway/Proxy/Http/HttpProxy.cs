@@ -216,12 +216,23 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
                 exchange, [.. rule.AuthServers ?? [], .. backend.AuthServers ?? []], ForwardAsync, backend);
     }
 
-    private Task ForwardAsync(Exchange exchange, WeightedBackend backend)
+    private Task ForwardAsync(Exchange exchange, WeightedBackend backend) =>
+        getSnapshot() == exchange.Snapshot ? SendAsync(exchange, backend) : ReviewAndSendAsync(exchange, backend);
+
+    /// <summary>
+    /// Repeats the review of a change on the thread pool, because the change may have arrived before the request had a
+    /// rule to check.
+    /// </summary>
+    private async Task ReviewAndSendAsync(Exchange exchange, WeightedBackend backend)
     {
-        // The review of a change that arrived before the request had a rule could not check that rule.
-        if (getSnapshot() is var current && current != exchange.Snapshot
-            && !new AccessReview(current).IsAllowed(exchange))
-            return Reject(exchange, StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);
+        if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))
+            await SendAsync(exchange, backend);
+        else
+            exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);
+    }
+
+    private Task SendAsync(Exchange exchange, WeightedBackend backend)
+    {
         var rule = exchange.Rule!;
         var target = rule.Filters.Count + backend.Filters.Count == 0 ? exchange.ForwardedTarget
             : ApplyFilters([.. rule.Filters, .. backend.Filters], exchange.Context, rule, exchange.ForwardedTarget);
