@@ -7,6 +7,7 @@ using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Gateway;
 
@@ -98,7 +99,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         connection.Owner = owner;
         if (hasRequest)
         {
-            connection.AddRequest(new Exchange());
+            connection.AddRequest(new Exchange(new DefaultHttpContext().Features));
             connection.Charge(MemoryCosts.Connection - connection.ChargedBytes);
         }
 

@@ -13,7 +13,7 @@ internal sealed class StreamClaims
     private static readonly Comparer<Claim> ByPrecedence = Comparer<Claim>.Create((left, right) =>
     {
         var order = right.Specificity.CompareTo(left.Specificity);
-        return order != 0 ? order : SnapshotAssembler.ByAge.Compare(left.Route.Part, right.Route.Part);
+        return order != 0 ? order : CompareAge(left.Route.Part!, right.Route.Part!);
     });
 
     private readonly Dictionary<Target, SortedSet<Claim>> claimsByTarget = [];
@@ -70,6 +70,13 @@ internal sealed class StreamClaims
         .Where(target => claimsByTarget[target].Min!.Route != route)
         .GroupBy(target => target.Listener)
         .ToDictionary(targets => targets.Key, targets => CreateWarning(targets.First(), targets.Count() - 1));
+
+    /// <summary>Orders routes oldest first, then by NAMESPACE/NAME, as <see cref="RuleList{T}"/> does.</summary>
+    private static int CompareAge(SnapshotPart left, SnapshotPart right)
+    {
+        var order = Nullable.Compare(left.Route!.CreatedAt, right.Route!.CreatedAt);
+        return order != 0 ? order : string.CompareOrdinal(left.Key.Name, right.Key.Name);
+    }
 
     private static IEnumerable<(Target Target, Claim Claim)> GetClaims(RouteState route)
     {
