@@ -29,12 +29,15 @@ public sealed class StalledUploadTests : ProxyTest
             new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
         Client.DefaultRequestVersion = HttpVersion.Version20;
         Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        // A stalled upload that timed out would release its part of the flow-control window.
+        Client.Timeout = Timeout.InfiniteTimeSpan;
         var uploads = Enumerable.Range(0, count).Select(_ => UploadEndlesslyAsync(stopToken)).ToList();
         try
         {
             await WaitUntilUploadsStallAsync();
             using var body = new ByteArrayContent(new byte[length]);
-            using var response = await Client.PostAsync($"http://127.0.0.1:{Port}/", body, Cancellation);
+            using var response = await Client.PostAsync($"http://127.0.0.1:{Port}/", body, Cancellation)
+                .WaitAsync(TimeSpan.FromSeconds(90), Cancellation);
             Assert.Equal(HttpStatusCode.OK, response.StatusCode);
             Assert.DoesNotContain(uploads, upload => upload.IsCompleted);
         }

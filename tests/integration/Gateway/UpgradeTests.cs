@@ -43,7 +43,7 @@ public sealed class UpgradeTests : ProxyTest
 
         using var client = await SendUpgradeAsync(method, offered);
         using var reader = new StreamReader(client.GetStream());
-        var response = await ReadHeadersAsync(reader);
+        var response = await ReadHeadersAsync(reader).WaitAsync(TimeSpan.FromSeconds(30), Cancellation);
 
         Assert.StartsWith("HTTP/1.1 101", response, StringComparison.Ordinal);
         Assert.Contains($"\nUpgrade: {protocol}\n", response, StringComparison.Ordinal);

@@ -16,7 +16,8 @@ internal sealed class CapacityMetrics
             null, "Requests, connections and UDP sessions that were rejected or closed for lack of capacity.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_used_bytes",
-            () => Measure(Source?.Connections.Budget.UsedBytes, Source?.UsedRequestBytes, Source?.UdpSessions.UsedBytes),
+            () => Measure(
+                Source?.Connections.Budget.UsedBytes, Source?.UsedRequestBytes, Source?.UdpSessions.UsedBytes),
             null, "The part of each capacity budget that is in use.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_limit_bytes",
