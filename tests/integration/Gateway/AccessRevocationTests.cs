@@ -187,6 +187,29 @@ public sealed class AccessRevocationTests : ProxyTest
         await AssertClosedAsync(connection);
     }
 
+    [Theory]
+    [InlineData("a.example")]
+    [InlineData("")]
+    public async Task Guard_closes_the_HTTPS_connections_of_a_rejected_listener(string serverName)
+    {
+        var port = CreateHttpsPort(new ClientValidation(authority.CertificatePem, false));
+        await ApplyAsync(port);
+        await using var connection = await ConnectTlsAsync(authority.Issue("client"), serverName: serverName);
+        Assert.True(await IsServedAsync(connection));
+        await ApplyAsync(port with { Listeners = [new GatewayListener("https", "", []) { IsGuard = true }] });
+        Assert.Equal(1, Statistics.Errors.GetValueOrDefault("access_revoked"));
+        await AssertClosedAsync(connection);
+    }
+
+    [Fact]
+    public async Task Guard_closes_the_WebSockets_of_a_rejected_listener()
+    {
+        await ApplyAsync(CreatePort(CreateRule()));
+        using var socket = await OpenWebSocketAsync(Revoked, 1);
+        await ApplyAsync(CreatePort() with { Listeners = [new GatewayListener("http", "", []) { IsGuard = true }] });
+        Assert.False(await EchoesAsync(socket));
+    }
+
     [Fact]
     public async Task Source_ranges_of_the_Gateway_reject_a_new_connection_to_the_proxy_port()
     {

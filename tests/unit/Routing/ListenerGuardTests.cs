@@ -38,6 +38,7 @@ public sealed class ListenerGuardTests
         var table = new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports));
 
         Assert.Null(table.Find(new FakeRequest(Host, "/")));
+        Assert.True(table.FindListener(Host)!.IsGuard);
         Assert.Equal("a/open", table.Find(new FakeRequest("www.example", "/"))?.Route);
     }
 
@@ -52,6 +53,8 @@ public sealed class ListenerGuardTests
         var table = new RouteTable(cluster.Translate().Snapshot.Ports.Single(port => port.Port == 81));
 
         Assert.Null(table.Find(new FakeRequest(Host, "/")));
+        Assert.True(table.FindListener(Host)!.IsGuard);
+        Assert.False(table.FindListener("www.example")!.IsGuard);
         Assert.Equal("a/inner", table.Find(new FakeRequest("www.example", "/"))?.Route);
     }
 
@@ -80,6 +83,7 @@ public sealed class ListenerGuardTests
 
         Assert.Equal("any", table.FindListener("www.example")!.Name);
         Assert.True(table.FindListener(Host) is { Hostname: Host, Certificates: null, Streams: null, Rules: [] });
+        Assert.True(table.FindListener(Host)!.IsGuard);
     }
 
     [Theory]

@@ -255,7 +255,10 @@ internal sealed class GatewayState
                 var conflict = FindConflict(listener, earlierListeners);
                 if (conflict is null)
                     earlierListeners.Add(listener);
-                listeners.Add(new ListenerState(listener, parent, set, conflict, objects, backends));
+                listeners.Add(new ListenerState(listener, parent, set, conflict, objects, backends)
+                {
+                    IsOverBudget = setError is not null,
+                });
             }
 
             yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable(), setError);

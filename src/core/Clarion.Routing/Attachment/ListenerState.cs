@@ -100,6 +100,9 @@ internal sealed class ListenerState
     /// </summary>
     public bool NeedsGuard { get; }
 
+    /// <summary>Whether the listener's ListenerSet is over budget. The listener is then served as a guard.</summary>
+    public bool IsOverBudget { get; init; }
+
     /// <summary>Whether the listener is accepted and has a certificate if it terminates TLS.</summary>
     public bool CanServe => Error is null && (!IsTls || IsPassthrough || Certificates.Count > 0);
 
@@ -145,6 +148,7 @@ internal sealed class ListenerState
         Certificates = Certificates.Count > 0 ? [.. Certificates.Select(certificate => certificate.Name)] : null,
         Streams = listener.Protocol is "HTTP" or "HTTPS" ? null : [],
         IsPassthrough = IsPassthrough,
+        IsGuard = IsOverBudget,
         ClientValidation = clientValidation,
         AuthServers = Auth.Servers.Count > 0 ? Auth.Servers : null,
     };
@@ -153,7 +157,7 @@ internal sealed class ListenerState
     /// Creates a listener that claims the hostname and serves nothing. It has no certificate, and no route refers to
     /// its name.
     /// </summary>
-    public GatewayListener ToGuard() => new($"{Id.Name} (guard)", Hostname, []);
+    public GatewayListener ToGuard() => new($"{Id.Name} (guard)", Hostname, []) { IsGuard = true };
 
     /// <summary>
     /// Returns whether the listener's <c>allowedRoutes</c> allows routes of the given kind and namespace.

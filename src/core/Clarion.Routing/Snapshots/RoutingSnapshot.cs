@@ -105,6 +105,13 @@ public sealed record GatewayListener(
     /// <summary>Whether TLS is passed through to the backends instead of being terminated.</summary>
     public bool IsPassthrough { get; init; }
 
+    /// <summary>
+    /// Whether the listener only blocks the hostname of a rejected listener that has an access control. The proxy also
+    /// ends the open connections and requests for that hostname.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsGuard { get; init; }
+
     /// <summary>The client certificate validation settings, or null if no client certificate is requested.</summary>
     [JsonPropertyName("clients")]
     public ClientValidation? ClientValidation { get; init; }

@@ -14,8 +14,9 @@ namespace Clarion.Gateway.Proxy.Access;
 /// </summary>
 /// <remarks>
 /// A request in flight can be a WebSocket or an event stream that lasts for days. It is aborted if its listener is
-/// gone, its client is outside the route's source ranges, the proxy that named its client is no longer trusted, or an
-/// authorization server now applies that has not allowed it. The other streams of an HTTP/2 connection continue.
+/// gone or replaced by a guard, its client is outside the route's source ranges, the proxy that named its client is no
+/// longer trusted, or an authorization server now applies that has not allowed it. The other streams of an HTTP/2
+/// connection continue.
 /// </remarks>
 internal sealed class AccessReview(ServedSnapshot snapshot)
 {
@@ -58,7 +59,8 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         if (exchange.Listener is not { } oldListener || exchange.Snapshot == snapshot)
             return true;
         if (snapshot.FindPort(exchange.Downstream.ProxyPort) is not var (port, table)
-            || table.FindListener(RoutableRequest.GetHostname(exchange.Host)) is not { Streams: null } listener)
+            || table.FindListener(RoutableRequest.GetHostname(exchange.Host)) is not { Streams: null } listener
+            || listener.IsGuard)
             return false;
         var peer = exchange.Downstream.Peer;
         if (exchange.Client != peer && !SourceRanges.IsAllowed(port.TrustedProxies ?? [], peer.Value))

@@ -36,15 +36,15 @@ internal sealed record ConnectionGrant(int ProxyPort, string Gateway, PortProtoc
         if (Stream is var (host, route))
         {
             // A connection outlives its route, as a request does.
-            return table.FindListener(host) is { Streams: not null }
+            return table.FindListener(host) is { Streams: not null, IsGuard: false }
                 && SourceRanges.IsAllowed(table.FindRouteStream(host, route)?.AllowedSources, ProxiedClient ?? Remote);
         }
 
         if (Handshake is null)
             return true;
         // Only new handshakes need the listener's certificate. A listener with invalid client validation settings is
-        // not in the snapshot, so that case fails closed.
-        return TlsListeners.Find(port, table, Handshake.ServerName) is { Streams: null } https
+        // missing from the snapshot or replaced by a guard, so that case fails closed.
+        return TlsListeners.Find(port, table, Handshake.ServerName) is { Streams: null, IsGuard: false } https
             && Handshake.Satisfies(https.ClientValidation);
     }
 }
