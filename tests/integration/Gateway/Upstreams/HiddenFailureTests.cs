@@ -74,6 +74,20 @@ public sealed class HiddenFailureTests : IAsyncDisposable
         await AssertReportedAsync("");
     }
 
+    [Theory]
+    [InlineData("pod", "NoEndpoints")]
+    [InlineData(null, "InvalidBackend")]
+    public async Task Datagram_without_an_endpoint_is_reported(string? backend, string cause)
+    {
+        rig.StreamProtocol = PortProtocol.Udp;
+        rig.Rule = rig.Rule with { Backends = [new WeightedBackend(backend, 1, [])] };
+        await rig.SetEndpointsAsync();
+        using var client = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        await client.SendAsync(new byte[1], rig.ProxyAddress, Cancellation);
+        await rig.WaitForLogAsync($"UDPRoute a/www failed with cause {cause}, endpoint none,");
+        Assert.Equal(1, Assert.Single(rig.Statistics.Failures.Measure()).Value);
+    }
+
     private async Task RepeatUntilReportedAsync(Func<Task> send)
     {
         for (var i = 0; i < MaxRequests && !rig.Logs.Warnings.Any(); i++)

@@ -143,9 +143,17 @@ internal sealed class DatagramProxy : IAsyncDisposable
             || !SourceRanges.IsAllowed(rule.AllowedSources, source))
             return null;
         if (WeightedPicker.Choose(rule.Backends) is not { Name: { } backend })
+        {
+            Report(rule.Route, null, Failure.InvalidBackend);
             return null;
+        }
+
         if (snapshot.GetEndpoints(backend).Choose() is not { } endpoint)
+        {
+            Report(rule.Route, null, Failure.CreateNoEndpoints(backend));
             return null;
+        }
+
         if (existing is not null && sessions.TryRemove(KeyValuePair.Create(existing.Client, existing)))
             existing.Dispose();
         var key = new ClientAddress(source).Key;
@@ -180,11 +188,14 @@ internal sealed class DatagramProxy : IAsyncDisposable
         return session;
     }
 
-    private void Report(string route, BackendEndpoint endpoint, SocketException exception)
+    private void Report(string route, BackendEndpoint endpoint, SocketException exception) =>
+        Report(route, endpoint.Address, Failure.FromConnectError(exception));
+
+    /// <param name="endpoint">The address of the endpoint, or null if none was selected.</param>
+    private void Report(string route, string? endpoint, Failure failure)
     {
-        var failure = Failure.FromConnectError(exception);
         var key = new FailureKey("UDPRoute", route, "", failure.Cause);
-        statistics.Failures.Record(logger, key, endpoint.Address, failure.Detail);
+        statistics.Failures.Record(logger, key, endpoint, failure.Detail);
     }
 
     /// <summary>Acquires capacity for a new session, and evicts another session if necessary.</summary>
@@ -276,7 +287,17 @@ internal sealed class DatagramProxy : IAsyncDisposable
             Endpoint = endpoint;
             var address = IPEndPoint.Parse(endpoint.Address);
             endpointSocket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-            endpointSocket.Connect(address);
+            try
+            {
+                endpointSocket.Connect(address);
+            }
+            catch
+            {
+                // Without a route to the endpoint, every datagram would otherwise leak a file descriptor.
+                endpointSocket.Dispose();
+                throw;
+            }
+
             endpoint.BeginRequest();
             _ = RelayRepliesAsync();
         }
