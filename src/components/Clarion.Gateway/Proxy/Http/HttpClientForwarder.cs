@@ -3,7 +3,6 @@ using System.Net;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Clarion.Gateway.Proxy.Http;
 
