@@ -71,7 +71,8 @@ internal static class ProxyCostScenario
             // Offering only h2 makes the run fail instead of falling back to HTTP/1.1.
             new Load(
                 "HTTP/2 over TLS, 100 bytes", $"{h2load} --npn-list=h2 https://127.0.0.1:{setup.TlsPort}/small", 1.5),
-            new Load("gRPC", $"{h2load} {grpcOptions} http://127.0.0.1:{setup.GrpcPort}/call", 1.25, LoadKind.OtherHttp),
+            new Load(
+                "gRPC", $"{h2load} {grpcOptions} http://127.0.0.1:{setup.GrpcPort}/call", 1.25, LoadKind.OtherHttp),
             new Load(
                 "TLS 1.3 handshake with one request",
                 $"openssl s_time -new -tls1_3 -time {seconds} -www /small -connect 127.0.0.1:{setup.TlsPort}",
