@@ -121,6 +121,9 @@ public sealed class AccessRevocationTests : ProxyTest
     [InlineData("edited rule needs authorization", false)]
     [InlineData("route gets source ranges", false)]
     [InlineData("route needs authorization", false)]
+    [InlineData("open route replaces it", true)]
+    [InlineData("restricted route replaces it", false)]
+    [InlineData("route with authorization replaces it", false)]
     public async Task WebSocket_of_a_removed_rule_is_checked_only_against_its_route_and_its_replacement(
         string change, bool isKept)
     {
@@ -136,6 +139,9 @@ public sealed class AccessRevocationTests : ProxyTest
                 [CreatePathRule("/new"), CreatePathRule("/chat/room") with { AuthServers = [server] }],
             "route gets source ranges" => [guarded with { AllowedSources = KeptRange }],
             "route needs authorization" => [guarded with { AuthServers = [server with { HasFixedPath = true }] }],
+            "open route replaces it" => [open with { Route = "a/new" }],
+            "restricted route replaces it" => [open with { Route = "a/new", AllowedSources = KeptRange }],
+            "route with authorization replaces it" => [guarded with { Route = "a/new" }],
             _ => [guarded],
         });
         Assert.Equal(isKept, await EchoesAsync(socket));
@@ -147,10 +153,35 @@ public sealed class AccessRevocationTests : ProxyTest
             ApplyAsync(CreatePort([.. rules.Select((rule, index) => rule with { Index = index })]));
     }
 
+    [Fact]
+    public async Task WebSocket_of_a_removed_route_is_not_checked_against_a_route_that_existed_before()
+    {
+        var chat = CreateRule() with { Matches = [new HttpRouteMatch(new HttpPathMatch("PathPrefix", "/chat"))] };
+        var catchAll = CreateRule() with { Route = "b/admin", AllowedSources = KeptRange };
+        await ApplyAsync(CreatePort(chat, catchAll));
+        using var socket = await OpenWebSocketAsync(Revoked, 1, path: "/chat/room");
+
+        await ApplyAsync(CreatePort(catchAll));
+
+        Assert.True(await EchoesAsync(socket));
+    }
+
+    [Fact]
+    public async Task Source_ranges_of_a_disabled_route_close_a_WebSocket()
+    {
+        await ApplyAsync(CreatePort(CreateRule()));
+        using var socket = await OpenWebSocketAsync(Revoked, 1);
+        var restricted = CreateRule() with { AllowedSources = KeptRange };
+
+        await ApplyAsync(CreatePort(UnusableMatches.Disable(restricted)));
+
+        Assert.False(await EchoesAsync(socket));
+    }
+
     [Theory]
     [InlineData(PortProtocol.Tcp)]
     [InlineData(PortProtocol.Udp)]
-    public async Task Stream_of_a_removed_route_is_not_checked_against_another_route(PortProtocol protocol)
+    public async Task Stream_of_a_removed_route_is_checked_against_the_route_that_replaces_it(PortProtocol protocol)
     {
         using var backend = new TcpBackend("!");
         var endpoint = protocol == PortProtocol.Tcp ? backend.Endpoint : $"{udpBackend.LocalEndPoint}";
@@ -162,9 +193,9 @@ public sealed class AccessRevocationTests : ProxyTest
             await client.SendToAsync(new byte[1], new IPEndPoint(IPAddress.Loopback, Port), Cancellation);
         await (protocol == PortProtocol.Tcp ? client : udpBackend).ReceiveAsync(new byte[1], Cancellation);
 
-        await ApplyAsync(CreateStreamPort(protocol, "route", "a/other"), endpoint);
+        await ApplyAsync(CreateStreamPort(protocol, null, "a/open"), endpoint);
         Assert.DoesNotContain("access_revoked", Statistics.Errors.Keys);
-        await ApplyAsync(CreateStreamPort(protocol, "route"), endpoint);
+        await ApplyAsync(CreateStreamPort(protocol, "route", "a/restricted"), endpoint);
         Assert.Equal(1, Statistics.Errors["access_revoked"]);
     }
 

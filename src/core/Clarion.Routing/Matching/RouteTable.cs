@@ -32,10 +32,13 @@ public sealed class RouteTable
     public IEnumerable<HttpRule> FindRouteRules(ReadOnlySpan<char> host, string route) =>
         FindListenerTable(host)?.Rules.FindByRoute(route) ?? [];
 
-    /// <summary>Returns the rule that a TLS, TCP or UDP route has on the listener for a host, or null.</summary>
-    /// <param name="route">The NAMESPACE/NAME of the route.</param>
+    /// <summary>
+    /// Returns the rule that applies to an open TLS, TCP or UDP connection: the rule of its route, or the rule that now
+    /// serves its host if the route was removed. Returns null if there is neither.
+    /// </summary>
+    /// <param name="route">The NAMESPACE/NAME of the route that accepted the connection.</param>
     public StreamRule? FindRouteStream(ReadOnlySpan<char> host, string route) =>
-        FindListenerTable(host)?.StreamRules.FindByRoute(route).FirstOrDefault();
+        FindListenerTable(host)?.StreamRules.FindByRoute(route).FirstOrDefault() ?? FindStream(host);
 
     /// <param name="meter">The limit for the work, or null for no limit.</param>
     /// <returns>The matching rule, or null if there is none or the meter is exhausted.</returns>

@@ -18,18 +18,17 @@ internal static class UnusableMatches
     /// Returns a route whose usable matches fail with 500. The route fails closed, because the requests of a missing
     /// match could otherwise bypass that rule's access controls through another rule of the route.
     /// </summary>
-    public static RoutePart Disable(RoutePart route) => route with
-    {
-        Rules =
-        [
-            .. route.Rules.Select(rule => new HttpRule(
-                rule.Route, rule.Hostnames, [.. rule.Matches.Where(match => FindError(match) is null)], [], [])
-            {
-                Index = rule.Index,
-                IsGrpc = rule.IsGrpc,
-            }),
-        ],
-    };
+    public static RoutePart Disable(RoutePart route) => route with { Rules = [.. route.Rules.Select(Disable)] };
+
+    /// <summary>Disables one rule. It keeps its access controls, which still apply to the requests in flight.</summary>
+    public static HttpRule Disable(HttpRule rule) =>
+        new HttpRule(rule.Route, rule.Hostnames, [.. rule.Matches.Where(match => FindError(match) is null)], [], [])
+        {
+            Index = rule.Index,
+            IsGrpc = rule.IsGrpc,
+            AllowedSources = rule.AllowedSources,
+            AuthServers = rule.AuthServers,
+        };
 
     private static string? FindError(HttpRouteMatch match)
     {

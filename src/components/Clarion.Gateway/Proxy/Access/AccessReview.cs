@@ -70,6 +70,9 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         return exchange.Rule is not { } oldRule || IsAllowedByRoute(exchange, oldRule, table);
     }
 
+    private static RouteTable GetOldTable(Exchange exchange) =>
+        exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
+
     private static List<HttpRule> FindRouteRules(RouteTable table, Exchange exchange, HttpRule rule) =>
     [
         .. table.FindRouteRules(RoutableRequest.GetHostname(exchange.Host), rule.Route)
@@ -110,6 +113,8 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     private bool IsAllowedByRoute(Exchange exchange, HttpRule oldRule, RouteTable table)
     {
         var rules = FindRouteRules(table, exchange, oldRule);
+        if (rules.Count == 0)
+            return IsAllowedByReplacement(exchange, oldRule, table);
         if (rules.Exists(rule => ReferenceEquals(rule, oldRule)))
             return true;
         // Source ranges and the external-auth annotation apply to the whole route, even if the rule was removed.
@@ -121,6 +126,22 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     }
 
     /// <summary>
+    /// Checks a request of a removed route against the route that now serves its path, if that route is newer than the
+    /// request. Otherwise, renaming a route would exempt its clients from stricter access controls.
+    /// </summary>
+    private bool IsAllowedByReplacement(Exchange exchange, HttpRule oldRule, RouteTable table)
+    {
+        var request = new RequestLine(exchange.Host, exchange.Target, exchange.Context.Request.Method, oldRule.IsGrpc);
+        var meter = new MatchMeter(RuleSelector.MaxInlineSteps);
+        if (table.Find(request, meter) is not { } replacement)
+            return !meter.IsExhausted;
+        if (FindRouteRules(GetOldTable(exchange), exchange, replacement).Count > 0)
+            return true;
+        return SourceRanges.IsAllowed(replacement.AllowedSources, exchange.Client.Value)
+            && IsSubset(GetAuthServers(replacement, exchange.Backend), GetAuthServers(oldRule, exchange.Backend));
+    }
+
+    /// <summary>
     /// Finds the current version of a rule by its matches. If no rule has these matches, the rule was edited or
     /// removed, and its successors are the rules with new matches that can apply to the request's path. The position of
     /// a rule does not identify it, because removing a rule moves the following rules.
@@ -129,8 +150,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     {
         if (rules.Find(rule => SerializeMatches(rule) == SerializeMatches(oldRule)) is { } successor)
             return [successor];
-        var oldTable = exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
-        var oldMatches = FindRouteRules(oldTable, exchange, oldRule).Select(SerializeMatches).ToHashSet();
+        var oldMatches = FindRouteRules(GetOldTable(exchange), exchange, oldRule).Select(SerializeMatches).ToHashSet();
         return rules.Where(rule => !oldMatches.Contains(SerializeMatches(rule))
             && rule.Matches.Any(match => CanMatchPath(match, exchange.RoutableRequest.Path)));
     }
@@ -153,5 +173,17 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         }
 
         return json;
+    }
+
+    /// <summary>A request without its query and its headers, which filters may have changed.</summary>
+    private sealed record RequestLine(string HostHeader, string Target, string Method, bool IsGrpc) : IRoutableRequest
+    {
+        public ReadOnlySpan<char> Host => RoutableRequest.GetHostname(HostHeader);
+
+        public ReadOnlySpan<char> Path => RequestTarget.GetPath(Target);
+
+        public string? GetHeader(string name) => null;
+
+        public string? GetQueryParameter(string name) => null;
     }
 }
