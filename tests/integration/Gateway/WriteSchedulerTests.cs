@@ -12,10 +12,11 @@ public sealed class WriteSchedulerTests
     private readonly ManualTime time = new();
     private readonly Lock gate = new();
     private readonly ConcurrentQueue<string> sent = [];
+    private readonly ConcurrentDictionary<(string Kind, string Name), string> errors = [];
     private readonly WriteScheduler scheduler;
     private bool doWritesFail;
 
-    public WriteSchedulerTests() => scheduler = new WriteScheduler(SendAsync, time);
+    public WriteSchedulerTests() => scheduler = new WriteScheduler(SendAsync, errors, time);
 
     [Fact]
     public async Task Flood_of_writes_delays_another_namespace_by_at_most_one_short_pass()
@@ -46,6 +47,18 @@ public sealed class WriteSchedulerTests
         Assert.Equal(WritePassResult.Interrupted, await RunPassAsync(writes));
         Assert.Equal(WritePassResult.NeedsRetry, await RunPassAsync(writes));
         Assert.Equal(writes.Count, sent.Distinct().Count());
+    }
+
+    [Fact]
+    public async Task Error_is_forgotten_when_its_write_is_no_longer_needed()
+    {
+        doWritesFail = true;
+        errors[("HTTPRoute", "a/deleted")] = "Forbidden.";
+        errors[("HTTPRoute", "a/failing")] = "Forbidden.";
+
+        await RunPassAsync(CreateWrites(1, _ => "a/failing"));
+
+        Assert.Equal("a/failing", Assert.Single(errors.Keys).Name);
     }
 
     private static List<ApiWrite> CreateWrites(int count, Func<int, string> getName) =>

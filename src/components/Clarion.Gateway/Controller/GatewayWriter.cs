@@ -30,7 +30,6 @@ internal sealed class GatewayWriter(
     private static readonly TimeSpan DebounceInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ExposureReconciler exposure = new(client, informers);
-    private readonly ConcurrentDictionary<(string Kind, string Name), string> writeErrors = translation.WriteErrors;
     private LoopSignal[] activeSignals = [];
 
     /// <summary>
@@ -49,7 +48,7 @@ internal sealed class GatewayWriter(
         using var exposureSignal = new LoopSignal(time);
         using var statusSignal = new LoopSignal(time);
         using var statuses = new StatusReconciler(client, informers);
-        writeErrors.Clear();
+        translation.WriteErrors.Clear();
         translation.OnChange = () =>
         {
             exposureSignal.Set();
@@ -62,11 +61,12 @@ internal sealed class GatewayWriter(
             await Supervisor.RunTogetherAsync(
                 cancellationToken,
                 proxies.RunAsync,
-                token =>
-                    RunWriteLoopAsync(
-                        exposureSignal, desired => exposure.GetWrites(desired, translation.Slices), token),
                 token => RunWriteLoopAsync(
-                    statusSignal, desired => statuses.GetWrites(desired, proxies.Health, time.GetUtcNow()), token));
+                    exposureSignal, desired => exposure.GetWrites(desired, translation.Slices),
+                    translation.WriteErrors, token),
+                token => RunWriteLoopAsync(
+                    statusSignal, desired => statuses.GetWrites(desired, proxies.Health, time.GetUtcNow()),
+                    writeErrors: [], token));
         }
         finally
         {
@@ -75,12 +75,14 @@ internal sealed class GatewayWriter(
         }
     }
 
+    /// <param name="writeErrors">Receives the last error of each failing write. Each loop needs its own table.</param>
     private async Task RunWriteLoopAsync(
         LoopSignal signal, Func<TranslationResult, IEnumerable<ApiWrite>> getWrites,
-        CancellationToken cancellationToken)
+        ConcurrentDictionary<(string Kind, string Name), string> writeErrors, CancellationToken cancellationToken)
     {
         using var changes = informers.WatchStatuses(signal.Set);
-        var scheduler = new WriteScheduler(TryWriteAsync, time);
+        var scheduler = new WriteScheduler(
+            (write, token) => TryWriteAsync(write, writeErrors, token), writeErrors, time);
         TranslationResult? lastWrittenResult = null;
         ProxyHealth? lastHealth = null;
         Instant? retryAt = null;
@@ -112,7 +114,9 @@ internal sealed class GatewayWriter(
     }
 
     /// <returns>False if the write must be retried.</returns>
-    private async Task<bool> TryWriteAsync(ApiWrite write, CancellationToken cancellationToken)
+    private async Task<bool> TryWriteAsync(
+        ApiWrite write, ConcurrentDictionary<(string Kind, string Name), string> writeErrors,
+        CancellationToken cancellationToken)
     {
         // Check the lease before every write: nothing else stops a former leader from writing.
         if (!elector.IsLeader)

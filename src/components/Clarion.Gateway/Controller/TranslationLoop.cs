@@ -67,7 +67,7 @@ internal sealed class TranslationLoop(
         }
     }
 
-    /// <summary>The API server's last error for each object that the controller failed to write.</summary>
+    /// <summary>The API server's last error for each failing write that is needed to expose a Gateway.</summary>
     public ConcurrentDictionary<(string Kind, string Name), string> WriteErrors { get; } = [];
 
     /// <summary>

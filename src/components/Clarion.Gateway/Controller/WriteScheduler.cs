@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Clarion.Routing;
 
 namespace Clarion.Gateway.Controller;
@@ -7,7 +8,13 @@ namespace Clarion.Gateway.Controller;
 /// ends early, so that the next pass can include newer changes. An instance is owned by one loop.
 /// </summary>
 /// <param name="trySend">Sends a write, and returns false if it must be retried.</param>
-internal sealed class WriteScheduler(Func<ApiWrite, CancellationToken, Task<bool>> trySend, TimeProvider time)
+/// <param name="errors">
+/// The errors that <paramref name="trySend"/> records. Each pass removes those of writes that are no longer needed.
+/// </param>
+internal sealed class WriteScheduler(
+    Func<ApiWrite, CancellationToken, Task<bool>> trySend,
+    ConcurrentDictionary<(string Kind, string Name), string> errors,
+    TimeProvider time)
 {
     internal const int MaxConcurrentWrites = 16;
 
@@ -25,6 +32,8 @@ internal sealed class WriteScheduler(Func<ApiWrite, CancellationToken, Task<bool
         // The longest-waiting writes come first, so that writes that keep failing cannot starve the others.
         var queue = writes.OrderBy(GetLastPass).Interleave(write => write.Namespace).ToList();
         lastPasses = queue.DistinctBy(GetKey).ToDictionary(GetKey, GetLastPass);
+        foreach (var key in errors.Keys.Where(key => !lastPasses.ContainsKey(key)))
+            errors.TryRemove(key, out _);
         passCount++;
 
         var namespaceCount = queue.DistinctBy(write => write.Namespace).Count();
