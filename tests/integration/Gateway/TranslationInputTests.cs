@@ -138,6 +138,22 @@ public sealed class TranslationInputTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Object_that_is_created_and_deleted_while_a_translation_reads_it_causes_a_translation()
+    {
+        var key = new ObjectKey("used", "web");
+        RunLoopOnce();
+
+        // The two changes cancel each other, so the watcher receives neither.
+        PutService("web", 80);
+        reader.Services.Find(key);
+        informers.Services.Cache.Remove(key);
+
+        Assert.Equal(Work.Full, RunLoopOnce());
+        Assert.Null(reader.Services.Find(key));
+        Assert.Equal(Work.None, RunLoopOnce());
+    }
+
+    [Fact]
     public void Any_change_to_the_Service_of_a_Gateway_produces_a_new_result_for_the_writer()
     {
         var service = GatewayService.Build(PutGateway("used", []), []);
@@ -205,9 +221,9 @@ public sealed class TranslationInputTests : IAsyncDisposable
         PutManyCertificates(authority.Issue("a.example"));
         RunLoopOnce();
         Assert.Equal(2 * portion, result.Snapshot.Certificates.Count);
-        Assert.Contains(first, result.Snapshot.Certificates.Values);
+        Assert.Contains(result.Snapshot.Certificates.Values, served => served.Chain == first.Chain);
         RunLoopOnce();
-        Assert.DoesNotContain(first, result.Snapshot.Certificates.Values);
+        Assert.DoesNotContain(result.Snapshot.Certificates.Values, served => served.Chain == first.Chain);
     }
 
     /// <summary>Does what the translation loop does after a wake-up.</summary>

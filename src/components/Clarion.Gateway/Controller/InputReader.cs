@@ -86,6 +86,17 @@ internal sealed class InputReader(GatewayInformers informers)
         };
     }
 
+    /// <inheritdoc cref="TrackedInput{T}.ConsumeDeletions"/>
+    public bool ConsumeDeletions()
+    {
+        var hasDeletion = Namespaces.ConsumeDeletions();
+        hasDeletion |= Services.ConsumeDeletions();
+        hasDeletion |= TlsSecrets.ConsumeDeletions();
+        hasDeletion |= CaConfigMaps.ConsumeDeletions();
+        hasDeletion |= TrustBundles.ConsumeDeletions();
+        return hasDeletion;
+    }
+
     private static bool HasSameLabels(Namespace first, Namespace second) =>
         HasSameItems(first.Metadata.Labels, second.Metadata.Labels);
 

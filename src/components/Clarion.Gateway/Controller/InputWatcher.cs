@@ -41,8 +41,10 @@ internal sealed class InputWatcher : IDisposable
     public bool ConsumeChanges()
     {
         var hasOtherChanges = otherInputs.ConsumeChanges() || reader.NeedsFullTranslation;
+        var hasRouteOrEndpointChanges = routesAndEndpoints.ConsumeChanges();
+        hasOtherChanges |= reader.ConsumeDeletions();
         needsFullTranslation |= hasOtherChanges;
-        return routesAndEndpoints.ConsumeChanges() || hasOtherChanges;
+        return hasRouteOrEndpointChanges || hasOtherChanges;
     }
 
     public void RequestFullTranslation() => needsFullTranslation = true;

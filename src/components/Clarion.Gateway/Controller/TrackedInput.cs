@@ -13,17 +13,25 @@ internal sealed class TrackedInput<T>(Informer<T> informer, Func<T, T, bool> isE
 {
     private Dictionary<ObjectKey, T?> lookups = [];
 
+    /// <summary>The objects that were first found since the last call of <see cref="ConsumeDeletions"/>.</summary>
+    private List<ObjectKey> recentlyFound = [];
+
     public int LookupCount => lookups.Count;
 
     /// <summary>Forgets all lookups, at the start of a full translation.</summary>
-    public void Reset() => lookups = [];
+    public void Reset()
+    {
+        lookups = [];
+        recentlyFound = [];
+    }
 
     /// <summary>Returns an object, or null. Every lookup returns the same version until <see cref="Reset"/>.</summary>
     public T? Find(ObjectKey key)
     {
         if (!lookups.TryGetValue(key, out var found))
         {
-            informer.Store.TryGet(key, out found);
+            if (informer.Store.TryGet(key, out found))
+                recentlyFound.Add(key);
             lookups.Add(key, found);
         }
 
@@ -43,5 +51,16 @@ internal sealed class TrackedInput<T>(Informer<T> informer, Func<T, T, bool> isE
         if (used is null || change.After is null)
             return !ReferenceEquals(used, change.After);
         return !isEquivalent(used, change.After);
+    }
+
+    /// <summary>
+    /// Returns whether an object that was first found since the last call no longer exists. A subscription reports no
+    /// change for an object that was both created and deleted in that time. Call this after draining the subscription.
+    /// </summary>
+    public bool ConsumeDeletions()
+    {
+        var hasDeletion = recentlyFound.Exists(key => !informer.Store.TryGet(key, out _));
+        recentlyFound = [];
+        return hasDeletion;
     }
 }
