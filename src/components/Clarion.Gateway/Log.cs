@@ -42,7 +42,7 @@ internal static partial class Log
     [LoggerMessage(1513, LogLevel.Warning, "Cannot listen for proxies on port {Port}, retrying: {Error}")]
     public static partial void SnapshotServerListenFailed(ILogger logger, int port, string error);
 
-    [LoggerMessage(1520, LogLevel.Warning, "Cannot apply a part of the configuration of Gateway {Gateway}: {Error}")]
+    [LoggerMessage(1526, LogLevel.Warning, "Cannot apply a part of the configuration of Gateway {Gateway}: {Error}")]
     public static partial void PartNotApplied(ILogger logger, string gateway, string error);
 
     [LoggerMessage(1521, LogLevel.Warning, "Proxy {Pod} reports an error: {Error}")]

@@ -36,7 +36,7 @@ internal static partial class Log
     [LoggerMessage(1330, LogLevel.Warning, "Cannot write the status object of {Service}, retrying: {Error}")]
     public static partial void StatusWriteFailed(ILogger logger, ServiceName service, string error);
 
-    [LoggerMessage(1329, LogLevel.Warning, "Cannot write SpeakerReport {Name}, retrying: {Error}")]
+    [LoggerMessage(1332, LogLevel.Warning, "Cannot write SpeakerReport {Name}, retrying: {Error}")]
     public static partial void ReportWriteFailed(ILogger logger, string name, string error);
 
     [LoggerMessage(1348, LogLevel.Debug, "The kernel may reset the connections of a path check: {Failure}")]

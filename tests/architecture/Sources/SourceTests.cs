@@ -57,9 +57,20 @@ public sealed partial class SourceTests
             FindSourceFiles().Where(path => !path.StartsWith("tests/architecture/", StringComparison.Ordinal))
             .Where(path => UnfinishedWorkMarker().IsMatch(File.ReadAllText(Repository.GetPath(path)))));
 
+    [Fact]
+    public void Log_event_IDs_are_unique() => Rule.AssertNoViolations(
+        from path in Repository.FindFiles("src", "*.cs")
+        from match in LogEventId().Matches(File.ReadAllText(Repository.GetPath(path)))
+        group path by match.Groups[1].Value into paths
+        where paths.Count() > 1
+        select $"Event ID {paths.Key} is used in {string.Join(" and ", paths)}. Give each message its own ID.");
+
     private static IEnumerable<string> FindSourceFiles() => new[] { "src", "tests", "bench", "deploy" }
         .SelectMany(folder => Repository.FindFiles(folder, "*.cs"));
 
     [GeneratedRegex(@"\b(TODO(?!\([\w-]+, \d{4}-\d\d-\d\d\))|FIXME|HACK|NotImplementedException)\b")]
     private static partial Regex UnfinishedWorkMarker();
+
+    [GeneratedRegex(@"\[LoggerMessage\(\s*(\d+)")]
+    private static partial Regex LogEventId();
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>
-/// Log messages about membership and gossip. Event IDs are 1309 to 1314, 1320 to 1329, 1340 and 1350 to 1359.
+/// Log messages about membership and gossip. Event IDs are 1309 to 1314, 1320 to 1329, 1340 and 1342 to 1347.
 /// </summary>
 internal static partial class Log
 {
@@ -93,24 +93,24 @@ internal static partial class Log
     public static partial void TransferringAfterHandoverTimeout(
         ILogger logger, int count, IpAddress first, NodeName node);
 
-    [LoggerMessage(1350, LogLevel.Warning,
+    [LoggerMessage(1343, LogLevel.Warning,
         "Gossip from node {Node} to node {LocalNode} does not arrive on UDP port {Port}, although the speaker on "
         + "{Node} responds on the served network. Allow UDP port {Port} between nodes in the firewall")]
     public static partial void GossipBlocked(ILogger logger, NodeName node, NodeName localNode, ushort port);
 
-    [LoggerMessage(1351, LogLevel.Warning,
+    [LoggerMessage(1344, LogLevel.Warning,
         "Node {Node} replies to pings, but no gossip from it has reached node {LocalNode} for 15s. If its speaker is "
         + "running, allow UDP port {Port} between nodes in the firewall")]
     public static partial void GossipSilent(ILogger logger, NodeName node, NodeName localNode, ushort port);
 
-    [LoggerMessage(1352, LogLevel.Information, "Gossip from node {Node} arrives again")]
+    [LoggerMessage(1345, LogLevel.Information, "Gossip from node {Node} arrives again")]
     public static partial void GossipRestored(ILogger logger, NodeName node);
 
-    [LoggerMessage(1353, LogLevel.Warning,
+    [LoggerMessage(1346, LogLevel.Warning,
         "Frames from interface {PeerInterface} of node {Node} no longer arrive on {Interface}, although that node is "
         + "reachable on the cluster network. Check the switch ports and VLANs of both interfaces")]
     public static partial void LinkSilent(ILogger logger, string peerInterface, NodeName node, string @interface);
 
-    [LoggerMessage(1354, LogLevel.Warning, "Cannot open a packet socket for gossip on {Interface}: {Failure}")]
+    [LoggerMessage(1347, LogLevel.Warning, "Cannot open a packet socket for gossip on {Interface}: {Failure}")]
     public static partial void FrameSocketOpenFailed(ILogger logger, string @interface, LinuxFailure failure);
 }
