@@ -42,7 +42,7 @@ internal sealed class Translation
         var reusableRoutes = previous?.ledger.Budgets == objects.Budgets ? previous.routes : [];
         foreach (var (kind, route) in objects.Routes)
             AddRoute(kind, route, objects, reusableRoutes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key)));
-        ledger.Settle();
+        ledger.UpdateVerdicts();
         foreach (var state in routes.Values)
             Attach(state);
         UpdateRouteStatuses([.. routes.Keys]);
@@ -85,7 +85,7 @@ internal sealed class Translation
         }
 
         // A change can also move other routes of the same namespace into or out of its budget.
-        var otherRoutes = ledger.Settle().Where(id => !changes.Routes.ContainsKey(id)).ToList();
+        var otherRoutes = ledger.UpdateVerdicts().Where(id => !changes.Routes.ContainsKey(id)).ToList();
         foreach (var id in otherRoutes)
             Detach(routes[id]);
         HashSet<RouteId> changedRoutes = [.. changes.Routes.Keys, .. otherRoutes];
@@ -138,7 +138,7 @@ internal sealed class Translation
     /// <param name="changedRoutes">The changed routes. Routes whose shadowing has changed are added.</param>
     private void UpdateRouteStatuses(HashSet<RouteId> changedRoutes)
     {
-        changedRoutes.UnionWith(streamClaims.Settle());
+        changedRoutes.UnionWith(streamClaims.TakeAffectedRoutes());
         foreach (var id in changedRoutes.Where(routes.ContainsKey))
             routeStatuses[id] = routes[id].GetStatuses(parents, streamClaims);
     }

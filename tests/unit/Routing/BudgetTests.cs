@@ -219,7 +219,7 @@ public sealed class BudgetTests
             open with { Kind = "GRPCRoute" }, metadata,
             new BudgetClaim([new Charge(Budget.ConfigBytes, int.MaxValue)], GuardBytes: int.MaxValue));
 
-        Assert.Contains(open, ledger.Settle());
+        Assert.Contains(open, ledger.UpdateVerdicts());
         Assert.NotNull(ledger.FindRejection(open));
         Assert.Null(ledger.FindRejection(neighbor));
     }

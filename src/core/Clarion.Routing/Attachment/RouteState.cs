@@ -15,8 +15,8 @@ namespace Clarion.Routing.Attachment;
 /// </summary>
 /// <remarks>
 /// The work has two phases, so that nothing expensive is done for a route that may not attach or is over budget.
-/// <see cref="FindListeners"/> files the route's claim. After the ledger is settled, <see cref="Attach"/> reads the
-/// rules.
+/// <see cref="FindListeners"/> files the route's claim. After the ledger has updated its verdicts,
+/// <see cref="Attach"/> reads the rules.
 /// </remarks>
 internal sealed class RouteState
 {

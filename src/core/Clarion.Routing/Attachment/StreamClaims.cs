@@ -18,7 +18,7 @@ internal sealed class StreamClaims
 
     private readonly Dictionary<Target, SortedSet<Claim>> claimsByTarget = [];
 
-    /// <summary>The winner at the last <see cref="Settle"/> of each target whose claims have changed since.</summary>
+    /// <summary>The former winner of each target that has changed since <see cref="TakeAffectedRoutes"/>.</summary>
     private Dictionary<Target, RouteId?> previousWinners = [];
 
     /// <summary>Adds the claims of a route after it was attached.</summary>
@@ -51,7 +51,7 @@ internal sealed class StreamClaims
     }
 
     /// <summary>Returns the routes that claim a target whose winner has changed since the last call.</summary>
-    public HashSet<RouteId> Settle()
+    public HashSet<RouteId> TakeAffectedRoutes()
     {
         var affectedRoutes = new HashSet<RouteId>();
         foreach (var (target, previousWinner) in previousWinners)

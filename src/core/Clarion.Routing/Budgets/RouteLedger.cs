@@ -8,8 +8,8 @@ namespace Clarion.Routing.Budgets;
 /// does not fit uses nothing. The verdicts depend only on the current claims, so all replicas agree.
 /// </summary>
 /// <remarks>
-/// While a namespace is within its budgets, a change takes constant time. Otherwise <see cref="Settle"/> goes through
-/// the claims of that namespace.
+/// While a namespace is within its budgets, a change takes constant time. Otherwise <see cref="UpdateVerdicts"/> goes
+/// through the claims of that namespace.
 /// </remarks>
 internal sealed class RouteLedger(NamespaceBudgets budgets)
 {
@@ -64,7 +64,7 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
 
     /// <summary>Updates the verdicts after claims have changed.</summary>
     /// <returns>The routes for which the result of <see cref="FindRejection"/> has changed.</returns>
-    public IReadOnlyCollection<RouteId> Settle()
+    public IReadOnlyCollection<RouteId> UpdateVerdicts()
     {
         var changedRoutes = new HashSet<RouteId>();
         foreach (var ns in changedNamespaces)
@@ -83,7 +83,7 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
         return changedRoutes;
     }
 
-    /// <summary>Returns the verdict of the last <see cref="Settle"/>, or null if the route is not rejected.</summary>
+    /// <summary>Returns the rejection from the last <see cref="UpdateVerdicts"/>, or null if there is none.</summary>
     public BudgetRejection? FindRejection(RouteId id) =>
         namespaces.GetValueOrDefault(id.Key.Namespace)?.Rejections.GetValueOrDefault(id);
 
