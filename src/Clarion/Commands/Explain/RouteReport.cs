@@ -51,7 +51,7 @@ internal static class RouteReport
                 },
                 CreateBackendsTable(view, $"{kind}/{route.Metadata.Key}"),
                 CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
-                new TextSection("whatToDo", [.. ServiceReport.GetAdvice(dryRun, findings)]) { Title = "What to do" },
+                new TextSection("whatToDo", [.. GetAdvice(dryRun, findings, failures)]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection([.. view.ReadErrors, .. failures.Errors])),
             findings.Any(finding => finding.Level == FindingLevel.Problem));
     }
@@ -80,12 +80,22 @@ internal static class RouteReport
     {
         var gateways = route.ParentRefs.Select(parent => view.FindParent(route, parent)).OfType<Api.Gateways.Gateway>()
             .Where(view.Gateways.Contains).Select(gateway => $"Gateway/{gateway.Metadata.Key}").Distinct().ToList();
-        // The proxies record no failures for UDP.
-        if (gateways.Count == 0 || kind == "UDPRoute")
+        if (gateways.Count == 0)
             return Task.FromResult(ProxyFailures.None);
         string[] objects = kind is "HTTPRoute" or "GRPCRoute" ? [.. gateways] : [];
         return ProxyFailures.QueryAsync(
             session, view.Pods, [$"{kind}/{route.Metadata.Key}", .. objects], cancellationToken);
+    }
+
+    /// <summary>Returns the advice. It never reports "no problems" for a route with recent failures.</summary>
+    private static IEnumerable<Cell> GetAdvice(DryRun dryRun, Finding[] findings, ProxyFailures failures)
+    {
+        if (failures.Failures is not [var newest, ..])
+            return ServiceReport.GetAdvice(dryRun, findings);
+        Cell failureAdvice = $"Traffic failed in the last hour, most recently with the cause {newest.Cause}. "
+            + "See \"Failure causes\" in docs/reference/gateway-api.md.";
+        var findingAdvice = findings.Length > 0 ? ServiceReport.GetAdvice(dryRun, findings) : [];
+        return [.. findingAdvice, failureAdvice.WithTone(Tone.Warning)];
     }
 
     private static TableSection CreateFailuresTable(ProxyFailures failures, DateTimeOffset now) => new(

@@ -36,6 +36,8 @@ public sealed class RouteFailuresTests
             """);
         var output = (await RecordedCli.RunAsync(api, Command)).ToString();
         Assert.Matches("NoEndpoints +7 .* newest", output);
+        Assert.Contains("most recently with the cause NoEndpoints", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("no problems", output, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("The proxy on n3 was not queried for recent failures: ", output, StringComparison.Ordinal);
     }
 }

@@ -36,5 +36,6 @@ whatToDo:
 - "HTTPRoute/shop/www: Service shop/old not found. Service shop/older not found. Create the Service or correct the route's backendRefs."
 - "HTTPRoute/shop/www: Gateway shop/front has no listener named \"https\" on port 8443. Correct sectionName or port in the route's parentRefs, or omit both to use all listeners."
 - "HTTPRoute/shop/www: Backend Service shop/cart:80 has no ready endpoints. Check the Service's selector and pods with kubectl get endpointslices."
+- Traffic failed in the last hour, most recently with the cause ConnectionRefused. See "Failure causes" in docs/reference/gateway-api.md.
 notChecked: []
 exit 1
