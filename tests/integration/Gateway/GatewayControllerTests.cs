@@ -216,6 +216,8 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         await WaitForOutputAsync("ClusterIP", $"get service {Service} -o jsonpath={{.spec.type}}");
         await RequestAddressAsync("routability: Cluster, value: 192.0.2.1");
         await WaitForOutputAsync("failed to allocate", "get gateway one -o jsonpath={.status.conditions}");
+        await RequestAddressAsync("routability: Cluster, value: 192.0.2.2");
+        await WaitForOutputAsync("failed to allocate IP 192.0.2.2", "get gateway one -o jsonpath={.status.conditions}");
         await RequestAddressAsync("routability: Cluster, value: 10.0.0.9");
         await WaitForOutputAsync("10.0.0.9", "get gateway one -o jsonpath={.status.addresses}");
         await RequestAddressAsync("");

@@ -136,8 +136,10 @@ internal sealed class GatewayWriter(
         if (previousError != error.Message)
             Log.WriteFailed(logger, write.Kind, write.Name, error.Message);
         writeErrors[key] = error.Message;
-        if (previousError is null && write.Kind == Kinds.Service.Kind)
+        if (write.Kind == Kinds.Service.Kind && previousError is null)
             translation.OnWriteError();
+        else if (write.Kind == Kinds.Service.Kind && previousError != error.Message)
+            translation.OnWriteErrorChanged();
         return false;
     }
 }

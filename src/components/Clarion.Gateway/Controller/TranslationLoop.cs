@@ -27,6 +27,9 @@ internal sealed class TranslationLoop(
     /// <summary>How often to check whether the initial sync is complete.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>The minimum time between two translations that only update the message of a write error.</summary>
+    private static readonly TimeSpan ErrorRefreshInterval = TimeSpan.FromSeconds(30);
+
     private readonly InputReader reader = new(informers);
     private readonly Translator translator = new();
     private ProxyPortAllocator ports = new();
@@ -37,6 +40,8 @@ internal sealed class TranslationLoop(
     private bool isLeader;
     private bool hasAllocatedPorts;
     private bool hasNewWriteError;
+    private bool hasChangedWriteError;
+    private Instant nextErrorRefresh = new(long.MinValue);
 
     /// <summary>The limits of each namespace. They must not change while the loop runs.</summary>
     public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
@@ -80,6 +85,12 @@ internal sealed class TranslationLoop(
         Volatile.Read(ref signal)?.Set();
     }
 
+    /// <summary>
+    /// Requests a translation after the message of a write error has changed. Each translation retries the write, so
+    /// these translations happen at most once per <see cref="ErrorRefreshInterval"/>.
+    /// </summary>
+    public void OnWriteErrorChanged() => Volatile.Write(ref hasChangedWriteError, true);
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         slices ??= new ProxyEndpointSlices(await credentials.CreateSignerAsync(cancellationToken));
@@ -92,6 +103,13 @@ internal sealed class TranslationLoop(
             isPending |= inputs.ConsumeChanges();
             if (Interlocked.Exchange(ref hasNewWriteError, false) || Volatile.Read(ref isLeader) != hasAllocatedPorts)
             {
+                inputs.RequestFullTranslation();
+                isPending = true;
+            }
+
+            if (Instant.Now(time) >= nextErrorRefresh && Interlocked.Exchange(ref hasChangedWriteError, false))
+            {
+                nextErrorRefresh = Instant.Now(time) + ErrorRefreshInterval;
                 inputs.RequestFullTranslation();
                 isPending = true;
             }
