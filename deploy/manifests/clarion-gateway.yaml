@@ -279,6 +279,8 @@ spec:
               path: /readyz
               port: 17472
             periodSeconds: 1
+            # A busy proxy must stay ready. Otherwise an attack would move the load balancer IPs from node to node.
+            timeoutSeconds: 5
           livenessProbe:
             httpGet:
               path: /healthz

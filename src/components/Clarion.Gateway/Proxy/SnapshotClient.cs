@@ -191,6 +191,6 @@ internal sealed class SnapshotClient(ControllerConnector connector, string pod, 
     private void LogConnectionFailure(Exception exception)
     {
         if (errors.ShouldLog(exception.Message))
-            Log.ControllerUnreachable(logger, connector.Address, exception.Message);
+            Log.ControllerUnreachable(logger, connector.Address, exception.Message.TrimEnd('.'));
     }
 }

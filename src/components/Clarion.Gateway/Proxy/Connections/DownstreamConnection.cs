@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Http;
+using Clarion.Gateway.Proxy.Scheduling;
 
 namespace Clarion.Gateway.Proxy.Connections;
 
@@ -20,6 +21,9 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
 
     /// <summary>The remote address, or the client address from a trusted PROXY protocol header.</summary>
     public ClientAddress Peer => Connection.Client;
+
+    /// <summary>The CPU time that the client uses on this Gateway, across all its connections.</summary>
+    public CpuAccount CpuAccount { get; } = new(Gateway, Connection.Client.Key);
 
     /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
     public ClientHello? Hello { get; init; }

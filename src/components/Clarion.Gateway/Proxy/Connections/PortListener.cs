@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Scheduling;
 
 namespace Clarion.Gateway.Proxy.Connections;
 
@@ -53,6 +54,7 @@ internal sealed class PortListener : IAsyncDisposable
 
     private async Task AcceptAsync()
     {
+        var pacer = new ReadPacer();
         while (!stopSource.IsCancellationRequested)
         {
             try
@@ -60,7 +62,7 @@ internal sealed class PortListener : IAsyncDisposable
                 // New connections wait in the kernel's accept queue until eviction has caught up.
                 while (connections.Budget.IsExhausted)
                     await Task.Delay(RetryDelay, TimeProvider.System, stopSource.Token);
-                var client = await socket.AcceptAsync(stopSource.Token);
+                var client = await pacer.PaceAsync(socket.AcceptAsync(stopSource.Token));
                 client.NoDelay = true;
                 _ = onAccepted(client);
             }

@@ -1,10 +1,10 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
+using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
@@ -67,7 +67,7 @@ internal sealed class Upstream
         CancellationToken cancellationToken)
     {
         var socket = await EndpointConnector.ConnectAsync(endpoint, isLastResort, cancellationToken);
-        var stream = new NetworkStream(socket, ownsSocket: true);
+        var stream = new PacedStream(socket, socket.Pacer, ownsSocket: true);
         if (tls is null)
             return (socket, stream);
         using var timeoutSource = new CancellationTokenSource(TlsHandshakeTimeout, Time);
@@ -76,7 +76,10 @@ internal sealed class Upstream
         try
         {
             var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
-            return (socket, await EndpointConnector.StartTlsAsync(stream, options, stopSource.Token));
+            socket.Pacer.IsInTlsHandshake = true;
+            var encrypted = await EndpointConnector.StartTlsAsync(stream, options, stopSource.Token);
+            socket.Pacer.IsInTlsHandshake = false;
+            return (socket, encrypted);
         }
         catch (Exception exception) when (exception is AuthenticationException or CryptographicException or IOException
             or ObjectDisposedException or OperationCanceledException)

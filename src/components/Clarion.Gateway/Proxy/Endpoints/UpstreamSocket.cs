@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Connections;
+using Clarion.Gateway.Proxy.Scheduling;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
 
@@ -49,6 +50,9 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
     private bool isSuspect;
 
     public BackendEndpoint Endpoint => endpoint;
+
+    /// <summary>The pacer that all reads from the socket must pass through.</summary>
+    public ReadPacer Pacer { get; } = new();
 
     /// <summary>Whether the connection relays a TCP, TLS or upgraded stream instead of requests.</summary>
     public bool IsStream { get; set; }

@@ -133,7 +133,10 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 
     private Task RouteAsync(Exchange exchange, RouteTable table)
     {
+        var start = TimeProvider.System.GetTimestamp();
         var selection = ruleSelector.SelectAsync(exchange, table);
+        var end = TimeProvider.System.GetTimestamp();
+        exchange.Downstream.CpuAccount.Add(end - start, end);
         return selection.IsCompletedSuccessfully
             ? ApplySelectionAsync(exchange, selection.Result)
             : AwaitSelectionAsync(exchange, selection);

@@ -5,12 +5,14 @@ using Clarion.Gateway.Proxy.Access;
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Hosting.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -152,17 +154,43 @@ internal sealed class HttpServer : IDisposable
         options.RequestHeaderEncodingSelector = name => ClientConnection.Current!.Headers.Encoding.Select(name);
         options.ResponseHeaderEncodingSelector = _ => System.Text.Encoding.Latin1;
         options.ConfigureEndpointDefaults(endpoint => endpoint.Use(TrackConnection));
-        options.Listen(http1, endpoint => endpoint.Protocols = HttpProtocols.Http1);
-        options.Listen(http2, endpoint => endpoint.Protocols = HttpProtocols.Http2);
+        options.Listen(http1, endpoint => ConfigureHttp(endpoint, HttpProtocols.Http1));
+        options.Listen(http2, endpoint => ConfigureHttp(endpoint, HttpProtocols.Http2));
         options.Listen(tls, endpoint =>
         {
-            endpoint.Protocols = HttpProtocols.Http1AndHttp2;
-            endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = GetTlsOptions });
-            endpoint.Use(next => connection =>
-            {
-                ClientConnection.Current!.Charge(-MemoryCosts.TlsHandshake);
-                return next(connection);
-            });
+            ConfigureTls(endpoint);
+            ConfigureHttp(endpoint, HttpProtocols.Http1AndHttp2);
+        });
+    }
+
+    /// <summary>Adds the TLS layer, whose encrypted input is scheduled separately from the decrypted input.</summary>
+    private void ConfigureTls(ListenOptions endpoint)
+    {
+        endpoint.Use(next => connection =>
+        {
+            var encryptedInput = ScheduledPipeReader.Attach(connection);
+            encryptedInput.IsInTlsHandshake = true;
+            connection.Features.Set(encryptedInput);
+            return next(connection);
+        });
+        endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = GetTlsOptions });
+        endpoint.Use(next => connection =>
+        {
+            connection.Features.Get<ScheduledPipeReader>()!.IsInTlsHandshake = false;
+            ClientConnection.Current!.Charge(-MemoryCosts.TlsHandshake);
+            return next(connection);
+        });
+    }
+
+    private static void ConfigureHttp(ListenOptions endpoint, HttpProtocols protocols)
+    {
+        endpoint.Protocols = protocols;
+        endpoint.Use(next => connection =>
+        {
+            var negotiated = connection.Features.Get<ITlsApplicationProtocolFeature>()?.ApplicationProtocol ?? default;
+            ScheduledPipeReader.Attach(connection).IsHttp2 = protocols == HttpProtocols.Http2
+                || negotiated.Span.SequenceEqual(SslApplicationProtocol.Http2.Protocol.Span);
+            return next(connection);
         });
     }
 

@@ -58,6 +58,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// <summary>Whether the endpoint has sent any data since <see cref="BeginRequest"/>.</summary>
     public bool HasReceivedData { get; private set; }
 
+    /// <summary>The number of 1xx responses since <see cref="BeginRequest"/>.</summary>
+    public int InformationalResponseCount { get; set; }
+
     /// <summary>The data that has been received but not consumed.</summary>
     public ReadOnlySpan<byte> Unread => buffer.AsSpan(unreadStart, unreadEnd - unreadStart);
 
@@ -76,6 +79,8 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     {
         if (IdleUntil <= TimeProvider.System.GetTimestamp())
             return false;
+        // A delayed read would hide unsolicited data from the check below.
+        socket.Pacer.Reset();
         try
         {
             if (tls is null)
@@ -100,6 +105,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         unreadStart = 0;
         unreadEnd = 0;
         HasReceivedData = false;
+        InformationalResponseCount = 0;
         lock (gate)
         {
             deadline = requestDeadline;
@@ -183,7 +189,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     public ValueTask<int> ReceiveAsync(Memory<byte> memory, CancellationToken cancellationToken = default)
     {
         if (tls is null)
-            return socket.ReceiveAsync(memory, SocketFlags.None, cancellationToken);
+            return socket.Pacer.PaceAsync(socket.ReceiveAsync(memory, SocketFlags.None, cancellationToken));
         return readAhead is null
             ? tls.ReadAsync(memory, cancellationToken)
             : ReceiveAfterReadAheadAsync(memory, cancellationToken);

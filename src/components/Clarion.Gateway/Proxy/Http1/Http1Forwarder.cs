@@ -13,6 +13,12 @@ namespace Clarion.Gateway.Proxy.Http1;
 /// </summary>
 internal sealed class Http1Forwarder(ConnectionReaper reaper)
 {
+    /// <summary>
+    /// The limit on informational (1xx) responses to one request. It allows a WebDAV server to send a 102 response
+    /// every 20 seconds for half an hour.
+    /// </summary>
+    private const int MaxInformationalResponses = 100;
+
     /// <summary>Makes one attempt, on a pooled connection if one is available.</summary>
     public ValueTask<AttemptResult> ForwardAsync(Attempt attempt) =>
         attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, reaper) is { } idleConnection
@@ -156,6 +162,8 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         {
             if (statusLine.Status >= 200)
                 return true;
+            if (++connection.InformationalResponseCount > MaxInformationalResponses)
+                throw new IOException($"The endpoint sent more than {MaxInformationalResponses} 1xx responses.");
             if (statusLine.Status != StatusCodes.Status101SwitchingProtocols)
                 continue;
             if (!isUpgrade)

@@ -6,6 +6,7 @@ using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
+using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Routing.Matching;
 using Microsoft.Extensions.Logging;
 
@@ -110,11 +111,13 @@ internal sealed class DatagramProxy : IAsyncDisposable
     {
         var buffer = new byte[MaxDatagramLength];
         var sender = new SocketAddress(AddressFamily.InterNetworkV6);
+        var pacer = new ReadPacer();
         while (!stopSource.IsCancellationRequested)
         {
             try
             {
-                var length = await socket.ReceiveFromAsync(buffer, SocketFlags.None, sender, stopSource.Token);
+                var length = await pacer.PaceAsync(
+                    socket.ReceiveFromAsync(buffer, SocketFlags.None, sender, stopSource.Token));
                 if (GetOrCreateSession(sender) is { } session)
                     await session.SendAsync(buffer.AsMemory(0, length));
             }
@@ -361,12 +364,13 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
         private async Task RelayRepliesAsync()
         {
+            var pacer = new ReadPacer();
             try
             {
                 while (true)
                 {
                     // Wait with a zero-byte read, so that an idle session holds no buffer.
-                    await endpointSocket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.Peek);
+                    await pacer.PaceAsync(endpointSocket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.Peek));
                     var buffer = ArrayPool<byte>.Shared.Rent(MaxDatagramLength);
                     var length = await endpointSocket.ReceiveAsync(buffer, SocketFlags.None);
                     Volatile.Write(ref lastActivity, TimeProvider.System.GetTimestamp());

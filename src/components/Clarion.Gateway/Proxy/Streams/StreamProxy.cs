@@ -5,6 +5,7 @@ using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
+using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -131,13 +132,15 @@ internal sealed class StreamProxy(RequestStatistics statistics, ILogger logger)
         GatewayListener listener,
         CancellationToken cancellationToken)
     {
-        var networkStream = new NetworkStream(client);
+        var pacer = new ReadPacer();
+        var networkStream = new PacedStream(client, pacer, ownsSocket: false);
         if (hello is null || listener.IsPassthrough)
             return networkStream;
         if (snapshot.GetCertificate(listener, hello) is not { } certificate)
             return null;
         var encrypted = new SslStream(networkStream);
         ClientConnection.Current?.Charge(MemoryCosts.TlsHandshake);
+        pacer.IsInTlsHandshake = true;
         try
         {
             await encrypted.AuthenticateAsServerAsync(
@@ -151,6 +154,7 @@ internal sealed class StreamProxy(RequestStatistics statistics, ILogger logger)
         }
         finally
         {
+            pacer.IsInTlsHandshake = false;
             ClientConnection.Current?.Charge(-MemoryCosts.TlsHandshake);
         }
     }

@@ -1,0 +1,133 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Connections;
+
+namespace Clarion.Gateway.Proxy.Scheduling;
+
+/// <summary>
+/// Runs expensive work in turns on dedicated threads, so that it occupies neither the socket threads nor the thread
+/// pool. Namespaces take turns, and so do the clients within a namespace. It is thread-safe.
+/// </summary>
+/// <remarks>
+/// Ordinary requests run directly on the socket threads. These kinds of work wait for a turn:
+/// <list type="bullet">
+/// <item>Each step of a TLS handshake, because a few bytes of input cause a signature or a certificate check.</item>
+/// <item>The input of a client that uses much CPU time (<see cref="ScheduledPipeReader"/>).</item>
+/// <item>Reads from a peer that sends faster than the proxy reads (<see cref="ReadPacer"/>).</item>
+/// </list>
+/// A turn lasts until the code awaits an incomplete operation. Each socket waits for at most one turn, so the limits on
+/// connections bound the queues.
+/// </remarks>
+internal sealed class FairScheduler
+{
+    /// <summary>The length of the thread pool's queue above which the next turn waits for the pool.</summary>
+    private const int MaxThreadPoolBacklog = 16;
+
+    private readonly object gate = new();
+    private readonly RoundRobin<string, RoundRobin<IPAddress, Queue<Action>>> namespaces = new();
+
+    /// <summary>The scheduler of the process. It has one thread per core.</summary>
+    public static FairScheduler Shared { get; } = Start(Environment.ProcessorCount);
+
+    /// <summary>Returns an awaitable that continues on one of the scheduler's threads.</summary>
+    /// <param name="connection">The connection that causes the work, or null if it belongs to no connection.</param>
+    public Turn WaitForTurn(ClientConnection? connection) =>
+        new Turn(this, connection?.Owner ?? "", connection?.Client.Key ?? IPAddress.Any);
+
+    /// <param name="owner">The NAMESPACE/NAME of the route or Gateway that causes the work.</param>
+    /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
+    public void Enqueue(string owner, IPAddress client, Action work)
+    {
+        var ns = RequestLimiter.GetNamespace(owner).ToString();
+        lock (gate)
+        {
+            namespaces.GetOrAdd(ns).GetOrAdd(client).Enqueue(work);
+            Monitor.Pulse(gate);
+        }
+    }
+
+    /// <summary>Removes and returns the work whose turn is next. Blocks while there is none.</summary>
+    public Action Dequeue()
+    {
+        lock (gate)
+        {
+            while (namespaces.IsEmpty)
+                Monitor.Wait(gate);
+            var clients = namespaces.Current;
+            var work = clients.Current.Dequeue();
+            clients.MoveNext(keepCurrent: clients.Current.Count > 0);
+            namespaces.MoveNext(keepCurrent: !clients.IsEmpty);
+            return work;
+        }
+    }
+
+    private static FairScheduler Start(int threadCount)
+    {
+        var scheduler = new FairScheduler();
+        for (var i = 0; i < threadCount; i++)
+            new Thread(scheduler.Run) { IsBackground = true, Name = "Fair scheduler" }.UnsafeStart();
+        return scheduler;
+    }
+
+    private void Run()
+    {
+        using var threadPoolReached = new SemaphoreSlim(0);
+        while (true)
+        {
+            Dequeue().Invoke();
+            // Kestrel passes HTTP/2 input on to the thread pool. Wait until the pool has started everything that is in
+            // its queue, so that the backlog stays in this scheduler, where it does not delay other clients.
+            if (ThreadPool.PendingWorkItemCount > MaxThreadPoolBacklog)
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(signal => signal.Release(), threadPoolReached, preferLocal: false);
+                threadPoolReached.Wait();
+            }
+        }
+    }
+
+    /// <summary>The awaitable of <see cref="WaitForTurn"/>.</summary>
+    internal readonly struct Turn(FairScheduler scheduler, string owner, IPAddress client) : INotifyCompletion
+    {
+        public bool IsCompleted => false;
+
+        public Turn GetAwaiter() => this;
+
+        public void OnCompleted(Action continuation) => scheduler.Enqueue(owner, client, continuation);
+
+        public void GetResult()
+        {
+        }
+    }
+
+    /// <summary>Keyed values that take turns in the order in which they were added.</summary>
+    private sealed class RoundRobin<TKey, TValue>
+        where TKey : notnull
+        where TValue : new()
+    {
+        private readonly Dictionary<TKey, TValue> values = [];
+        private readonly Queue<TKey> order = new();
+
+        public bool IsEmpty => order.Count == 0;
+
+        public TValue Current => values[order.Peek()];
+
+        public TValue GetOrAdd(TKey key)
+        {
+            if (values.TryGetValue(key, out var value))
+                return value;
+            order.Enqueue(key);
+            return values[key] = new TValue();
+        }
+
+        /// <summary>Ends the turn of the current value, and moves it to the end or removes it.</summary>
+        public void MoveNext(bool keepCurrent)
+        {
+            var key = order.Dequeue();
+            if (keepCurrent)
+                order.Enqueue(key);
+            else
+                values.Remove(key);
+        }
+    }
+}
