@@ -51,6 +51,18 @@ public sealed class HostileBackendTests : ProxyTest
         Assert.StartsWith("HTTP/1.1 413 ", await reader.ReadLineAsync(Cancellation), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(100, "200")]
+    [InlineData(101, "502")]
+    public async Task Number_of_informational_responses_is_limited(int count, string status)
+    {
+        var hints = string.Concat(Enumerable.Repeat("HTTP/1.1 103 Early Hints\r\n\r\n", count));
+        using var backend = new RawBackend(hints + OkStatusLine + "Content-Length: 0\r\n\r\n");
+        await ServeAsync(backend);
+        var response = await SendRawAsync("GET /first HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+        Assert.StartsWith($"HTTP/1.1 {status} ", response, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Response_with_endless_trailers_is_aborted()
     {

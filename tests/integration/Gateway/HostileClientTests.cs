@@ -148,7 +148,6 @@ public sealed class HostileClientTests : ProxyTest
     [Theory]
     [InlineData("bomb")]
     [InlineData("continuations")]
-    [InlineData("resets")]
     public async Task Http2_floods_close_the_connection_and_are_counted(string flood)
     {
         await ServeAsync(CreateRule());
@@ -160,9 +159,8 @@ public sealed class HostileClientTests : ProxyTest
                 .. RequestHeaderBlock, 0x40, .. EncodeField("x", new string('y', 4_000))[1..],
                 .. Enumerable.Repeat((byte)0xbe, 9_000),
             ]),
-            "continuations" => [.. EncodeFrame(1, 1, 1, RequestHeaderBlock), .. Enumerable.Repeat(
+            _ => [.. EncodeFrame(1, 1, 1, RequestHeaderBlock), .. Enumerable.Repeat(
                 EncodeFrame(9, 0, 1, EncodeField("x", new string('y', 10_000))), 20).SelectMany(frame => frame)],
-            _ => EncodeRapidResets(),
         });
         Assert.DoesNotContain("GET /", received, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
@@ -170,7 +168,10 @@ public sealed class HostileClientTests : ProxyTest
         Assert.Contains(Statistics.Errors.Keys, reason => reason.EndsWith("_exceeded", StringComparison.Ordinal));
     }
 
-    /// <summary>Without a workaround, Kestrel never finished about one in eight of these connections.</summary>
+    /// <summary>
+    /// Kestrel closes such a connection if the canceled streams pile up, which depends on scheduling. Without a
+    /// workaround, it never finished about one in eight of the connections that it closed.
+    /// </summary>
     [Fact]
     public async Task Connections_that_reset_streams_rapidly_do_not_delay_the_shutdown()
     {
@@ -178,6 +179,7 @@ public sealed class HostileClientTests : ProxyTest
         for (var connection = 0; connection < 60; connection++)
             await SendHttp2FramesAsync(EncodeRapidResets());
 
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
         await Proxy.StopAsync(Cancellation).WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System, Cancellation);
     }
 

@@ -20,7 +20,8 @@ internal sealed class ProxyProcess : IAsyncDisposable
     private long idleBytes;
 
     /// <param name="credentials">The directory with the proxy's certificate.</param>
-    public ProxyProcess(int controllerPort, string credentials)
+    /// <param name="processorCount">The number of cores that the runtime assumes, or null for all.</param>
+    public ProxyProcess(int controllerPort, string credentials, int? processorCount = null)
     {
         var command = new Command(
             SourceTree.Program, "gateway-proxy", $"--controller=127.0.0.1:{controllerPort}",
@@ -29,6 +30,7 @@ internal sealed class ProxyProcess : IAsyncDisposable
             Environment = new Dictionary<string, string>
             {
                 ["DOTNET_GCHeapHardLimit"] = $"{MemoryLimitBytes * 3 / 4:x}",
+                ["DOTNET_PROCESSOR_COUNT"] = $"{processorCount ?? Environment.ProcessorCount}",
             },
         };
         process = command.Start();

@@ -1,0 +1,121 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Connections;
+using Clarion.Gateway.Proxy.Scheduling;
+
+namespace Clarion.Tests.Integration.Gateway;
+
+/// <summary>Tests which work leaves the socket threads, and the order in which it then runs.</summary>
+public sealed class SchedulingTests : IDisposable
+{
+    private static readonly long TicksPerMillisecond = TimeProvider.System.TimestampFrequency / 1_000;
+
+    private readonly Socket socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+    private readonly MemoryBudget budget = new(long.MaxValue / 2, _ => { }, null);
+    private readonly Pipe pipe = new();
+
+    /// <summary>Accounts are shared by the whole process, so each test uses a different Gateway name.</summary>
+    private readonly CpuAccount account = new($"test/{TestContext.Current.Test!.UniqueID}", IPAddress.Loopback);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private static bool IsOnSchedulerThread => Thread.CurrentThread.Name == "Fair scheduler";
+
+    public void Dispose()
+    {
+        socket.Dispose();
+        budget.Dispose();
+    }
+
+    [Fact]
+    public void Namespaces_take_turns_and_so_do_the_clients_of_a_namespace()
+    {
+        var scheduler = new FairScheduler();
+        var order = new List<string>();
+        for (var i = 0; i < 100; i++)
+            scheduler.Enqueue($"noisy/route-{i}", IPAddress.Loopback, () => order.Add("attacker"));
+        scheduler.Enqueue("noisy/route-0", IPAddress.Broadcast, () => order.Add("visitor"));
+        scheduler.Enqueue("quiet/site", IPAddress.Loopback, () => order.Add("neighbor"));
+
+        for (var i = 0; i < 102; i++)
+            scheduler.Dequeue().Invoke();
+
+        Assert.Equal(["attacker", "neighbor", "visitor", .. Enumerable.Repeat("attacker", 99)], order);
+    }
+
+    [Fact]
+    public void Client_is_busy_only_while_it_uses_more_than_a_quarter_of_a_core()
+    {
+        var now = TimeProvider.System.GetTimestamp();
+        for (var i = 0; i < 1_000; i++)
+            account.Add(TicksPerMillisecond, now += 5 * TicksPerMillisecond);
+        Assert.False(account.IsBusy(now));
+
+        for (var i = 0; i < 1_000; i++)
+            account.Add(TicksPerMillisecond, now += TicksPerMillisecond);
+        Assert.True(account.IsBusy(now));
+        Assert.False(account.IsBusy(now + (1_000 * TicksPerMillisecond)));
+    }
+
+    [Fact]
+    public async Task Loop_whose_reads_complete_immediately_moves_to_the_scheduler()
+    {
+        var pacer = new ReadPacer();
+        for (var i = 1; i < ReadPacer.ReadsPerTurn; i++)
+            Assert.True(pacer.PaceAsync(ValueTask.FromResult(i)).AsTask().IsCompleted);
+
+        await AssertReachesSchedulerAsync(async () => await pacer.PaceAsync(ValueTask.FromResult(0)));
+    }
+
+    [Fact]
+    public Task Every_read_of_a_TLS_handshake_moves_to_the_scheduler() => AssertReachesSchedulerAsync(
+        async () => await new ReadPacer { IsInTlsHandshake = true }.PaceAsync(ValueTask.FromResult(0)));
+
+    [Fact]
+    public async Task Input_of_a_busy_client_moves_to_the_scheduler()
+    {
+        var reader = await CreateReaderAsync(CancellationToken.None);
+
+        await AssertReachesSchedulerAsync(() =>
+        {
+            account.Add(1_000 * TicksPerMillisecond, TimeProvider.System.GetTimestamp());
+            return ReadAsync(reader);
+        });
+    }
+
+    [Fact]
+    public async Task Handshake_of_a_client_that_has_disconnected_is_not_computed()
+    {
+        var reader = await CreateReaderAsync(new CancellationToken(canceled: true));
+        reader.IsInTlsHandshake = true;
+
+        await Assert.ThrowsAsync<OperationCanceledException>(async () => await reader.ReadAsync(Cancellation));
+    }
+
+    /// <summary>Repeats a read until its continuation runs on a thread of the scheduler.</summary>
+    /// <remarks>A turn can end before the caller awaits it. The caller then continues on its own thread.</remarks>
+    private static Task AssertReachesSchedulerAsync(Func<Task> read) => Task.Run(
+        async () =>
+        {
+            for (var i = 0; i < 100_000 && !IsOnSchedulerThread; i++)
+                await read();
+            var hasReachedScheduler = IsOnSchedulerThread;
+            // Release the thread, which other tests share.
+            await Task.Yield();
+            Assert.True(hasReachedScheduler);
+        },
+        Cancellation);
+
+    private static async Task ReadAsync(PipeReader reader) =>
+        reader.AdvanceTo((await reader.ReadAsync(Cancellation)).Buffer.Start);
+
+    private async Task<ScheduledPipeReader> CreateReaderAsync(CancellationToken closed)
+    {
+        socket.Connect(IPAddress.Loopback, 9);
+        await pipe.Writer.WriteAsync(new byte[1], Cancellation);
+        var connection = new ClientConnection(socket, budget, (_, _) => { });
+        return new ScheduledPipeReader(pipe.Reader, connection, account, closed);
+    }
+}
