@@ -28,28 +28,24 @@ internal static partial class GatewayScaleScenario
         await gateway.CreateRouteAsync("first", cancellation);
         while (await GetFirstRouteVersionAsync(gateway, cancellation) != 1)
             await Task.Delay(PollInterval, TimeProvider.System, cancellation);
-        var latencyWithFewRoutes = await MeasureLatencyAsync(gateway, "few", cancellation);
+        var few = await MeasureNewRoutesAsync(gateway, "few", cancellation);
         var writesBefore = await CountWritesAsync(gateway, cancellation);
         await CreateRoutesAsync(gateway, "counted", BatchRouteCount, cancellation);
         var writesAfter = await CountWritesAsync(gateway, cancellation);
         await CreateRoutesAsync(gateway, "more", RouteCount - BatchRouteCount - TimedRouteCount, cancellation);
-        var cpuTime = (Controller: GetCpuTime(gateway.Controller), Proxy: GetCpuTime(gateway.Proxy));
-        var latencyWithManyRoutes = await MeasureLatencyAsync(gateway, "many", cancellation);
-        var controllerTime = GetCpuTime(gateway.Controller) - cpuTime.Controller;
-        var proxyTime = GetCpuTime(gateway.Proxy) - cpuTime.Proxy;
-        cpuTime = (controllerTime, proxyTime);
+        var many = await MeasureNewRoutesAsync(gateway, "many", cancellation);
         var (wrongResponses, requestCount) = await ChurnRoutesAsync(gateway, cancellation);
         await Task.Delay(SettleTime, TimeProvider.System, cancellation);
         var label = $"{RouteCount:n0} routes";
         return
         [
             new BenchmarkResult($"route creation to first 200 response, {TimedRouteCount} routes (p50; p99)",
-                latencyWithFewRoutes, "<= 30 ms"),
+                few.Latency, "<= 30 ms"),
             new BenchmarkResult(
-                $"route creation to first 200 response, {label} (p50; p99)", latencyWithManyRoutes, "<= 30 ms"),
-            new BenchmarkResult($"CPU time per new route, {label}: controller; proxy",
-                $"{FormatMilliseconds(cpuTime.Controller / TimedRouteCount)}; "
-                    + $"{FormatMilliseconds(cpuTime.Proxy / TimedRouteCount)}", ""),
+                $"route creation to first 200 response, {label} (p50; p99)", many.Latency, "<= 30 ms"),
+            new BenchmarkResult(
+                $"CPU time per new route, {TimedRouteCount} routes: controller; proxy", few.CpuTime, ""),
+            new BenchmarkResult($"CPU time per new route, {label}: controller; proxy", many.CpuTime, ""),
             new BenchmarkResult($"{BatchRouteCount:n0} routes created: route status writes; Gateway status writes",
                 $"{writesAfter.RouteCount - writesBefore.RouteCount:n0}; "
                     + $"{writesAfter.Gateways - writesBefore.Gateways:n0}",
@@ -75,11 +71,14 @@ internal static partial class GatewayScaleScenario
         time.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture) + " ms";
 
     /// <summary>
-    /// Creates routes one at a time, with a pause before each, and measures the time until each is served.
+    /// Creates routes one at a time, with a pause before each, and measures the time until each is served and the CPU
+    /// time per route.
     /// </summary>
-    private static async Task<string> MeasureLatencyAsync(
+    private static async Task<(string Latency, string CpuTime)> MeasureNewRoutesAsync(
         BenchmarkGateway gateway, string name, CancellationToken cancellation)
     {
+        var controllerBefore = GetCpuTime(gateway.Controller);
+        var proxyBefore = GetCpuTime(gateway.Proxy);
         var sample = new DurationSample();
         for (var i = 0; i < TimedRouteCount; i++)
         {
@@ -91,7 +90,9 @@ internal static partial class GatewayScaleScenario
             sample.Add(TimeProvider.System.GetElapsedTime(createdAt));
         }
 
-        return $"{sample.Median}; {sample.Percentile99}";
+        var controllerTime = FormatMilliseconds((GetCpuTime(gateway.Controller) - controllerBefore) / TimedRouteCount);
+        var proxyTime = FormatMilliseconds((GetCpuTime(gateway.Proxy) - proxyBefore) / TimedRouteCount);
+        return ($"{sample.Median}; {sample.Percentile99}", $"{controllerTime}; {proxyTime}");
     }
 
     private static async Task CreateRoutesAsync(

@@ -48,15 +48,23 @@ public sealed class SchedulingTests : IDisposable
     [Fact]
     public void Client_is_busy_only_while_it_uses_more_than_a_quarter_of_a_core()
     {
-        var now = TimeProvider.System.GetTimestamp();
-        for (var i = 0; i < 1_000; i++)
-            account.Add(TicksPerMillisecond, now += 5 * TicksPerMillisecond);
+        // Start in the future, when the charges of other accounts in the same bucket have drained.
+        var now = TimeProvider.System.GetTimestamp() + (36_000_000 * TicksPerMillisecond);
+        UseOneMillisecond(periodMillis: 5);
         Assert.False(account.IsBusy(now));
 
-        for (var i = 0; i < 1_000; i++)
-            account.Add(TicksPerMillisecond, now += TicksPerMillisecond);
+        UseOneMillisecond(periodMillis: 1);
         Assert.True(account.IsBusy(now));
         Assert.False(account.IsBusy(now + (1_000 * TicksPerMillisecond)));
+
+        void UseOneMillisecond(int periodMillis)
+        {
+            for (var i = 0; i < 1_000; i++)
+            {
+                now += periodMillis * TicksPerMillisecond;
+                account.Add(TicksPerMillisecond, now);
+            }
+        }
     }
 
     [Fact]
@@ -80,7 +88,9 @@ public sealed class SchedulingTests : IDisposable
 
         await AssertReachesSchedulerAsync(() =>
         {
-            account.Add(1_000 * TicksPerMillisecond, TimeProvider.System.GetTimestamp());
+            // The charge lies in the future, so that the client stays busy however slowly the test runs.
+            account.Add(1, TimeProvider.System.GetTimestamp() + (3_600_000 * TicksPerMillisecond));
+            Assert.False(reader.TryRead(out _));
             return ReadAsync(reader);
         });
     }
@@ -92,6 +102,8 @@ public sealed class SchedulingTests : IDisposable
         reader.IsInTlsHandshake = true;
 
         await Assert.ThrowsAsync<OperationCanceledException>(async () => await reader.ReadAsync(Cancellation));
+        // Release the scheduler's thread, which other tests share.
+        await Task.Yield();
     }
 
     /// <summary>Repeats a read until its continuation runs on a thread of the scheduler.</summary>

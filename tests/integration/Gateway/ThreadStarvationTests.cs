@@ -52,7 +52,12 @@ public sealed class ThreadStarvationTests
         for (var i = 0; i < FloodCount; i++)
         {
             var socket = await LoopbackClient.ConnectAsync("127.0.0.3", port);
-            floods.Add(FloodAsync(socket, Request, isBackendFlood ? "" : "\r\n", stopSource.Token));
+            await socket.SendAsync(Encoding.ASCII.GetBytes(Request), Cancellation);
+            var statusLine = new byte["HTTP/1.1 200".Length];
+            await socket.ReceiveAsync(statusLine, Cancellation).AsTask()
+                .WaitAsync(TimeSpan.FromSeconds(100), TimeProvider.System, Cancellation);
+            Assert.Equal("HTTP/1.1 200", Encoding.ASCII.GetString(statusLine));
+            floods.Add(FloodAsync(socket, "", isBackendFlood ? "" : "\r\n", stopSource.Token));
         }
 
         for (var i = 0; i < 50; i++)

@@ -162,7 +162,8 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         {
             if (statusLine.Status >= 200)
                 return true;
-            if (++connection.InformationalResponseCount > MaxInformationalResponses)
+            connection.InformationalResponseCount++;
+            if (connection.InformationalResponseCount > MaxInformationalResponses)
                 throw new IOException($"The endpoint sent more than {MaxInformationalResponses} 1xx responses.");
             if (statusLine.Status != StatusCodes.Status101SwitchingProtocols)
                 continue;

@@ -33,8 +33,12 @@ internal sealed class FairScheduler
     /// <summary>Returns an awaitable that continues on one of the scheduler's threads.</summary>
     /// <param name="connection">The connection that causes the work, or null if it belongs to no connection.</param>
     public Turn WaitForTurn(ClientConnection? connection) =>
-        new Turn(this, connection?.Owner ?? "", connection?.Client.Key ?? IPAddress.Any);
+        WaitForTurn(connection?.Owner ?? "", connection?.Client.Key ?? IPAddress.Any);
 
+    /// <inheritdoc cref="Enqueue"/>
+    public Turn WaitForTurn(string owner, IPAddress client) => new Turn(this, owner, client);
+
+    /// <summary>Queues work behind the other work of the same namespace and client.</summary>
     /// <param name="owner">The NAMESPACE/NAME of the route or Gateway that causes the work.</param>
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
     public void Enqueue(string owner, IPAddress client, Action work)
@@ -86,7 +90,7 @@ internal sealed class FairScheduler
         }
     }
 
-    /// <summary>The awaitable of <see cref="WaitForTurn"/>.</summary>
+    /// <summary>An awaitable that continues on one of the threads of a scheduler.</summary>
     internal readonly struct Turn(FairScheduler scheduler, string owner, IPAddress client) : INotifyCompletion
     {
         public bool IsCompleted => false;

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Runtime.CompilerServices;
 using Clarion.Gateway.Proxy.Connections;
 
 namespace Clarion.Gateway.Proxy.Scheduling;
@@ -12,6 +14,11 @@ internal sealed class ReadPacer
     internal const int ReadsPerTurn = 8;
 
     private int immediateReads;
+
+    /// <summary>
+    /// The NAMESPACE/NAME of the route and the client's key, or null to use those of the current client connection.
+    /// </summary>
+    public (string Owner, IPAddress Client)? User { get; init; }
 
     /// <summary>Whether every read waits for a turn, because its data is a step of a TLS handshake.</summary>
     public bool IsInTlsHandshake { get; set; }
@@ -29,10 +36,14 @@ internal sealed class ReadPacer
         return CompleteInTurnAsync(read);
     }
 
-    private static async ValueTask<T> CompleteInTurnAsync<T>(ValueTask<T> read)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<T> CompleteInTurnAsync<T>(ValueTask<T> read)
     {
         var result = await read;
-        await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
+        if (User is var (owner, client))
+            await FairScheduler.Shared.WaitForTurn(owner, client);
+        else
+            await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
         return result;
     }
 }

@@ -23,6 +23,11 @@ internal sealed class ScheduledPipeReader(
     /// <summary>The timestamp at which Kestrel received the current data, or 0 before the first read.</summary>
     private long readAt;
 
+    /// <summary>The start of the current data.</summary>
+    private SequencePosition bufferStart;
+
+    private bool hasConsumedInput;
+
     /// <summary>Whether the input is a TLS handshake.</summary>
     public bool IsInTlsHandshake { get; set; }
 
@@ -60,18 +65,21 @@ internal sealed class ScheduledPipeReader(
         {
             // Do not compute a signature for a handshake that has been abandoned while it waited.
             cancellationToken.ThrowIfCancellationRequested();
-            if (readAt == 0)
+            if (!hasConsumedInput)
                 closed.ThrowIfCancellationRequested();
         }
 
         readAt = now;
+        bufferStart = result.Buffer.Start;
         return result;
     }
 
     public override bool TryRead(out ReadResult result)
     {
         readAt = TimeProvider.System.GetTimestamp();
-        return input.TryRead(out result);
+        // Kestrel discards an unread body in a loop of these calls. Without data, it falls back to ReadAsync.
+        result = default;
+        return !account.IsBusy(readAt) && input.TryRead(out result);
     }
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
@@ -80,6 +88,7 @@ internal sealed class ScheduledPipeReader(
     {
         if (!IsHttp2)
             ChargeElapsedTime();
+        hasConsumedInput |= !consumed.Equals(bufferStart);
         input.AdvanceTo(consumed, examined);
     }
 

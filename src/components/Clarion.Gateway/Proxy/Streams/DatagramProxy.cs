@@ -167,7 +167,9 @@ internal sealed class DatagramProxy : IAsyncDisposable
         Session session;
         try
         {
-            session = new Session(socket, client, backend, endpoint, error => Report(rule.Route, endpoint, error))
+            var pacer = new ReadPacer { User = (rule.Route, key) };
+            session = new Session(
+                socket, client, backend, endpoint, pacer, error => Report(rule.Route, endpoint, error))
             {
                 Gateway = gateway.Gateway,
                 Route = rule.Route,
@@ -281,6 +283,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             SocketAddress client,
             string backend,
             BackendEndpoint endpoint,
+            ReadPacer replyPacer,
             Action<SocketException> onRejected)
         {
             this.onRejected = onRejected;
@@ -302,7 +305,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             }
 
             endpoint.BeginRequest();
-            _ = RelayRepliesAsync();
+            _ = RelayRepliesAsync(replyPacer);
         }
 
         public SocketAddress Client { get; }
@@ -362,9 +365,8 @@ internal sealed class DatagramProxy : IAsyncDisposable
                 onRejected(error);
         }
 
-        private async Task RelayRepliesAsync()
+        private async Task RelayRepliesAsync(ReadPacer pacer)
         {
-            var pacer = new ReadPacer();
             try
             {
                 while (true)
