@@ -19,7 +19,9 @@ internal static partial class GatewayScaleScenario
     private const int TimedRouteCount = 100;
     private const int ChangeConcurrency = 16;
 
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(10);
+    /// <summary>The controller is idle if it uses less than 1% of a core during this period.</summary>
+    private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     public static async Task<IEnumerable<BenchmarkResult>> MeasureAsync(CancellationToken cancellation)
@@ -35,7 +37,7 @@ internal static partial class GatewayScaleScenario
         await CreateRoutesAsync(gateway, "more", RouteCount - BatchRouteCount - TimedRouteCount, cancellation);
         var many = await MeasureNewRoutesAsync(gateway, "many", cancellation);
         var (wrongResponses, requestCount) = await ChurnRoutesAsync(gateway, cancellation);
-        await Task.Delay(SettleTime, TimeProvider.System, cancellation);
+        await WaitUntilIdleAsync(gateway.Controller, cancellation);
         var label = $"{RouteCount:n0} routes";
         return
         [
@@ -100,7 +102,19 @@ internal static partial class GatewayScaleScenario
     {
         await BenchmarkApiServer.RunInParallelAsync(
             count, async (i, token) => await gateway.CreateRouteAsync($"{name}-{i}", token), cancellation);
-        await Task.Delay(SettleTime, TimeProvider.System, cancellation);
+        await WaitUntilIdleAsync(gateway.Controller, cancellation);
+    }
+
+    /// <summary>Waits until the controller has written all statuses, which would distort the next result.</summary>
+    private static async Task WaitUntilIdleAsync(RunningCommand controller, CancellationToken cancellation)
+    {
+        TimeSpan before;
+        do
+        {
+            before = GetCpuTime(controller);
+            await Task.Delay(IdlePeriod, TimeProvider.System, cancellation);
+        }
+        while (GetCpuTime(controller) - before > IdlePeriod / 100);
     }
 
     /// <summary>
