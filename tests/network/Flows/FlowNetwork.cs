@@ -26,6 +26,12 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
 
     public IpAddress Address => SelectAddress("192.168.10.1", "2001:db8:10::1");
 
+    /// <summary>
+    /// The flag that makes an IPv6 address usable at once. Without it, the address is briefly tentative even if
+    /// duplicate address detection is disabled, and binding to it fails.
+    /// </summary>
+    private string NoDad => Address.Family == IpFamily.IPv6 ? " nodad" : "";
+
     /// <summary>Creates a Service with TCP port 80 and UDP port 53 on one load balancer IP.</summary>
     /// <param name="pods">
     /// One character per node for the state of its pod: <c>r</c> for ready, <c>t</c> for terminating, or <c>-</c> for
@@ -78,10 +84,10 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
         await node.RunIpAsync("link delete eth0");
         await network.Router.RunIpBatchAsync([
             $"link add eth2 up type veth peer name eth0 netns {node.NamespaceName}",
-            $"address add {gateway}/{prefixLength} dev eth2",
+            $"address add {gateway}/{prefixLength} dev eth2{NoDad}",
         ]);
         await node.RunIpBatchAsync(
-            ["link set eth0 up", $"address add {GetNodeAddress(2)}/{prefixLength} dev eth0",
+            ["link set eth0 up", $"address add {GetNodeAddress(2)}/{prefixLength} dev eth0{NoDad}",
                 $"route add default via {gateway}"]);
         await Task.WhenAll(network.Nodes.Select(machine => machine.SetSysctlsAsync(("ipv4/conf/all/rp_filter", "1"))));
     }
@@ -92,7 +98,7 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
     public Task MoveToBridgeAsync() => network.Nodes[2].RunIpBatchAsync([
         $"link add br0 address {LabAddresses.NodeMac(3)} up type bridge nf_call_iptables 1 nf_call_ip6tables 1",
         "address flush eth0", "link set eth0 master br0",
-        $"address add {GetNodeAddress(3)}/{Address.BitCount - 8} dev br0",
+        $"address add {GetNodeAddress(3)}/{Address.BitCount - 8} dev br0{NoDad}",
         $"route replace default via {SelectAddress(LabAddresses.Router, LabAddresses.Router6)}",
     ]);
 
@@ -106,11 +112,11 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
         await network.Nodes[1].RunIpBatchAsync([
             $"address delete {address}/{address.BitCount} dev lo",
             $"link add cni0 up mtu {mtu} type veth peer name pod mtu {mtu} netns {pod.NamespaceName}",
-            $"address add {gateway} dev cni0", $"route add {address} dev cni0",
+            $"address add {gateway} dev cni0{NoDad}", $"route add {address} dev cni0",
         ]);
         await pod.RunIpBatchAsync([
-            "link delete eth0", "link set pod up", $"address add {address} dev pod", $"route add {gateway} dev pod",
-            $"route add default via {gateway}",
+            "link delete eth0", "link set pod up", $"address add {address} dev pod{NoDad}",
+            $"route add {gateway} dev pod", $"route add default via {gateway}",
         ]);
         return pod;
     }
