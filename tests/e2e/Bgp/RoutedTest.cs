@@ -11,6 +11,12 @@ namespace Clarion.Tests.E2E.Bgp;
 /// </summary>
 public abstract class RoutedTest(ClusterFixture fixture) : ClusterTest(fixture)
 {
+    /// <summary>
+    /// The timeout exceeds the speaker's maximum ConnectRetry backoff of 60 s. Each test restarts the router, so the
+    /// backoff can grow over several short tests.
+    /// </summary>
+    private static readonly TimeSpan NextHopTimeout = TimeSpan.FromSeconds(90);
+
     /// <summary>The load balancer IP of the web server.</summary>
     protected const string ServiceAddress = "192.168.10.0";
 
@@ -124,7 +130,7 @@ public abstract class RoutedTest(ClusterFixture fixture) : ClusterTest(fixture)
         var nodeNamesByAddress = Cluster.Nodes.SelectMany(
             (_, i) => new[] { $"10.89.0.{11 + i}", $"fd89::{11 + i}" }, (node, hop) => (hop, node.Name)).ToDictionary();
         await Eventually.WaitUntilAsync(
-            $"the router's next hops for {address} are: {nodes}", TimeSpan.FromSeconds(30),
+            $"the router's next hops for {address} are: {nodes}", NextHopTimeout,
             async _ => string.Join(' ', (await GetNextHops(address))
                 .Select(hop => nodeNamesByAddress.GetValueOrDefault(hop, hop)).Order(StringComparer.Ordinal)),
             actual => actual == nodes, Cancellation);
