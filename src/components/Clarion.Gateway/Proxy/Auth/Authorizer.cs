@@ -161,7 +161,7 @@ internal static class Authorizer
     /// <returns>The body, or null if it exceeds the maximum length.</returns>
     private static async Task<byte[]?> ReadBodyAsync(Exchange exchange, int maxLength)
     {
-        if (maxLength <= 0 || !exchange.HasBody)
+        if (maxLength <= 0 || !exchange.Framing.HasBody)
             return [];
         var context = exchange.Context;
         var reader = context.Request.BodyReader;

@@ -40,8 +40,8 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         else if (exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port).Scheme == Uri.UriSchemeHttps)
             bytes += MemoryCosts.Tls;
         var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
-        if (recordsBody && exchange.HasBody)
-            bytes += Math.Min(exchange.Context.Request.ContentLength ?? long.MaxValue, ReplayBuffer.MaxLength);
+        if (recordsBody && exchange.Framing.HasBody)
+            bytes += Math.Min(exchange.Framing.Length ?? long.MaxValue, ReplayBuffer.MaxLength);
         return TryAdmit(exchange, rule.Route, backend.Name, bytes);
     }
 
@@ -61,9 +61,10 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     {
         if (servers is not { Count: > 0 })
             return 0;
-        var maxBodyBytes = exchange.HasBody ? servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0) : 0;
+        var maxBodyBytes =
+            exchange.Framing.HasBody ? servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0) : 0;
         // The body is copied once from the pipe, and once more into a gRPC message.
-        var bodyBytes = Math.Min(maxBodyBytes, exchange.Context.Request.ContentLength ?? long.MaxValue);
+        var bodyBytes = Math.Min(maxBodyBytes, exchange.Framing.Length ?? long.MaxValue);
         return exchange.HeaderBytes + (2 * bodyBytes);
     }
 

@@ -19,7 +19,7 @@ internal sealed class BodyLimitFilter(long maxBytes) : IFilter
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         exchange.MaxBodyLength = maxBytes;
-        return exchange.Context.Request.ContentLength > maxBytes
+        return exchange.Framing.Length > maxBytes
             ? exchange.RejectAsync(StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge)
             : next.RunAsync(exchange);
     }

@@ -11,6 +11,8 @@ internal sealed class Attempt(Exchange exchange)
 {
     public HttpContext Context => exchange.Context;
 
+    public RequestFraming Framing => exchange.Framing;
+
     public BackendEndpoint Endpoint { get; set; } = null!;
 
     /// <summary>The TLS settings and the HTTP/2 client for the endpoint.</summary>
@@ -66,8 +68,9 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     /// <param name="timer">The timer that measures the writes, or null.</param>
-    public RequestBody? OpenBody(TransferTimer? timer) =>
-        exchange.HasBody ? new RequestBody(Context.Request, Replay, exchange.MaxBodyLength) { Timer = timer } : null;
+    public RequestBody? OpenBody(TransferTimer? timer) => Framing.HasBody
+        ? new RequestBody(Context.Request, Framing.Length, Replay, exchange.MaxBodyLength) { Timer = timer }
+        : null;
 
     /// <summary>Starts the read and send timeouts, which close a connection. Returns null if there are none.</summary>
     public TransferTimer? StartTimer(Http1Connection connection) =>

@@ -28,9 +28,8 @@ internal sealed class Exchange(IFeatureCollection features)
     /// <summary>The request target as the client sent it, with one character per byte (Latin-1).</summary>
     public string RawTarget => request.RawTarget;
 
-    /// <summary>Whether the request can have a body.</summary>
-    public bool HasBody => bodyDetection?.CanHaveBody == true && Context.Request.ContentLength != 0
-        && !ProtocolUpgrade.IsHandshake(Context);
+    /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>
+    public RequestFraming Framing { get; private set; }
 
     /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
     public ITlsHandshakeFeature? TlsHandshake { get; } = features.Get<ITlsHandshakeFeature>();
@@ -145,6 +144,7 @@ internal sealed class Exchange(IFeatureCollection features)
     public void Start()
     {
         StartTimestamp = TimeProvider.System.GetTimestamp();
+        Framing = RequestFraming.Read(Context, bodyDetection);
         Target = "";
     }
 

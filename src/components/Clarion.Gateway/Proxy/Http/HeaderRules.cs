@@ -42,8 +42,7 @@ internal static class HeaderRules
     /// </summary>
     public static bool IsAccessibleToAuthServer(string name) =>
         !HopByHop.Contains(name) && IsValidName(name) && name[0] != ':'
-        && !name.Equals("Host", StringComparison.OrdinalIgnoreCase)
-        && !name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase);
+        && !name.Equals("Host", StringComparison.OrdinalIgnoreCase) && !RequestFraming.IsFramingHeader(name);
 
     /// <summary>
     /// Sets a header on the endpoint's response. <c>Set-Cookie</c> is added alongside the endpoint's cookies.

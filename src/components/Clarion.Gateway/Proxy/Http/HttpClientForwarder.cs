@@ -97,8 +97,8 @@ internal static class HttpClientForwarder
     {
         foreach (var (name, values) in context.Request.Headers)
         {
-            // Skip HTTP/2 pseudo-headers, which start with a colon.
-            if (name[0] != ':' && headerFilter?.Invoke(name) != false
+            // Skip HTTP/2 pseudo-headers, which start with a colon. The HTTP client derives the framing from the content.
+            if (name[0] != ':' && !RequestFraming.IsFramingHeader(name) && headerFilter?.Invoke(name) != false
                 && !message.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
                 message.Content?.Headers.TryAddWithoutValidation(name, values.AsEnumerable());
         }

@@ -6,11 +6,13 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Streams the client's request body to an endpoint.</summary>
+/// <param name="declaredLength">See <see cref="RequestFraming.Length"/>.</param>
 /// <param name="replay">
 /// Records the body, and supplies the part that an earlier attempt has read. Null disables recording.
 /// </param>
 /// <param name="maxLength">The body size limit, in bytes.</param>
-internal sealed class RequestBody(HttpRequest request, ReplayBuffer? replay, long maxLength) : HttpContent
+internal sealed class RequestBody(HttpRequest request, long? declaredLength, ReplayBuffer? replay, long maxLength)
+    : HttpContent
 {
     private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource copyFinished = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -71,8 +73,8 @@ internal sealed class RequestBody(HttpRequest request, ReplayBuffer? replay, lon
 
     protected override bool TryComputeLength(out long length)
     {
-        length = request.ContentLength ?? 0;
-        return request.ContentLength is not null;
+        length = declaredLength ?? 0;
+        return declaredLength is not null;
     }
 
     /// <summary>

@@ -66,7 +66,7 @@ internal sealed class RetryingForwarder : IDisposable
     {
         var attempt = exchange.Attempt;
         var selectedMirrors = RequestMirrors.Choose(rule, backend);
-        if ((rule.Retry is not null || selectedMirrors is not null) && exchange.HasBody)
+        if ((rule.Retry is not null || selectedMirrors is not null) && exchange.Framing.HasBody)
             attempt.Replay = new ReplayBuffer();
         var retriesLeft = rule.Retry?.Attempts ?? 0;
         var failoversLeft = MaxFailovers;

@@ -70,12 +70,11 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         connection.BeginRequest(attempt.Deadline, attempt.ClientDisconnected);
         try
         {
-            var isChunked = body is not null && context.Request.ContentLength is null;
             var length = RequestHeaderWriter.Write(
-                connection, context.Request, attempt.Endpoint.Address, attempt.Target, isChunked);
+                connection, context.Request, attempt.Endpoint.Address, attempt.Target, attempt.Framing);
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
             if (body is not null)
-                bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, isChunked));
+                bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, attempt.Framing));
             ResponseStatusLine statusLine;
             while (!TryReadFinalHeaders(connection, attempt.Upgrade is not null, out statusLine))
                 connection.CommitReceived(await connection.ReceiveAsync());
@@ -94,7 +93,8 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 await ResponseBody.CopyAsync(context, connection, framing);
             else if (!ResponseBody.TrySkip(connection, framing))
                 return AttemptResult.Completed;
-            isReusable = framing.IsReusable && bodyUpload.IsCompletedSuccessfully && connection.Unread.Length == 0;
+            var areBothMessagesComplete = bodyUpload.IsCompletedSuccessfully && connection.Unread.Length == 0;
+            isReusable = areBothMessagesComplete && framing.IsReusable && !IsRefusedUpgrade(attempt, statusLine);
             return AttemptResult.Completed;
         }
         catch (Exception exception) when (exception is SocketException or IOException or InvalidOperationException
@@ -116,6 +116,14 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 attempt.ConnectionPool.Return(connection, reaper);
         }
     }
+
+    /// <summary>
+    /// Returns whether the endpoint refused an upgrade. Its parser may have left HTTP mode nevertheless, so the
+    /// connection must be closed. An NTLM or Negotiate challenge is no refusal: the handshake continues on the same
+    /// connection, which no other client uses.
+    /// </summary>
+    private static bool IsRefusedUpgrade(Attempt attempt, ResponseStatusLine response) => attempt.Upgrade is not null
+        && !(attempt.Login is not null && response.Status == StatusCodes.Status401Unauthorized);
 
     private static AttemptResult Fail(
         Attempt attempt, Http1Connection connection, Exception exception, RequestBody? body, bool isCommitted)

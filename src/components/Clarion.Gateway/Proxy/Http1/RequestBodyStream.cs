@@ -1,14 +1,20 @@
+using Clarion.Gateway.Proxy.Http;
+
 namespace Clarion.Gateway.Proxy.Http1;
 
-/// <summary>Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown.</summary>
-internal sealed class RequestBodyStream(Http1Connection connection, bool isChunked) : Stream
+/// <summary>
+/// Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown. It fails instead of
+/// sending a body that does not have the announced length.
+/// </summary>
+internal sealed class RequestBodyStream(Http1Connection connection, RequestFraming framing) : Stream
 {
     private const int MaxChunkLength = 16 * 1024;
 
     /// <summary>The space for the size line before a chunk and the CRLF after it, in bytes.</summary>
     private const int FramingLength = 16;
 
-    private readonly byte[] chunk = isChunked ? new byte[MaxChunkLength + FramingLength] : [];
+    private readonly byte[] chunk = framing.IsChunked ? new byte[MaxChunkLength + FramingLength] : [];
+    private long sentBytes;
 
     public override bool CanRead => false;
 
@@ -27,7 +33,10 @@ internal sealed class RequestBodyStream(Http1Connection connection, bool isChunk
     public override async ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        while (isChunked && buffer.Length > 0)
+        sentBytes += buffer.Length;
+        if (sentBytes > framing.Length)
+            throw new IOException($"The request body is longer than its declared length of {framing.Length} bytes.");
+        while (framing.IsChunked && buffer.Length > 0)
         {
             var part = buffer[..Math.Min(buffer.Length, MaxChunkLength)];
             var length = RequestHeaderWriter.WriteChunkLength(chunk, part.Length);
@@ -38,14 +47,17 @@ internal sealed class RequestBodyStream(Http1Connection connection, bool isChunk
             buffer = buffer[part.Length..];
         }
 
-        if (!isChunked)
+        if (!framing.IsChunked)
             await connection.SendAsync(buffer, cancellationToken);
     }
 
     /// <summary>Ends the body. For chunked encoding, this sends the last chunk.</summary>
+    /// <exception cref="IOException">The body is incomplete.</exception>
     public async ValueTask FinishAsync()
     {
-        if (!isChunked)
+        if (sentBytes < framing.Length)
+            throw new IOException($"The request body is shorter than its declared length of {framing.Length} bytes.");
+        if (!framing.IsChunked)
             return;
         "0\r\n\r\n"u8.CopyTo(chunk);
         await connection.SendAsync(chunk.AsMemory(0, 5));

@@ -9,15 +9,18 @@ namespace Clarion.Gateway.Proxy.Http1;
 /// <summary>Serializes the request line and headers of an HTTP/1.1 request (RFC 9112, section 3).</summary>
 internal static class RequestHeaderWriter
 {
+    /// <summary>The number of digits in <see cref="long.MaxValue"/>.</summary>
+    private const int MaxNumberLength = 19;
+
     /// <param name="endpointAddress">
     /// The endpoint's address, which is used if the request has no <c>Host</c> header.
     /// </param>
     /// <param name="target">The path and query.</param>
-    /// <param name="isChunked">Whether a body of unknown length follows.</param>
+    /// <param name="framing">The body that follows. It is the only source of the framing headers.</param>
     /// <returns>The number of bytes written to the connection's buffer.</returns>
     /// <exception cref="IOException">A value contains CR, LF or NUL.</exception>
     public static int Write(
-        Http1Connection connection, HttpRequest request, string endpointAddress, string target, bool isChunked)
+        Http1Connection connection, HttpRequest request, string endpointAddress, string target, RequestFraming framing)
     {
         var writer = new Writer(connection);
         writer.Add(request.Method);
@@ -37,7 +40,7 @@ internal static class RequestHeaderWriter
             // Skip HTTP/2 pseudo-headers, and skip Expect because the proxy itself sends 100 Continue.
             if (name[0] == ':' || name.Equals("Expect", StringComparison.OrdinalIgnoreCase)
                 || (name.Equals("Host", StringComparison.OrdinalIgnoreCase) && values is [null or ""])
-                || (isChunked && name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
+                || RequestFraming.IsFramingHeader(name))
                 continue;
             foreach (var value in values)
             {
@@ -48,8 +51,17 @@ internal static class RequestHeaderWriter
             }
         }
 
-        if (isChunked)
+        if (framing.IsChunked)
+        {
             writer.Add("Transfer-Encoding: chunked\r\n"u8);
+        }
+        else if (framing.Length is { } length)
+        {
+            writer.Add("Content-Length: "u8);
+            writer.Add(length);
+            writer.Add("\r\n"u8);
+        }
+
         writer.Add("\r\n"u8);
         return writer.Length;
     }
@@ -70,6 +82,12 @@ internal static class RequestHeaderWriter
         {
             bytes.CopyTo(GetSpan(bytes.Length));
             Length += bytes.Length;
+        }
+
+        public void Add(long number)
+        {
+            Utf8Formatter.TryFormat(number, GetSpan(MaxNumberLength), out var bytesWritten);
+            Length += bytesWritten;
         }
 
         /// <summary>Appends text as Latin-1, so that bytes above 127 pass through unchanged.</summary>
