@@ -8,7 +8,7 @@ using Clarion.Api.Gateways;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>
 /// Tests that stricter access rules close the open connections that no longer qualify, and no other connections. The

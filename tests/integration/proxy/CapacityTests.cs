@@ -3,7 +3,7 @@ using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Content;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the arithmetic of the proxy's capacity limits.</summary>
 public sealed class CapacityTests

@@ -4,7 +4,7 @@ using System.Text;
 using Clarion.Api.Core;
 using Clarion.Gateway.Controller;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 public sealed class CertificateLimitTests
 {

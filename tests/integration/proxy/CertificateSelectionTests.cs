@@ -6,7 +6,7 @@ using System.Text;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests listeners with several certificates, and clients without SNI.</summary>
 public sealed class CertificateSelectionTests : ProxyTest

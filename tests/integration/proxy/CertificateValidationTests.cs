@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests how the proxy validates backend and client certificates.</summary>
 public sealed class CertificateValidationTests : ScriptedBackendTest

@@ -3,7 +3,7 @@ using Clarion.Gateway.Proxy;
 using Clarion.Gateway.Proxy.Access;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that the proxy's work for a change does not depend on the number of other routes.</summary>
 public sealed class ChangeCostTests : ProxyTest

@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Access;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the certificate and cookie settings that the annotations of ingress-nginx need.</summary>
 public sealed class ClientCertificateOptionTests : TlsProxyTest

@@ -1,7 +1,7 @@
 using System.Net.Security;
 using Clarion.Gateway.Proxy.Connections;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests how the server name (SNI) is parsed from a TLS ClientHello.</summary>
 public sealed class ClientHelloTests

@@ -3,7 +3,7 @@ using System.Text;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the settings that determine how a trusted proxy reports the client IP.</summary>
 public sealed class ClientIPHeaderTests : ProxyTest

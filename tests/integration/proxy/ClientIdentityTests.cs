@@ -6,7 +6,7 @@ using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the headers that describe the client to backends, authorization servers and mirrors.</summary>
 public sealed class ClientIdentityTests : ProxyTest

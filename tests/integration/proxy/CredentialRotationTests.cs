@@ -9,10 +9,9 @@ using Clarion.Gateway.Controller;
 using Clarion.Gateway.Distribution;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Clocks;
-using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>
 /// Tests the certificates between two gateway controller replicas and a proxy, with real TLS handshakes and a fake

@@ -2,7 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Gateway.Controller;
 using Clarion.Routing;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the route status that other controllers see after each write.</summary>
 public sealed class DesiredStatusTests

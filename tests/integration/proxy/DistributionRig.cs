@@ -4,9 +4,8 @@ using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
 using Clarion.Routing.Proxies;
 using Clarion.Testing.Network;
-using Clarion.Tests.Integration.Controller;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Runs snapshot servers and their clients on loopback, with a CA that they all trust.</summary>
 internal sealed class DistributionRig : IAsyncDisposable

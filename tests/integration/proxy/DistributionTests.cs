@@ -13,7 +13,7 @@ using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests how routing snapshots are distributed from the gateway controllers to the proxies.</summary>
 public sealed class DistributionTests : IAsyncDisposable

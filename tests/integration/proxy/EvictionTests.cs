@@ -9,7 +9,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which connections the proxy closes when it reaches its memory budget or connection limit.</summary>
 public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)

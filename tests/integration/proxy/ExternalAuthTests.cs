@@ -5,7 +5,7 @@ using Clarion.Api.Gateways;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests external authorization (HTTPRoute <c>externalAuth</c>).</summary>
 public sealed class ExternalAuthTests : ProxyTest

@@ -4,7 +4,7 @@ using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Primitives;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the filters and other settings of an HTTPRoute rule (<c>spec.rules[]</c>).</summary>
 public sealed class FilterTests : ProxyTest

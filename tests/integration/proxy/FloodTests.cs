@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that one client cannot affect others by exhausting a limit.</summary>
 public sealed class FloodTests() : ProxyTest(maxConnections: 50)

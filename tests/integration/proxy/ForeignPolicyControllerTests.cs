@@ -8,11 +8,10 @@ using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the gateway controller with a SecurityPolicy whose CRD is installed while it runs.</summary>
 [NeedsApiServer]

@@ -14,7 +14,7 @@ using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>
 /// Tests gateway controllers against an API server that has only a subset of the Gateway API CRDs. Some of the CRDs use

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that a malformed response from a backend affects only the client that sent the request.</summary>
 public sealed class HostileBackendTests : ProxyTest

@@ -8,7 +8,7 @@ using Clarion.Routing;
 using Clarion.Routing.Proxies;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that the gateway controller visits only the routes that have changed.</summary>
 public sealed class IncrementalStatusTests : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the default certificate, and the TLS versions and cipher suites of listeners.</summary>
 public sealed class ListenerTlsTests : TlsProxyTest

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Connects from a chosen address in 127.0.0.0/8, so that the proxy sees distinct clients.</summary>
 internal static class LoopbackClient

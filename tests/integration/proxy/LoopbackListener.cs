@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>A TCP listener on a free loopback port that accepts connections until it is disposed.</summary>
 internal sealed class LoopbackListener : IDisposable

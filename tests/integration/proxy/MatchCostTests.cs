@@ -8,7 +8,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the limits on the work of matching one request against the rules.</summary>
 public sealed class MatchCostTests : ProxyTest

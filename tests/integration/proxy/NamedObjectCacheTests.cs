@@ -9,7 +9,7 @@ using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the objects that exceed the cache's limit for watches, and are therefore polled.</summary>
 public sealed class NamedObjectCacheTests(EmbeddedApiServerFixture api) : IAsyncLifetime

@@ -12,7 +12,7 @@ using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Runs the real oauth2-proxy with the arguments and routes of docs/guides/external-auth.md.</summary>
 [Trait("needs", "oauth2-proxy")]

@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Http;
 using Clarion.Hosting.Metrics;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the access log and the request metrics.</summary>
 public sealed class ObservationTests : ProxyTest

@@ -7,7 +7,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that the proxy sheds the load that exhausts its capacity, and serves all other load.</summary>
 public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)

@@ -7,9 +7,8 @@ using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
-using Clarion.Tests.Integration.Controller;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>The base class for tests that run a proxy on loopback between a client and test backends.</summary>
 public abstract class ProxyTest : IAsyncLifetime

@@ -4,7 +4,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests how the proxy forwards requests and responses.</summary>
 public sealed class ProxyTests : ProxyTest

@@ -6,7 +6,7 @@ using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>
 /// Tests that a backend finds the end of each request where the proxy does. The backend is a real HTTP server that

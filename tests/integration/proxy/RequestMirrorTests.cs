@@ -1,7 +1,7 @@
 using System.Net;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests request mirroring.</summary>
 public sealed class RequestMirrorTests : ScriptedBackendTest

@@ -2,7 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which spelling of a path the backend receives, and that no spelling bypasses a rule.</summary>
 public sealed class RequestPathTests : ProxyTest

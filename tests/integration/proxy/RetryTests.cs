@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which requests the proxy retries.</summary>
 public sealed class RetryTests : ScriptedBackendTest

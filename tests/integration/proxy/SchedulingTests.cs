@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Scheduling;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which work leaves the socket threads, and the order in which it then runs.</summary>
 public sealed class SchedulingTests : IDisposable

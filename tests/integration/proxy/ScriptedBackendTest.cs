@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Base class for proxy tests whose backend sends scripted responses.</summary>
 public abstract class ScriptedBackendTest : ProxyTest

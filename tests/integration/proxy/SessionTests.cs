@@ -3,11 +3,10 @@ using Clarion.Gateway.Proxy;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
-using Clarion.Tests.Integration.Kubernetes.Informers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests session persistence (<c>sessionPersistence</c>).</summary>
 [Collection(nameof(ProcessMemoryTests))] // Runs alone, because an endpoint that is slow to connect loses its sessions.

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>A backend that accepts connections, and neither reads from them nor responds.</summary>
 internal sealed class StalledBackend : IDisposable

@@ -7,7 +7,7 @@ using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests TCP, TLS and UDP routes. The proxy does not inspect their payload.</summary>
 public sealed class StreamTests : ProxyTest

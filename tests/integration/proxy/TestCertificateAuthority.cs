@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>A certificate authority that issues certificates for tests.</summary>
 internal sealed class TestCertificateAuthority : IDisposable

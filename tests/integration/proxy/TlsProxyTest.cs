@@ -5,7 +5,7 @@ using System.Security.Authentication;
 using System.Text;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>The base class for tests of TLS listeners. Each certificate's common name is its key.</summary>
 public abstract class TlsProxyTest : ProxyTest

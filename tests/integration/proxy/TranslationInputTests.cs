@@ -11,7 +11,7 @@ using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which changes cause a translation, and how many certificates one translation parses.</summary>
 public sealed class TranslationInputTests : IAsyncDisposable

@@ -3,7 +3,7 @@ using Clarion.Gateway.Proxy.Connections;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>
 /// Tests the Gateway proxy behind a trusted proxy, which reports the client IP with the PROXY protocol or

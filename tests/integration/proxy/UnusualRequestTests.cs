@@ -5,7 +5,7 @@ using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the unusual requests that docs/reference/gateway-api.md lists as accepted or rejected.</summary>
 public sealed class UnusualRequestTests : ProxyTest

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which protocol upgrades are offered to the backend, and when the proxy opens a tunnel.</summary>
 public sealed class UpgradeTests : ProxyTest

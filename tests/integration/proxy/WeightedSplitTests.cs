@@ -3,10 +3,9 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Kubernetes.Informers;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that a weighted split spreads each backend's share over all of its endpoints.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Clarion.Gateway.Controller;
 using Clarion.Testing.Clocks;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that one namespace's writes to the API server cannot starve those of another.</summary>
 public sealed class WriteSchedulerTests

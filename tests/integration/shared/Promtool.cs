@@ -1,7 +1,7 @@
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Integration.Metrics;
+namespace Clarion.Tests.Integration;
 
 /// <summary>Validates metrics text with <c>promtool check metrics</c>.</summary>
 internal static class Promtool

@@ -7,7 +7,7 @@ using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Metrics;
+namespace Clarion.Tests.Integration;
 
 /// <summary>Serves a meter as a Clarion component would, and scrapes it as Prometheus would.</summary>
 internal sealed class Scraper : IAsyncDisposable

@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration;
 
 /// <summary>
 /// An HTTP backend on loopback that echoes the request line, the headers and the body. The request header

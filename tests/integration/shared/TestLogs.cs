@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Tests.Integration.Controller;
+namespace Clarion.Tests.Integration;
 
 /// <summary>A logger that records all messages in memory.</summary>
 internal sealed class TestLogs : ILoggerFactory, ILogger

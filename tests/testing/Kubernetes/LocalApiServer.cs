@@ -202,6 +202,8 @@ public sealed class LocalApiServer : TestServer
     private string[] GetServerFlags() =>
     [
         $"--etcd-servers=http://127.0.0.1:{etcdPort}", $"--secure-port={Port}", "--bind-address=127.0.0.1",
+        // Without this flag, the server needs a default route, which the network namespace of the tests does not have.
+        "--advertise-address=192.0.2.1",
         $"--cert-dir={Path.Combine(Folder, "certificates")}",
         "--service-cluster-ip-range=10.0.0.0/16,fd00:10::/108",
         "--service-account-issuer=https://kubernetes.default.svc",

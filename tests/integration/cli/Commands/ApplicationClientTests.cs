@@ -9,6 +9,7 @@ using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
 using Clarion.Commands.Check;
+using Clarion.Output;
 using Clarion.Primitives;
 
 namespace Clarion.Tests.Integration.Commands;

@@ -7,6 +7,7 @@ using System.Text;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Probes;
 using Clarion.Commands.Check;
+using Clarion.Output;
 using Clarion.Primitives;
 using Clarion.Testing.Clocks;
 

@@ -1,5 +1,6 @@
 using Clarion.Commands.Check;
 using Clarion.Kubernetes.Client;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands;
 

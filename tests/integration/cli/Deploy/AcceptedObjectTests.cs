@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Api;
+using Clarion.Output;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Kubernetes;
 
-namespace Clarion.Tests.Integration.Metrics;
+namespace Clarion.Tests.Integration.Deploy;
 
 /// <summary>Evaluates the chart's alerts and the Grafana dashboard's queries with promtool.</summary>
 [NeedsApiServer]

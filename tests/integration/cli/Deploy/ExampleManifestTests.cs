@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using Clarion.CommandLine;
+using Clarion.Output;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Commands;
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Schemas;
 
 namespace Clarion.Tests.Integration.Deploy;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Clarion.Output;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;

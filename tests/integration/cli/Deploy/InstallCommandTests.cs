@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;

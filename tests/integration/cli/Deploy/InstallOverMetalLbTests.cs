@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;

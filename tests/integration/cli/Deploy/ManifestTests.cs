@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 

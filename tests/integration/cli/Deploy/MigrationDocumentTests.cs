@@ -1,3 +1,4 @@
+using Clarion.Output;
 using Clarion.Testing.Controllers;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Testing.Clusters;
 using Clarion.Tests.Integration.Kubernetes;
 

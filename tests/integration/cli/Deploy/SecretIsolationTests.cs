@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 

@@ -9,6 +9,7 @@ using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Services;
+using Clarion.Output;
 using Clarion.Placement.Bgp;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;

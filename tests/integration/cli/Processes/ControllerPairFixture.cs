@@ -1,7 +1,7 @@
 using Clarion.Testing.Controllers;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Integration.Controller;
+namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>
 /// Provides two controller processes for one test class. A pool is created before the controllers start.

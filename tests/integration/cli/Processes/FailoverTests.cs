@@ -1,8 +1,9 @@
+using Clarion.Output;
 using Clarion.Testing.Controllers;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
-namespace Clarion.Tests.Integration.Controller;
+namespace Clarion.Tests.Integration.Processes;
 
 [NeedsApiServer]
 [Trait("needs", "executable")]

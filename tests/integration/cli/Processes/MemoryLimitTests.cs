@@ -1,10 +1,12 @@
 using System.Net;
 using Clarion.Api.Gateways;
+using Clarion.Output;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Proxy;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>Tests the real proxy process under a memory limit.</summary>
 public sealed class MemoryLimitTests

@@ -2,14 +2,16 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
+using Clarion.Output;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
+using Clarion.Tests.Integration.Proxy;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>
 /// Runs an API server, a gateway controller and a proxy process. The namespace <c>noisy</c> and one client do their

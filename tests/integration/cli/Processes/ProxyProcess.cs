@@ -4,7 +4,7 @@ using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>
 /// A <c>clarion gateway-proxy</c> process that runs as if its container had a memory limit. The runtime limits the heap

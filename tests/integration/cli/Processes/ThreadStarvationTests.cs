@@ -5,8 +5,9 @@ using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Proxy;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>
 /// Tests that an endless stream of input does not keep the socket thread from other clients. The proxy process has a

@@ -5,12 +5,13 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Controller.Webhook;
 using Clarion.Model.Validation;
+using Clarion.Output;
 using Clarion.Testing.Controllers;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
-namespace Clarion.Tests.Integration.Controller;
+namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>
 /// Tests the admission webhook end to end with kubectl. The unit suite covers the individual validation rules.

@@ -1,3 +1,4 @@
+using Clarion.Output;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Commands.Reading;

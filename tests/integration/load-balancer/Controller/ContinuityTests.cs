@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
 using Clarion.Testing.Network;
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Metrics;
 using Clarion.Tests.Integration.Speaker;
 
 namespace Clarion.Tests.Integration.Controller;

@@ -1,5 +1,4 @@
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Metrics;
 
 namespace Clarion.Tests.Integration.Controller;
 

@@ -3,7 +3,6 @@ using Clarion.Neighbors.Frames;
 using Clarion.Primitives;
 using Clarion.Speaker.Layer2;
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Metrics;
 
 namespace Clarion.Tests.Integration.Speaker;
 

@@ -5,7 +5,7 @@ using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Applications;
+namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>The base class for tests that run a real client and a real server with the proxy between them.</summary>
 public abstract class ApplicationTest : ProxyTest

@@ -3,7 +3,7 @@ using System.Net.ServerSentEvents;
 using System.Threading.Channels;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Applications;
+namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Tests server-sent events with the client and the server of .NET.</summary>
 public sealed class EventStreamTests : ProxyTest

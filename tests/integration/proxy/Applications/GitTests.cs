@@ -5,7 +5,7 @@ using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Applications;
+namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs git against <c>git http-backend</c>, with git's smart HTTP protocol.</summary>
 [Trait("needs", "git")]

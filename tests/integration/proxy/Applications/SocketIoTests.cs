@@ -1,7 +1,7 @@
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 
-namespace Clarion.Tests.Integration.Gateway.Applications;
+namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs python-socketio as the client and the server.</summary>
 [Trait("needs", "python-socketio")]

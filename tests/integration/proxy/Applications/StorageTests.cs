@@ -2,7 +2,7 @@ using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Integration.Gateway.Applications;
+namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs rclone as the client and the server for S3 and WebDAV.</summary>
 [Trait("needs", "rclone")]

@@ -10,7 +10,7 @@ using Clarion.Routing;
 using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Fields;
+namespace Clarion.Tests.Integration.Proxy.Fields;
 
 /// <summary>
 /// One valid object of each Gateway API resource that Clarion implements, as JSON that a test can edit. Services,

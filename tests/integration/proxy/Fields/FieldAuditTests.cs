@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Clarion.Schemas;
-using Clarion.Tests.Integration.Schemas;
+using Clarion.Tests.Integration.Kubernetes;
 
-namespace Clarion.Tests.Integration.Gateway.Fields;
+namespace Clarion.Tests.Integration.Proxy.Fields;
 
 /// <summary>
 /// Walks the schemas of all Gateway API CRDs and proves by mutation that no field is silently ignored. A field that a

@@ -2,7 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Routing;
 using Clarion.Routing.Ignored;
 
-namespace Clarion.Tests.Integration.Gateway.Fields;
+namespace Clarion.Tests.Integration.Proxy.Fields;
 
 /// <summary>Tests the conditions for values and combinations that have no effect or cannot be enforced.</summary>
 public sealed class IgnoredSettingsTests

@@ -11,7 +11,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Integration.Gateway.Fields;
+namespace Clarion.Tests.Integration.Proxy.Fields;
 
 /// <summary>Validates the examples in docs/reference/traffic-policy.md against the CRD, and translates them.</summary>
 public sealed class TrafficPolicyExampleTests

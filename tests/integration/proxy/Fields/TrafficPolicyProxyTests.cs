@@ -12,9 +12,9 @@ using Clarion.Routing;
 using Clarion.Routing.Foreign;
 using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
-using Clarion.Tests.Integration.Gateway.Filters;
+using Clarion.Tests.Integration.Proxy.Filters;
 
-namespace Clarion.Tests.Integration.Gateway.Fields;
+namespace Clarion.Tests.Integration.Proxy.Fields;
 
 /// <summary>
 /// Translates the examples in docs/reference/traffic-policy.md and serves the result with a real proxy. Only the

@@ -8,7 +8,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>The base class for tests of access controls. Their clock advances only when a test advances it.</summary>
 public abstract class AccessFilterTest : ProxyTest

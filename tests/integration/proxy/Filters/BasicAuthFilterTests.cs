@@ -1,7 +1,7 @@
 using Clarion.Gateway.Proxy.Passwords;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class BasicAuthFilterTests : AccessFilterTest
 {

@@ -1,7 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests the cleartext port of an Ingress host, which shares its listener with the TLS port.</summary>
 public sealed class CleartextClientValidationTests : AccessFilterTest

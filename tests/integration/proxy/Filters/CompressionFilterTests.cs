@@ -2,10 +2,10 @@ using System.IO.Compression;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
-using Clarion.Tests.Integration.Gateway.Upstreams;
+using Clarion.Tests.Integration.Proxy.Upstreams;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class CompressionFilterTests() : ContentFilterTest(MemoryBytes)
 {

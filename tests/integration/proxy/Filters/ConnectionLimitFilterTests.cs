@@ -1,6 +1,6 @@
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class ConnectionLimitFilterTests : AccessFilterTest
 {

@@ -2,7 +2,7 @@ using System.Net;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>The base class for tests of filters that change responses.</summary>
 public abstract class ContentFilterTest(long? memoryBytes = null) : ProxyTest(memoryBytes: memoryBytes)

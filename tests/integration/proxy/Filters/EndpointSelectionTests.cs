@@ -8,7 +8,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests active health checks and consistent hashing.</summary>
 public sealed class EndpointSelectionTests : ProxyTest

@@ -4,7 +4,7 @@ using Clarion.Gateway.Proxy.Content;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class ErrorPageFilterTests : ContentFilterTest
 {

@@ -4,7 +4,7 @@ using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests external authorization in policies. The server responds with the status in X-Status.</summary>
 public sealed class ExternalAuthFilterTests : AccessFilterTest

@@ -2,7 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Filters;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class FilterOrderTests : ProxyTest
 {

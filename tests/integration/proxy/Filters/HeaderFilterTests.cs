@@ -3,7 +3,7 @@ using Clarion.Api.Gateways;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class HeaderFilterTests : ContentFilterTest
 {

@@ -7,9 +7,9 @@ using Clarion.Gateway.Proxy.NameResolution;
 using Clarion.Gateway.Proxy.Tokens;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Gateway.NameResolution;
+using Clarion.Tests.Integration.Proxy.NameResolution;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests key sets that the proxy downloads from an HTTPS server on loopback.</summary>
 public sealed class JwksDownloadTests : AccessFilterTest

@@ -6,7 +6,7 @@ using Clarion.Gateway.Proxy.Tokens;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class JwtFilterTests : AccessFilterTest
 {

@@ -5,7 +5,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests the tables of rate limits and connection limits while they are full.</summary>
 public sealed class KeyTableTests

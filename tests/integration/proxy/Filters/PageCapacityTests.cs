@@ -2,7 +2,7 @@ using System.Net;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class PageCapacityTests() : ContentFilterTest(MemoryBytes)
 {

@@ -8,7 +8,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests the queue for password hashing. The scheduler has no threads, so each test runs the turns.</summary>
 public sealed class PasswordVerifierTests : IDisposable

@@ -3,7 +3,7 @@ using Clarion.Gateway.Proxy.Access;
 using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests that a policy change ends the requests in flight that it does not allow, and no others.</summary>
 public sealed class PolicyRevocationTests : AccessFilterTest

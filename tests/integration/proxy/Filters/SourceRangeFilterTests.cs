@@ -2,7 +2,7 @@ using System.Net;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests source ranges and policies that fail closed.</summary>
 public sealed class SourceRangeFilterTests : AccessFilterTest

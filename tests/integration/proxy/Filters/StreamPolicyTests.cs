@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests policies on TLS, TCP and UDP listeners.</summary>
 public sealed class StreamPolicyTests : AccessFilterTest

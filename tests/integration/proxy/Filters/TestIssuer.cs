@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Clarion.Testing.Clocks;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Signs JSON Web Tokens with one key, without the library that the proxy uses.</summary>
 internal sealed class TestIssuer(string keyId, AsymmetricAlgorithm key)

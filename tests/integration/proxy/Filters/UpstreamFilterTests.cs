@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.WebSockets;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests the upgrade and connection reuse settings of <see cref="UpstreamRule"/>.</summary>
 public sealed class UpstreamFilterTests : ProxyTest

@@ -7,10 +7,10 @@ using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Gateway.Upstreams;
+using Clarion.Tests.Integration.Proxy.Upstreams;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Filters;
+namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests the timeouts of <see cref="UpstreamRule"/>.</summary>
 public sealed class UpstreamTimeoutTests : ProxyTest

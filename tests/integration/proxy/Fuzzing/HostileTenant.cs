@@ -4,7 +4,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 
-namespace Clarion.Tests.Integration.Gateway.Fuzzing;
+namespace Clarion.Tests.Integration.Proxy.Fuzzing;
 
 /// <summary>
 /// Generates the objects of a tenant that tries to exhaust the controller and the proxies. The objects conform to the

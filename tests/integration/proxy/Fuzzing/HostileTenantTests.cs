@@ -13,10 +13,10 @@ using Clarion.Routing.Budgets;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
-using Clarion.Tests.Integration.Schemas;
+using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway.Fuzzing;
+namespace Clarion.Tests.Integration.Proxy.Fuzzing;
 
 /// <summary>Translates the objects of generated hostile tenants next to those of a victim.</summary>
 public sealed class HostileTenantTests

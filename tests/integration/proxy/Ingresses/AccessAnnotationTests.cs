@@ -1,9 +1,9 @@
 using System.Net;
 using Clarion.Routing.Budgets;
 using Microsoft.AspNetCore.Http;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the annotations for source ranges, limits, Basic authentication and external authorization.</summary>
 public sealed class AccessAnnotationTests : AnnotationTest

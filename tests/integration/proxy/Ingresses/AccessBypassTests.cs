@@ -1,6 +1,6 @@
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that the requests of a protected path do not reach an unprotected rule instead.</summary>
 public sealed class AccessBypassTests : AnnotationTest

@@ -1,7 +1,7 @@
 using Clarion.Routing.Budgets;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests when a server alias is served, what it copies and what it costs.</summary>
 public sealed class AliasTests : AnnotationTest

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Clarion.Routing.Ingresses.Nginx;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 public sealed class AnnotationCoverageTests
 {

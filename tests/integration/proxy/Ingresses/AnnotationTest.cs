@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>The base class for the end-to-end tests of ingress-nginx's annotations.</summary>
 public abstract class AnnotationTest : IngressProxyTest

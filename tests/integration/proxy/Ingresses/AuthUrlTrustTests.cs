@@ -1,8 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Ingresses;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that DNS cannot lead an <c>auth-url</c> back to the Ingress of another namespace.</summary>
 public sealed class AuthUrlTrustTests : AnnotationTest

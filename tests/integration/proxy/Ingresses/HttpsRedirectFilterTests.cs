@@ -1,7 +1,7 @@
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 public sealed class HttpsRedirectFilterTests : ProxyTest
 {

@@ -10,9 +10,9 @@ using Clarion.Routing.Budgets;
 using Clarion.Routing.Ingresses;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the inputs and results of the Ingress translation, and what a change costs.</summary>
 public sealed class IncrementalIngressTests : IAsyncDisposable

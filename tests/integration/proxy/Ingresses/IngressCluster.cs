@@ -13,10 +13,10 @@ using Clarion.Routing.Budgets;
 using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
-using Clarion.Tests.Integration.Gateway.Fields;
+using Clarion.Tests.Integration.Proxy.Fields;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>
 /// Runs the gateway controller's change tracking and translation on objects in memory. The cluster starts with the

@@ -1,7 +1,7 @@
 using System.Net;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>
 /// Covers the scenarios of the five features in kubernetes-sigs/ingress-controller-conformance. The steps that concern

@@ -5,11 +5,10 @@ using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the gateway controller with Ingress enabled, on an API server without Gateway API CRDs.</summary>
 [NeedsApiServer]

@@ -7,7 +7,7 @@ using Clarion.Kubernetes.Credentials;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests how long the gateway controller keeps the parsed certificates of Ingresses.</summary>
 public sealed class IngressInputTests

@@ -1,9 +1,9 @@
 using Clarion.Api.Core;
 using Clarion.Gateway.Controller;
 using Clarion.Routing;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that one namespace cannot weaken the Ingresses of another namespace or the proxies.</summary>
 public sealed class IngressIsolationTests : IngressProxyTest

@@ -2,9 +2,9 @@ using System.Security.Authentication;
 using Clarion.Api.Meta;
 using Clarion.Routing.Budgets;
 using Clarion.Routing.Snapshots;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the TrafficPolicies of Ingresses and IngressClasses.</summary>
 public sealed class IngressPolicyTests : AnnotationTest

@@ -9,12 +9,11 @@ using Clarion.Gateway.Proxy;
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
-using Clarion.Tests.Integration.Controller;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>
 /// The base class for tests that put Ingresses into <see cref="Cluster"/> and send requests through a loopback

@@ -1,8 +1,8 @@
 using Clarion.Routing.Budgets;
 using Clarion.Testing.Waiting;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the behavior of Ingresses that the conformance suite does not cover.</summary>
 public sealed class IngressRoutingTests : IngressProxyTest

@@ -1,9 +1,9 @@
 using Clarion.Gateway.Controller;
 using Clarion.Routing;
 using Clarion.Routing.Snapshots;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that Ingresses and their classes report settings that do not take full effect.</summary>
 public sealed class IngressWarningTests : AnnotationTest

@@ -1,7 +1,7 @@
 using Clarion.Routing.Budgets;
-using static Clarion.Tests.Integration.Gateway.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the annotations for redirects, regular expressions, aliases, canaries and CORS.</summary>
 public sealed class RoutingAnnotationTests : AnnotationTest

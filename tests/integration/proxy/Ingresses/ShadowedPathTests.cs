@@ -1,4 +1,4 @@
-namespace Clarion.Tests.Integration.Gateway.Ingresses;
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests the warning for a protected path whose requests go to an unprotected regular expression.</summary>
 public sealed class ShadowedPathTests : AnnotationTest

@@ -9,7 +9,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.NameResolution;
+namespace Clarion.Tests.Integration.Proxy.NameResolution;
 
 /// <summary>Tests backends that are given by DNS name. The address 127.0.0.1 is exempt from blocking.</summary>
 public sealed class DnsBackendTests : ProxyTest

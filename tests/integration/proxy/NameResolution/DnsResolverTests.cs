@@ -5,7 +5,7 @@ using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.NameResolution;
+namespace Clarion.Tests.Integration.Proxy.NameResolution;
 
 /// <summary>Tests name resolution against CoreDNS and a scripted server.</summary>
 public sealed class DnsResolverTests

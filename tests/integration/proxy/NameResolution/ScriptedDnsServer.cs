@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Gateway.Proxy.NameResolution;
 
-namespace Clarion.Tests.Integration.Gateway.NameResolution;
+namespace Clarion.Tests.Integration.Proxy.NameResolution;
 
 /// <summary>A DNS server on loopback whose records a test can change. An unknown name gets NXDOMAIN.</summary>
 internal sealed class ScriptedDnsServer : IDisposable

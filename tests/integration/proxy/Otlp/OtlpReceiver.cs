@@ -1,8 +1,7 @@
 using System.Threading.Channels;
-using Clarion.Tests.Integration.Gateway;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Hosting;
+namespace Clarion.Tests.Integration.Proxy.Otlp;
 
 /// <summary>Receives OTLP over HTTP. The field numbers come from opentelemetry-proto 1.0.</summary>
 internal sealed class OtlpReceiver : IAsyncDisposable

@@ -1,9 +1,8 @@
 using System.Diagnostics.Metrics;
 using Clarion.Hosting.Otlp;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Gateway;
 
-namespace Clarion.Tests.Integration.Hosting;
+namespace Clarion.Tests.Integration.Proxy.Otlp;
 
 /// <summary>These tests run alone, because a span listener makes every proxy in the process create spans.</summary>
 [CollectionDefinition(nameof(OtlpTests), DisableParallelization = true)]

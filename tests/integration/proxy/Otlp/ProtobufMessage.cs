@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Clarion.Tests.Integration.Hosting;
+namespace Clarion.Tests.Integration.Proxy.Otlp;
 
 /// <summary>Reads the fields of a Protocol Buffers message by number, without a schema.</summary>
 internal sealed class ProtobufMessage(byte[] bytes)

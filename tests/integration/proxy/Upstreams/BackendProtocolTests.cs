@@ -7,7 +7,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests the TLS requirements for backends, and health checks that use TLS or HTTP/2.</summary>
 public sealed class BackendProtocolTests : TlsProxyTest

@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Failures;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests the connect failures that a running proxy cannot produce quickly or in isolation.</summary>
 public sealed class ConnectFailureTests : IDisposable

@@ -3,7 +3,7 @@ using System.Threading.Channels;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests that a connection that carries an NTLM or Negotiate login serves only one client.</summary>
 public sealed class ConnectionLoginTests

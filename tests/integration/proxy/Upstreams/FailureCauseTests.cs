@@ -6,7 +6,7 @@ using Clarion.Hosting.Metrics;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests that every 502, 503 and 504 has a specific cause, for every upstream protocol.</summary>
 public sealed class FailureCauseTests

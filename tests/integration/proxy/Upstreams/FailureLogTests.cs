@@ -1,8 +1,7 @@
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Testing.Clocks;
-using Clarion.Tests.Integration.Controller;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests the limits of the table of recent failures.</summary>
 public sealed class FailureLogTests : IDisposable

@@ -8,7 +8,7 @@ using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests the endpoint at which a proxy serves its recent failures to the CLI.</summary>
 public sealed class FailuresEndpointTests : IDisposable

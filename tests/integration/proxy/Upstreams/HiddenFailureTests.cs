@@ -4,7 +4,7 @@ using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests that the proxy also reports the failures that produce no error response.</summary>
 public sealed class HiddenFailureTests : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests the limit on the idle HTTP/1.1 connections to all endpoints together.</summary>
 public sealed class IdleConnectionLimitTests

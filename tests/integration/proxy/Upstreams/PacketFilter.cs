@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>
 /// Drops the packets for one socket with a classic BPF filter, which needs no privileges. TCP does not acknowledge the

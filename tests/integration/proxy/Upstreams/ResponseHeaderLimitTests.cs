@@ -2,7 +2,7 @@ using System.Net;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests that the response headers of a hostile endpoint cost bounded time and memory.</summary>
 public sealed class ResponseHeaderLimitTests

@@ -1,7 +1,7 @@
 using System.Text;
 using Clarion.Gateway.Proxy.Http1;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 public sealed class ResponseHeaderTests
 {

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>The endpoint's side of a connection. It handles one request at a time and validates nothing.</summary>
 internal abstract class ScriptedConnection(Socket socket, Stream stream)

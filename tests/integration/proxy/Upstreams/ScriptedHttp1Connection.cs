@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 internal sealed class ScriptedHttp1Connection(Socket socket, Stream stream) : ScriptedConnection(socket, stream)
 {

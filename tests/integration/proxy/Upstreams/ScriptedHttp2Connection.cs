@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>The frames are defined in RFC 9113, section 6.</summary>
 internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : ScriptedConnection(socket, stream)

@@ -1,6 +1,6 @@
 using Clarion.Gateway.Proxy.Endpoints;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests the thresholds for silence without waiting for the kernel's timers.</summary>
 public sealed class SilenceRuleTests

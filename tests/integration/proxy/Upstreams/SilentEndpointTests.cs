@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>
 /// Tests that the proxy distinguishes an endpoint that drops all packets from one that is only slow or busy. The

@@ -1,7 +1,7 @@
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>
 /// Tests WebSockets, TCPRoutes and TLS passthrough whose endpoint drops all packets. The scenarios wait for the

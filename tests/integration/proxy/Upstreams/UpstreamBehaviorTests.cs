@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>Tests that the proxy behaves in the same way for every upstream protocol.</summary>
 public sealed class UpstreamBehaviorTests

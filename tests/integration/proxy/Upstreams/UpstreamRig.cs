@@ -8,9 +8,8 @@ using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Controller;
 
-namespace Clarion.Tests.Integration.Gateway.Upstreams;
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
 /// <summary>A proxy with one route to the backend <c>pod</c>, whose endpoints use the given protocol.</summary>
 internal sealed class UpstreamRig : IAsyncDisposable

@@ -3,7 +3,7 @@ using Clarion.Kubernetes.Yaml;
 using Clarion.Schemas;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Integration.Schemas;
+namespace Clarion.Tests.Integration.Kubernetes;
 
 /// <summary>Reads the Gateway API schemas from the CRD manifests.</summary>
 internal static class GatewayCrds

@@ -1,4 +1,4 @@
-namespace Clarion.Tests.Integration.Kubernetes.Credentials;
+namespace Clarion.Tests.Integration.Kubernetes;
 
 /// <summary>A credential plugin for tests, implemented as a shell script in a temporary directory.</summary>
 internal sealed class PluginScript : IDisposable

@@ -1,3 +1,4 @@
+using Clarion.Output;
 using Clarion.Testing.Processes;
 
 namespace Clarion.Tests.Integration.Commands.Completion;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Commands.Diag;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Diag;
 

@@ -1,3 +1,4 @@
+using Clarion.Output;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;

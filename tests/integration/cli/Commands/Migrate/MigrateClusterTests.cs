@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
 using Clarion.Kubernetes.Yaml;
+using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Tests.Integration.Kubernetes;
 

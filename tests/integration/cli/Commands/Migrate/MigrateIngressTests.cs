@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Clarion.CommandLine;
 using Clarion.Commands.Migrate;
 using Clarion.Kubernetes.Yaml;
+using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
+using Clarion.Output;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Clarion.Tests.Integration.Speaker;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 

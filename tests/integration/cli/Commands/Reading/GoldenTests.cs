@@ -1,3 +1,5 @@
+using Clarion.Output;
+
 namespace Clarion.Tests.Integration.Commands.Reading;
 
 /// <summary>Compares the output of every inspection command in every output format with golden files.</summary>

@@ -5,8 +5,9 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
 using Clarion.CommandLine;
 using Clarion.Inspection;
+using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Diag;
-using Clarion.Tests.Integration.Gateway.Ingresses;
+using Clarion.Tests.Integration.Proxy.Ingresses;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 

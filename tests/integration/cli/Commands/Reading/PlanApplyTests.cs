@@ -1,4 +1,5 @@
 using Clarion.CommandLine;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 

@@ -1,3 +1,5 @@
+using Clarion.Output;
+
 namespace Clarion.Tests.Integration.Commands.Reading;
 
 /// <summary>Tests that <c>clarion explain</c> reports the proxies that it cannot query for recent failures.</summary>

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Views;
 using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
+using Clarion.Output;
 using Clarion.Testing.Kubernetes;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;

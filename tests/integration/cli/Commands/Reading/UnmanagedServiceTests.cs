@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
 using Clarion.CommandLine;
+using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Clarion.Api;
 using Clarion.CommandLine;
+using Clarion.Output;
 using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Commands.Validate;

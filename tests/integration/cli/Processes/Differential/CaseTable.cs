@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>An Ingress of the class <c>nginx</c> with one rule.</summary>
 internal sealed record CaseIngress(string Host)

@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>
 /// The certificates of the differential test, by common name. The CA <c>root</c> issues all of them, except that

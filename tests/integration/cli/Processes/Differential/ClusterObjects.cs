@@ -2,7 +2,7 @@ using System.Text.Json;
 using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Testing.Kubernetes;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>Creates the Kubernetes objects of the differential test.</summary>
 internal sealed class ClusterObjects(TestServer server)

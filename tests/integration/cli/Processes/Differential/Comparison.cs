@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>Collects the unexplained differences, and the explanations that match no difference.</summary>
 internal sealed class Comparison(IReadOnlyList<Difference> differences)

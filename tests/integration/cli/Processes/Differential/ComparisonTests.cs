@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
+using Clarion.Output;
 using Clarion.Routing.Ingresses.Nginx;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>Checks that the differential test is complete and can fail.</summary>
 public sealed class ComparisonTests

@@ -5,10 +5,9 @@ using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Controller;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>
 /// Runs kube-apiserver, the backends, Traefik, and Clarion's gateway controller and proxy. The ports are fixed, so the
@@ -55,7 +54,7 @@ internal sealed class DifferentialRig : IAsyncDisposable
     public async Task StartAsync(CaseTable table)
     {
         await backends.StartAsync();
-        server = await LocalApiServer.StartAsync(TestTools.Folder, "--advertise-address=192.0.2.1");
+        server = await LocalApiServer.StartAsync(TestTools.Folder);
         await new ClusterObjects(server).CreateAsync([.. table.Ingresses, new("ready.example")], certificates);
         traefik = CreateTraefikCommand(server).Start();
         controllerRun = RunControllerAsync(server);

@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Clarion.Tests.Integration.Gateway.Upstreams;
+using Clarion.Tests.Integration.Proxy.Upstreams;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>
 /// Serves all <see cref="ClusterObjects.Services"/> and records the requests. The request header <c>x-status</c> sets

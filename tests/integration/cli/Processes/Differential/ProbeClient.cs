@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Tests.Integration.Proxy;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>
 /// Sends requests to one proxy, one at a time, and describes each result as a set of aspects:

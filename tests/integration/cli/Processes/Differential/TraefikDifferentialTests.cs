@@ -1,8 +1,9 @@
+using Clarion.Output;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Kubernetes;
 
-namespace Clarion.Tests.Integration.Gateway.Ingresses.Differential;
+namespace Clarion.Tests.Integration.Processes.Differential;
 
 /// <summary>
 /// Sends the requests in the folder <c>Cases</c> to Clarion and to Traefik's ingress-nginx provider, which serve the

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Clarion.Api;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
-using Clarion.Tests.Integration.Gateway;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Kubernetes.Client;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Tests.Integration.Gateway;
+namespace Clarion.Tests.Integration;
 
 /// <summary>
 /// Keeps the requests of test servers reachable. Kestrel stops reading a connection whose buffer is full. If the
