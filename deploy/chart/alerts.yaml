@@ -112,7 +112,7 @@ addressHealthUnknown:
     runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
 stableFlowsInactive:
   alert: ClarionStableFlowsInactive
-  expr: clarion_services_stable_flows_inactive{reason!="NoCarrier"} > 0
+  expr: clarion_services_stable_flows_inactive{reason!="NoEndpointNodes"} > 0
   for: 5m
   annotations:
     description: "Stable flows are not in effect for {{ $value }} Services that request them (reason: {{ $labels.reason }}). Run `clarion warnings` for details."

@@ -1943,7 +1943,7 @@ spec:
                       description: "The affected interface. It is absent if the problem affects the whole node."
                     reason:
                       type: string
-                      description: "The reason code, such as StrictArpOff."
+                      description: "The reason code, such as StrictArpDisabled."
                 description: "The node settings that interfere with layer 2 announcements."
             description: "The node's interfaces, gateways and kernel settings."
           layer2:

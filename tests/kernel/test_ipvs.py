@@ -103,5 +103,5 @@ class IpvsTests(ClusterTestCase):
         self.addCleanup(other.set_sysctls, {"ipv4/conf/all/arp_ignore": 1})
 
         self.assertCountEqual([owner.name, other.name], self.get_repliers(self.service, ipv4))
-        self.wait_for_health(ipv4, "Degraded", "StrictArpOff")
+        self.wait_for_health(ipv4, "Degraded", "StrictArpDisabled")
         self.wait_for_health(ipv6, "Healthy")

@@ -50,7 +50,7 @@ internal sealed class FlowFaults(LabCluster cluster, StableFlowsSetup setup, Can
         await using (cluster.Nodes[2].CreateCommand("bash", "-c",
             "exec nft -i < <(echo 'delete table ip clarion; add table ip clarion { flags owner; }'; sleep 90)").Start())
         {
-            await setup.WaitForOutputAsync(GetServiceCommand, "RulesRefused");
+            await setup.WaitForOutputAsync(GetServiceCommand, "RulesRejected");
             await using var openConnections = await setup.OpenAsync(StableFlowsSetup.StableAddress, connectionCount);
             brokenCount = await openConnections.CountBrokenAsync(cancellation);
         }

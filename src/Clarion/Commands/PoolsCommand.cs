@@ -50,7 +50,7 @@ internal static class PoolsCommand
         var hasProblem = configuration.Errors.Any(error => error.Source.Kind is "IPAddressPool" or "ConfigMap")
             || dryRun.Allocator.Usage.Any(usage => usage.WaitingCount > 0);
         var hostAddressWarnings =
-            configuration.Warnings.Where(warning => warning.Reason == ValidationReason.HoldsHostAddress)
+            configuration.Warnings.Where(warning => warning.Reason == ValidationReason.ContainsHostAddress)
             .Select(warning => ((Cell)$"{warning.Detail}.").WithTone(Tone.Warning));
         return CommandOutcome.FromDocument(
             new Document(

@@ -175,7 +175,8 @@ internal static class StatusCommand
 
     private static Cell SummarizeConfiguration(DryRun dryRun)
     {
-        var isLegacy = dryRun.Configuration.Warnings.Any(warning => warning.Reason == ValidationReason.LegacyInUse);
+        var isLegacy = dryRun.Configuration.Warnings
+            .Any(warning => warning.Reason == ValidationReason.LegacyConfigMapInUse);
         var pools = dryRun.Configuration.Pools.Length;
         var l2Advertisements = dryRun.Configuration.L2Rules.Length;
         var bgpAdvertisements = dryRun.Configuration.BgpRules.Length;

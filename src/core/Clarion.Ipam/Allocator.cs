@@ -272,7 +272,7 @@ public sealed class Allocator
             return;
         service.Deadline = null;
         waitIndex.Remove(service);
-        assignments.ReleaseAll(service, LossReason.ClaimGone);
+        assignments.ReleaseAll(service, LossReason.RequestRemoved);
         reservations.Remove(service);
     }
 

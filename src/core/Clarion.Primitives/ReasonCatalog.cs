@@ -25,7 +25,7 @@ public sealed class ReasonCatalog<TReason>(Func<TReason, (string Sentence, strin
 /// <summary>The user-facing text for one reason. The catalog is the single source of this text.</summary>
 /// <param name="Code">The stable CamelCase reason code. Conditions, metrics and scripts depend on it.</param>
 /// <param name="Anchor">
-/// The documentation link, relative to docs/, for example <c>reference/reasons.md#reversedrange</c>.
+/// The documentation link, relative to docs/, for example <c>reference/reasons.md#emptypool</c>.
 /// </param>
 /// <param name="Sentence">A generic description of the reason, used when no specific detail is available.</param>
 /// <param name="Remedy">The action that fixes the problem.</param>

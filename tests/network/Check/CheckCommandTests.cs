@@ -44,7 +44,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         ["10.77.0.1"] = ["failed", "Layer2Tcp passed", "Client failed ClientCannotConnect"],
         ["192.168.10.1"] = ["passed", "Neighbor skipped", "BgpTcp passed", "Client passed"],
         ["192.168.10.2"] = ["failed", "BgpTcp passed", "BgpTcp failed SynNoReply"],
-        ["192.168.10.3"] = ["failed", "BgpTcp passed", "BgpTcp inconclusive SynNoReplyFromRouter"],
+        ["192.168.10.3"] = ["failed", "BgpTcp passed", "BgpTcp inconclusive SynNotRouted"],
     };
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

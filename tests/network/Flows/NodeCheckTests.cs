@@ -18,7 +18,7 @@ public sealed class NodeCheckTests() : FlowTest(IpFamily.IPv4)
     [InlineData("nft 'table ip wall { chain in { type filter hook input priority 0; policy drop; }; }'", "Stable ")]
     [InlineData(
         "nft 'table inet wall { chain out { type filter hook output priority 0; policy drop; }; }'",
-        "ForeignRules chain out of table wall")]
+        "FirewallDropsByDefault chain out of table wall")]
     [InlineData("sysctl net.netfilter.nf_conntrack_tcp_loose=0", "StrictConntrack ")]
     [InlineData("ip link add cilium_host type veth", "ForeignDataPlane Cilium")]
     [InlineData("ip link add bpfin.cali type veth", "ForeignDataPlane Calico eBPF")]

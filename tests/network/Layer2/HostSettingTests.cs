@@ -23,9 +23,9 @@ public sealed class HostSettingTests
             ("echo 2 > ipv4/conf/all/rp_filter", "ReversePathWithoutAddress eth1"),
             ("ip address add 192.0.2.11/24 dev eth1", ""),
             ("echo 1 > ipv4/conf/all/rp_filter", "ReversePathStrict eth1"),
-            ("echo 2 > ipv4/conf/eth1/rp_filter; echo 0 > ipv4/conf/eth0/forwarding", "Ipv4ForwardingOff eth0"),
+            ("echo 2 > ipv4/conf/eth1/rp_filter; echo 0 > ipv4/conf/eth0/forwarding", "Ipv4ForwardingDisabled eth0"),
             ("echo 1 > ipv4/conf/eth0/forwarding; echo 0 > ipv6/conf/all/forwarding; "
-                + "echo 1 > ipv6/conf/eth1/disable_ipv6", "Ipv6ForwardingOff eth0; Ipv6Disabled eth1"),
+                + "echo 1 > ipv6/conf/eth1/disable_ipv6", "Ipv6ForwardingDisabled eth0; Ipv6Disabled eth1"),
             ("echo 1 > ipv6/conf/all/forwarding; echo 0 > ipv6/conf/eth1/disable_ipv6; "
                 + "ip address add 10.9.0.200/32 dev eth1", "AddressOnInterface "),
         ];

@@ -57,7 +57,7 @@ public sealed class CheckEvaluationTests
 
     [Fact]
     public void Partial_loss_is_inconclusive_if_the_probing_node_runs_an_endpoint() => Assert.Equal(
-        CheckReason.SynReturnsToSender, EvaluateSyns(["n1", "n2", "n3"], new PortResult(443, 8, 5, 0)).Reason);
+        CheckReason.SynHairpin, EvaluateSyns(["n1", "n2", "n3"], new PortResult(443, 8, 5, 0)).Reason);
 
     [Theory]
     [InlineData(24, 8, CheckOutcome.Failed)]
@@ -80,7 +80,7 @@ public sealed class CheckEvaluationTests
         var step = new SynEvaluator(CheckStep.BgpTcp, target, planner.GetRouterPaths()[0][0])
             .Evaluate(new ProbeResponse { Ports = [new PortResult(80, 8, 0, 0)] });
 
-        Assert.Equal((StepStatus.Inconclusive, CheckReason.SynNoReplyFromRouter), (step.Status, step.Reason));
+        Assert.Equal((StepStatus.Inconclusive, CheckReason.SynNotRouted), (step.Status, step.Reason));
     }
 
     [Theory]
@@ -220,9 +220,9 @@ public sealed class CheckEvaluationTests
     }
 
     [Theory]
-    [InlineData("StrictArpOff", null, StepStatus.Notice)]
-    [InlineData("Ipv4ForwardingOff", "eth0", StepStatus.Notice)]
-    [InlineData("Ipv6ForwardingOff", "eth0", StepStatus.Passed)]
+    [InlineData("StrictArpDisabled", null, StepStatus.Notice)]
+    [InlineData("Ipv4ForwardingDisabled", "eth0", StepStatus.Notice)]
+    [InlineData("Ipv6ForwardingDisabled", "eth0", StepStatus.Passed)]
     [InlineData("Ipv6Disabled", "eth0", StepStatus.Passed)]
     public void Setting_that_affects_no_IP_is_a_notice_only_if_the_node_uses_its_family(
         string reason, string? interfaceName, StepStatus expected)

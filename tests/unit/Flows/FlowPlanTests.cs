@@ -54,9 +54,12 @@ public sealed class FlowPlanTests
     public void Ineligible_node_is_reported_and_excluded_from_the_carriers()
     {
         var plan = FlowPlan.Create(CreateService("11"),
-            [CreateNode(0), CreateNode(1) with { Report = new NodeFlowReport(FlowReason.ForeignRules, "x") }]);
+            [
+                CreateNode(0),
+                CreateNode(1) with { Report = new NodeFlowReport(FlowReason.FirewallDropsByDefault, "x") },
+            ]);
         Assert.Equal(
-            (FlowReason.ForeignRules, "The firewall on node n1 drops outgoing packets by default (x)."),
+            (FlowReason.FirewallDropsByDefault, "The firewall on node n1 drops outgoing packets by default (x)."),
             (plan.Reason, plan.Detail));
         Assert.Equal(CreateNode(0).Name, Assert.Single(plan.Ports[0].Slots.Carriers).Node);
         Assert.Equal((true, false), (plan.IsActiveOn(CreateNode(0).Name), plan.IsActiveOn(CreateNode(1).Name)));
@@ -92,7 +95,7 @@ public sealed class FlowPlanTests
     }
 
     [Theory]
-    [InlineData(0, FlowReason.NoCarrier)]
+    [InlineData(0, FlowReason.NoEndpointNodes)]
     [InlineData(FlowPlan.MaxCarriers, FlowReason.Stable)]
     [InlineData(FlowPlan.MaxCarriers + 1, FlowReason.TooManyNodes)]
     public void Plan_is_stable_only_when_the_carrier_count_is_within_limits(int nodeCount, FlowReason reason) =>

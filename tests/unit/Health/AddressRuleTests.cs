@@ -28,7 +28,7 @@ public sealed class AddressRuleTests
             service with { Metadata = service.Metadata with { IngressManager = manager, Annotations = annotations } };
 
         if (expected is null)
-            Assert.Null(Find("OtherStatusWriter"));
+            Assert.Null(Find("StatusWriterConflict"));
         else
             Assert.Contains(expected, Assert.Single(GetFindings()).Text, StringComparison.Ordinal);
     }
@@ -43,7 +43,7 @@ public sealed class AddressRuleTests
                 .ChangeService(name, item => item with { Metadata = item.Metadata with { IngressManager = "k3s" } });
         }
 
-        Assert.Null(Find("AddressHeldTwice"));
+        Assert.Null(Find("DuplicateAllocation"));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class AddressRuleTests
         var condition = new Condition { Type = ConditionTypes.StatusConflict, Status = "True", Message = "Named." };
         cluster.Services["web"] = service with { Status = service.Status with { Conditions = [condition] } };
 
-        var finding = Find("OtherStatusWriter");
+        var finding = Find("StatusWriterConflict");
         Assert.Equal((Impact.Degraded, "Named."), (finding?.Impact, finding?.Text));
     }
 
@@ -92,7 +92,7 @@ public sealed class AddressRuleTests
         if (key is not null)
             cluster.Annotate("web", "metallb.io/allow-shared-ip", key);
 
-        Assert.Equal(expected, Find("AddressHeldTwice")?.Impact);
+        Assert.Equal(expected, Find("DuplicateAllocation")?.Impact);
     }
 
     [Fact]

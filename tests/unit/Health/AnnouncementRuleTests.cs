@@ -38,10 +38,10 @@ public sealed class AnnouncementRuleTests
     public void Two_replying_nodes_degrade_an_IP_unless_it_is_spread()
     {
         var cluster = CreateLayer2Cluster().Reply("a", Ip).Reply("b", Ip);
-        HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "SeveralNodesReply");
+        HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "SplitBrain");
 
         cluster.Annotate("web", "clarion-lb.dev/spread", "true");
-        Assert.DoesNotContain("SeveralNodesReply", cluster.Summarize(Ip), StringComparison.Ordinal);
+        Assert.DoesNotContain("SplitBrain", cluster.Summarize(Ip), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class AnnouncementRuleTests
         var conflict = new Layer2Conflict { Interface = "eth0", Mac = "02:00:00:00:00:99" };
         var cluster = CreateLayer2Cluster().Own("a", new Layer2Address { Address = Ip, Conflicts = [conflict] });
 
-        var cause = HasCause(cluster.Evaluate(Ip), HealthState.Down, "AddressInUse");
+        var cause = HasCause(cluster.Evaluate(Ip), HealthState.Down, "AddressConflict");
         Assert.Contains(conflict.Mac, cause.Message, StringComparison.Ordinal);
     }
 

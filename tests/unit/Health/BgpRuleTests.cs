@@ -17,7 +17,7 @@ public sealed class BgpRuleTests
     [Theory]
     [InlineData(BgpProblemKind.BfdNotUp, null, "Degraded BfdNotUp")]
     [InlineData(BgpProblemKind.GracefulRestartNotNegotiated, null, "Degraded GracefulRestartNotNegotiated")]
-    [InlineData(BgpProblemKind.CompetingDaemon, null, "Degraded CompetingBgpDaemon")]
+    [InlineData(BgpProblemKind.CompetingDaemon, null, "Degraded BgpDaemonConflict")]
     [InlineData(BgpProblemKind.UnsuitableNextHop, "IPv4", "Degraded NextHopUnusable")]
     [InlineData(BgpProblemKind.NoNextHop, "IPv6", "Healthy")]
     [InlineData(BgpProblemKind.RoutingLoop, null, "Healthy SessionImpaired")]
@@ -32,7 +32,7 @@ public sealed class BgpRuleTests
     }
 
     [Theory]
-    [InlineData(BgpProblemKind.OtherDaemon, "Degraded OtherBgpDaemon")]
+    [InlineData(BgpProblemKind.OtherDaemon, "Degraded BgpDaemonConflict")]
     [InlineData(BgpProblemKind.NodeAnnotation, "Degraded BgpNodeAnnotationInvalid")]
     public void Session_that_is_not_opened_is_reported_once_with_its_cause(BgpProblemKind kind, string expected)
     {
@@ -47,9 +47,9 @@ public sealed class BgpRuleTests
     }
 
     [Theory]
-    [InlineData("Ipv4ForwardingOff", "eth0", "Degraded Ipv4ForwardingOff")]
-    [InlineData("Ipv4ForwardingOff", "eth1", "Healthy")]
-    [InlineData("Ipv6ForwardingOff", "eth0", "Healthy")]
+    [InlineData("Ipv4ForwardingDisabled", "eth0", "Degraded Ipv4ForwardingDisabled")]
+    [InlineData("Ipv4ForwardingDisabled", "eth1", "Healthy")]
+    [InlineData("Ipv6ForwardingDisabled", "eth0", "Healthy")]
     public void Disabled_forwarding_is_reported_only_for_the_interface_and_family_of_the_routes(
         string reason, string interfaceName, string expected)
     {
@@ -174,7 +174,7 @@ public sealed class BgpRuleTests
     private static List<string> GetNotices(TestCluster cluster) =>
     [
         .. from finding in cluster.Evaluate().ClusterFindings
-           where finding.Reason.Code == "BgpSettingWithoutEffect"
+           where finding.Reason.Code == "BgpSettingIgnored"
            select finding.Message,
     ];
 }

@@ -75,7 +75,7 @@ public sealed class MembershipRuleTests
 
     [Theory]
     [InlineData("Gateway", "Healthy")]
-    [InlineData("ApiServer", "Healthy SlowTiebreaker")]
+    [InlineData("ApiServer", "Healthy NoTiebreaker")]
     [InlineData("None", "Degraded NoTiebreaker")]
     public void Two_node_cluster_is_degraded_only_without_any_tiebreaker(string tiebreaker, string expected)
     {

@@ -78,7 +78,7 @@ public sealed class NetworkRuleTests
         var cluster = AddInterface(Create(LanIp), "n1", OnDmz)
             .Own("n1", new Layer2Address { Address = LanIp, Interfaces = ["eth1"], Conflicts = [conflict] });
 
-        Assert.Equal("Down AddressInUse", cluster.Summarize(LanIp));
+        Assert.Equal("Down AddressConflict", cluster.Summarize(LanIp));
     }
 
     [Theory]
@@ -110,8 +110,8 @@ public sealed class NetworkRuleTests
         "Degraded ReversePathWithoutAddress NoNodeOnSubnet")]
     [InlineData(LanIp, false, HostProblem.ReversePathWithoutAddress, "Healthy")]
     [InlineData(DmzIp, true, HostProblem.ReversePathStrict, "Degraded ReversePathStrict")]
-    [InlineData(DmzIp, true, HostProblem.Ipv4ForwardingOff, "Degraded Ipv4ForwardingOff")]
-    [InlineData(DmzIp, true, HostProblem.Ipv6ForwardingOff, "Healthy")]
+    [InlineData(DmzIp, true, HostProblem.Ipv4ForwardingDisabled, "Degraded Ipv4ForwardingDisabled")]
+    [InlineData(DmzIp, true, HostProblem.Ipv6ForwardingDisabled, "Healthy")]
     [InlineData("2001:db8::1", true, HostProblem.Ipv6Disabled, "Degraded Ipv6Disabled NoNodeOnSubnet")]
     public void Setting_of_an_interface_affects_only_the_IPs_that_it_serves(
         string ip, bool hasAddress, HostProblem problem, string expected)
@@ -157,12 +157,12 @@ public sealed class NetworkRuleTests
     }
 
     [Theory]
-    [InlineData(LanIp, "Degraded StrictArpOff")]
+    [InlineData(LanIp, "Degraded StrictArpDisabled")]
     [InlineData("2001:db8::1", "Healthy NoNodeOnSubnet")]
     public void Missing_strictARP_on_any_node_degrades_IPv4_addresses(string ip, string expected)
     {
         var cluster = Create(ip).Reply("n1", ip);
-        AddProblem(cluster, "n2", HostProblem.StrictArpOff, null);
+        AddProblem(cluster, "n2", HostProblem.StrictArpDisabled, null);
 
         Assert.Equal(expected, cluster.Summarize(ip));
     }
@@ -171,9 +171,10 @@ public sealed class NetworkRuleTests
     public void Missing_strictARP_is_not_reported_without_an_L2Advertisement()
     {
         var cluster = new TestCluster("n1", "n2");
-        AddProblem(cluster, "n2", HostProblem.StrictArpOff, null);
+        AddProblem(cluster, "n2", HostProblem.StrictArpDisabled, null);
 
-        Assert.DoesNotContain(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "StrictArpOff");
+        Assert.DoesNotContain(
+            cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "StrictArpDisabled");
     }
 
     [Theory]

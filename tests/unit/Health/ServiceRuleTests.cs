@@ -35,7 +35,7 @@ public sealed class ServiceRuleTests
     [InlineData("lbipam.cilium.io/ips", "192.0.2.7", "ForeignRequestNotApplied")]
     [InlineData("kube-vip.io/loadbalancerIPs", "0.0.0.0", "ForeignRequestNotApplied")]
     [InlineData("lbipam.cilium.io/sharing-key", "key", null)]
-    [InlineData("lbipam.cilium.io/sharing-cross-namespace", "*", "WithoutEffect")]
+    [InlineData("lbipam.cilium.io/sharing-cross-namespace", "*", "SettingIgnored")]
     public void Supported_annotation_is_a_notice_only_if_it_has_no_effect(string name, string value, string? code)
     {
         var verdict = new TestCluster("a").AddL2Advertisement().AddService("web", Ip, "a").Reply("a", Ip)

@@ -27,7 +27,7 @@ public sealed class StaleReportTests
     {
         Inject(fault, "a");
 
-        var cause = HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "FactsMissing");
+        var cause = HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "HealthDataMissing");
         Assert.Contains("on node a ", cause.Message, StringComparison.Ordinal);
         Assert.Contains(cluster.Evaluate().Unchecked, item => item.Contains("of node a ", StringComparison.Ordinal));
     }
@@ -53,7 +53,7 @@ public sealed class StaleReportTests
 
         Assert.All(inputs.Select(HealthEvaluator.Evaluate), health =>
         {
-            HasCause(Assert.Single(health.Addresses.Values), HealthState.Unknown, "FactsMissing");
+            HasCause(Assert.Single(health.Addresses.Values), HealthState.Unknown, "HealthDataMissing");
             Assert.Contains(health.Unchecked, item => item.Contains("forbidden", StringComparison.Ordinal));
         });
     }
@@ -81,7 +81,7 @@ public sealed class StaleReportTests
         if (oldStatus is not null)
             large.ReportPeer("b", new MembershipPeer { Node = "a", Status = oldStatus });
 
-        var cause = HasCause(large.Evaluate(Ip), HealthState.Unknown, "FactsMissing");
+        var cause = HasCause(large.Evaluate(Ip), HealthState.Unknown, "HealthDataMissing");
         Assert.Contains("of node b ", cause.Message, StringComparison.Ordinal);
     }
 
@@ -92,7 +92,7 @@ public sealed class StaleReportTests
         cluster.Reports.Remove("a");
         Vote("b", "a", "Present");
 
-        HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "FactsMissing");
+        HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "HealthDataMissing");
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class StaleReportTests
         cluster.Reply("b", Ip);
 
         Assert.Equal(HealthState.Degraded, cluster.Evaluate(Ip).State);
-        Assert.Contains("SeveralNodesReply", cluster.Summarize(Ip), StringComparison.Ordinal);
+        Assert.Contains("SplitBrain", cluster.Summarize(Ip), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public sealed class StaleReportTests
         ChangeSpeaker("b", speaker => speaker with { NotReadyReason = "no usable interface" });
         Vote("a", "b", "Leaving");
 
-        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "SpeakerWaits");
+        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "SpeakerWaiting");
     }
 
     private void ChangeSpeaker(string node, Func<SpeakerSection, SpeakerSection> change) =>

@@ -146,7 +146,7 @@ public sealed class AddressStabilityTests
         cluster.Put("explicit", request => Request(request, "10.0.0.1"));
         cluster.SetPools(Cluster.CreatePool("p", "10.0.0.1-10.0.0.3"));
         Assert.Equal(
-            ("10.0.0.1", "10.0.0.2", "10.0.0.3", "NoFreeAddress"),
+            ("10.0.0.1", "10.0.0.2", "10.0.0.3", "PoolExhausted"),
             (cluster["explicit"], cluster["recorded"], cluster["oldest"], cluster["outdated"]));
     }
 
@@ -161,7 +161,7 @@ public sealed class AddressStabilityTests
         cluster.Delete("holder");
         Assert.Equal("10.0.0.1", cluster["explicit"]);
         cluster.Delete("explicit");
-        Assert.Equal(("10.0.0.1", "NoFreeAddress"), (cluster["recorded"], cluster["oldest"]));
+        Assert.Equal(("10.0.0.1", "PoolExhausted"), (cluster["recorded"], cluster["oldest"]));
     }
 
     [Fact]

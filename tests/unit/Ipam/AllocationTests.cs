@@ -12,7 +12,7 @@ public sealed class AllocationTests
     {
         var cluster = Cluster.Create(Cluster.CreatePool("p", "10.0.0.100-10.0.0.101", "10.0.0.10-10.0.0.11"));
         Assert.Equal(
-            ["10.0.0.100", "10.0.0.101", "10.0.0.10", "10.0.0.11", "NoFreeAddress"],
+            ["10.0.0.100", "10.0.0.101", "10.0.0.10", "10.0.0.11", "PoolExhausted"],
             Enumerable.Range(0, 5).Select(i => cluster.Put($"s{i}")));
         Assert.Equal("pool \"p\" is full", cluster.Outcomes["s4"].Detail);
     }
@@ -29,7 +29,7 @@ public sealed class AllocationTests
             Cluster.CreatePool("f", "10.0.0.6-10.0.0.6") with { Allocation = new PoolAllocation() { Priority = 10 } });
 
         Assert.Equal(
-            ["10.0.0.3", "10.0.0.6", "10.0.0.2", "10.0.0.4", "10.0.0.1", "NoFreeAddress"],
+            ["10.0.0.3", "10.0.0.6", "10.0.0.2", "10.0.0.4", "10.0.0.1", "PoolExhausted"],
             Enumerable.Range(0, 6).Select(i => cluster.Put($"s{i}")));
     }
 
@@ -93,7 +93,7 @@ public sealed class AllocationTests
         cluster.SetPools(pool with { AvoidBuggyIps = true });
 
         Assert.Equal("10.0.1.1", cluster["b"]);
-        Assert.Equal("NoFreeAddress", cluster.Put("c"));
+        Assert.Equal("PoolExhausted", cluster.Put("c"));
         Assert.Equal("AddressAvoided", cluster.Put("d", request => request with
         {
             RequestedAddresses = [IpAddress.ParseOrThrow("10.0.1.0")],
@@ -142,7 +142,7 @@ public sealed class AllocationTests
         Assert.Equal("NoPools", cluster.Put("a"));
         Assert.Equal("NoClusterIPs", cluster.Put("b", request => request with { Families = [] }));
         Assert.Equal("NotLoadBalancer", cluster.Put("c", request => request with { IsLoadBalancer = false }));
-        Assert.Equal("NeedsTwoClusterIPs", cluster.Put(
+        Assert.Equal("DualStackUnavailable", cluster.Put(
             "d", request => request with { FamilyPolicy = FamilyPolicy.RequireDualStack }));
         Assert.Equal("InvalidRequest", cluster.Put("e", request => request with
         {
@@ -166,7 +166,7 @@ public sealed class AllocationTests
         Assert.Equal("10.0.0.1 is in use by Service shop/holder", cluster.Outcomes["explicit-request"].Detail);
 
         cluster.Delete("holder");
-        Assert.Equal(("10.0.0.1", "NoFreeAddress"), (cluster["explicit-request"], cluster["pending"]));
+        Assert.Equal(("10.0.0.1", "PoolExhausted"), (cluster["explicit-request"], cluster["pending"]));
         cluster.Put("explicit-request", request => request with { IsLoadBalancer = false });
         Assert.Equal(("NotLoadBalancer", "10.0.0.1"), (cluster["explicit-request"], cluster["pending"]));
     }
@@ -183,6 +183,6 @@ public sealed class AllocationTests
             RecordedPool = null,
         });
 
-        Assert.Equal(("NoFreeAddress", "10.0.0.1"), (cluster["a"], cluster["b"]));
+        Assert.Equal(("PoolExhausted", "10.0.0.1"), (cluster["a"], cluster["b"]));
     }
 }

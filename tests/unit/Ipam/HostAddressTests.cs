@@ -22,7 +22,7 @@ public sealed class HostAddressTests
 
         Assert.Equal(("10.0.0.2", "10.0.0.4"), (cluster.Put("a"), cluster.Put("b")));
         Assert.Equal((2, 0), (cluster.GetUsage("p").AssignedIPv4, cluster.GetUsage("p").AvailableIPv4));
-        Assert.Equal("NoFreeAddress", cluster.Put("c"));
+        Assert.Equal("PoolExhausted", cluster.Put("c"));
         Assert.Equal(
             "pool \"p\" is full (10.0.0.1 belongs to node \"n1\", 10.0.0.3 belongs to node \"n1\")",
             cluster.Outcomes["c"].Detail);
@@ -46,11 +46,11 @@ public sealed class HostAddressTests
         Assert.Equal("10.0.0.2", cluster["a"]);
 
         Configure(cluster, "10.0.0.2");
-        Assert.Equal("AddressOfHost", cluster["a"]);
+        Assert.Equal("AddressReserved", cluster["a"]);
         Assert.Equal("Requested address 10.0.0.2 belongs to node \"n1\"", cluster.Outcomes["a"].Detail);
         var verdict = Assert.Single(cluster.Allocator.Explain(new ServiceName("shop", "a")));
         Assert.Equal(
-            (PoolReason.RequestedAddressOfHost, "Requested address 10.0.0.2 belongs to node \"n1\""),
+            (PoolReason.AddressReserved, "Requested address 10.0.0.2 belongs to node \"n1\""),
             (verdict.Reason, verdict.Detail));
 
         Configure(cluster);

@@ -25,7 +25,7 @@ public sealed class NetworkAddressTests
         });
         Assert.Equal("10.0.0.2", cluster.Put("automatic"));
         Assert.Equal(
-            "AddressOfNetwork", cluster.Put("explicit", request => request with { RequestedAddresses = [First] }));
+            "AddressReserved", cluster.Put("explicit", request => request with { RequestedAddresses = [First] }));
         Assert.Equal(
             "10.0.0.9",
             cluster.Put("recorded", request => request with { Record = new AddressRecord(First, null, null) }));
@@ -56,7 +56,7 @@ public sealed class NetworkAddressTests
         cluster.Report("n1", network with { Conflicts = [First] });
         cluster.Advance(Allocator.ConflictConfirmationTime);
         Assert.Equal("10.0.0.1", cluster["a"]);
-        Assert.Equal(LossReason.AddressOfNetwork, cluster.Outcomes["a"].LastLoss?.Reason);
+        Assert.Equal(LossReason.AddressReserved, cluster.Outcomes["a"].LastLoss?.Reason);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class NetworkAddressTests
     {
         cluster.Put("a", request => request with { RequestedAddresses = [First] });
         cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
-        Assert.Equal("AddressOfNetwork", cluster["a"]);
+        Assert.Equal("AddressReserved", cluster["a"]);
     }
 
     [Fact]
@@ -180,7 +180,7 @@ public sealed class NetworkAddressTests
         cluster.Put("a");
         ReportConflict("10.0.0.0");
         Assert.Equal("10.0.0.1", cluster["a"]);
-        Assert.Equal(LossReason.UsedByAnotherHost, cluster.Outcomes["a"].LastLoss?.Reason);
+        Assert.Equal(LossReason.AllocationConflict, cluster.Outcomes["a"].LastLoss?.Reason);
 
         cluster.Report("n1", NodeNetwork.Unknown);
         cluster.Restart(new Random(1));
@@ -251,7 +251,7 @@ public sealed class NetworkAddressTests
         Assert.StartsWith("Clarion withdrew 10.0.0.0, 10.0.0.1, 10.0.0.2 ", cluster.Outcomes["a"].Detail);
         cluster.Restart(new Random(1));
         cluster.Advance(TimeSpan.FromDays(1));
-        Assert.Equal("AddressConflicts", cluster["a"]);
+        Assert.Equal("AllocationConflict", cluster["a"]);
 
         Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { Record = default }));
     }
@@ -271,7 +271,7 @@ public sealed class NetworkAddressTests
         cluster.Put("a");
         ReportConflict("10.0.0.0");
         cluster.Restart(new Random(1));
-        Assert.Equal("AddressConflicts", cluster["a"]);
+        Assert.Equal("AllocationConflict", cluster["a"]);
     }
 
     private void FailThreeTimes()
@@ -280,7 +280,7 @@ public sealed class NetworkAddressTests
         for (var i = 0; i < 3; i++)
             ReportConflict($"10.0.0.{i}");
         cluster.Report("n1", new NodeNetwork());
-        Assert.Equal("AddressConflicts", cluster["a"]);
+        Assert.Equal("AllocationConflict", cluster["a"]);
     }
 
     private void ReportConflict(string address)

@@ -17,7 +17,7 @@ public sealed class PoolVerdictTests
         var cluster = Cluster.Create(
             Cluster.CreatePool("a", "10.0.0.1-10.0.0.1"), Cluster.CreatePool("b", "10.0.0.2-10.0.0.2"));
         cluster.Put("web");
-        Assert.Equal(["a: Serves", "b: ComesLater"], GetVerdicts(cluster, "web"));
+        Assert.Equal(["a: Selected", "b: LowerPriority"], GetVerdicts(cluster, "web"));
     }
 
     [Fact]
@@ -35,14 +35,14 @@ public sealed class PoolVerdictTests
             Cluster.CreatePool("v6-only", "fd00::/120"));
         cluster.Put("first");
         cluster.Put("web");
-        Assert.Equal("NoFreeAddress", cluster["web"]);
+        Assert.Equal("PoolExhausted", cluster["web"]);
         Assert.Equal(
             [
-                "full: Full (The pool has no free IPv4 address (1 in use))",
-                "labelled: KeptForServices",
-                "manual: OnRequestOnly",
-                "other-namespace: KeptForNamespaces (The pool is reserved for namespace bank)",
-                "v6-only: LacksFamily (The pool has no IPv4 addresses)",
+                "full: PoolExhausted (The pool has no free IPv4 address (1 in use))",
+                "labelled: PoolNotAllowed (The pool is reserved for Services with other labels)",
+                "manual: AutoAssignDisabled",
+                "other-namespace: PoolNotAllowed (The pool is reserved for namespace bank)",
+                "v6-only: PoolLacksFamily (The pool has no IPv4 addresses)",
             ],
             GetVerdicts(cluster, "web"));
     }
@@ -59,12 +59,12 @@ public sealed class PoolVerdictTests
         cluster.Put(
             "v6-only", request => WithRequestedAddress(request, "10.0.0.7") with { Families = [IpFamily.IPv6] });
         cluster.Put("both-families", request => request with { FamilyPolicy = FamilyPolicy.RequireDualStack });
-        Assert.Equal(["a: ImpossibleRequest (f: 'x' is wrong)"], GetVerdicts(cluster, "malformed"));
+        Assert.Equal(["a: InvalidRequest (f: 'x' is wrong)"], GetVerdicts(cluster, "malformed"));
         Assert.Equal(
-            ["a: ImpossibleRequest (The Service requests 10.0.0.7, but its ClusterIPs are IPv6)"],
+            ["a: InvalidRequest (The Service requests 10.0.0.7, but its ClusterIPs are IPv6)"],
             GetVerdicts(cluster, "v6-only"));
         Assert.Equal(
-            ["a: ImpossibleRequest (The Service requires dual stack, but its only ClusterIP is IPv4)"],
+            ["a: InvalidRequest (The Service requires dual stack, but its only ClusterIP is IPv4)"],
             GetVerdicts(cluster, "both-families"));
     }
 
@@ -79,12 +79,12 @@ public sealed class PoolVerdictTests
         cluster.Put("zero", request => WithRequestedAddress(request, "10.0.0.0"));
         Assert.Equal(
             [
-                "a: RequestedAddressInUse (10.0.0.7 is in use by Service shop/holder)",
-                "b: LacksRequestedAddress (Requested address 10.0.0.7 is not in this pool)",
+                "a: AddressInUse (10.0.0.7 is in use by Service shop/holder)",
+                "b: RequestedAddressOutsidePool (Requested address 10.0.0.7 is not in this pool)",
             ],
             GetVerdicts(cluster, "web"));
         Assert.Equal(
-            "a: AvoidsRequestedAddress (Requested address 10.0.0.0 is excluded by avoidBuggyIPs)",
+            "a: AddressAvoided (Requested address 10.0.0.0 is excluded by avoidBuggyIPs)",
             GetVerdicts(cluster, "zero")[0]);
     }
 
@@ -95,7 +95,7 @@ public sealed class PoolVerdictTests
             Cluster.CreatePool("a", "10.0.0.1-10.0.0.1"), Cluster.CreatePool("b", "10.0.1.1-10.0.1.9"));
         cluster.Put("web", request => request with { RequestedPool = new PoolName("b") });
         Assert.Equal(
-            ["a: OtherPoolRequested (The Service requests pool \"b\")", "b: Serves"], GetVerdicts(cluster, "web"));
+            ["a: OtherPoolRequested (The Service requests pool \"b\")", "b: Selected"], GetVerdicts(cluster, "web"));
     }
 
     [Fact]
@@ -107,9 +107,9 @@ public sealed class PoolVerdictTests
         });
         cluster.Put("web");
         cluster.Put(Cluster.CreateRequest("web") with { Name = new ServiceName("unknown", "web") });
-        Assert.Equal(["a: KeptForNamespaces"], GetVerdicts(cluster, "web"));
+        Assert.Equal(["a: PoolNotAllowed"], GetVerdicts(cluster, "web"));
         Assert.Equal(
-            ["a: NamespaceUnknown"], FormatVerdicts(cluster.Allocator.Explain(new ServiceName("unknown", "web"))));
+            ["a: NamespaceNotLoaded"], FormatVerdicts(cluster.Allocator.Explain(new ServiceName("unknown", "web"))));
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class PoolVerdictTests
         cluster.Configure(
             new Configuration { FrozenPools = [new FrozenPool(new PoolName("broken"), [], LabelSet.Empty)] });
         cluster.Put("web");
-        Assert.Equal(["broken: HasMistake"], GetVerdicts(cluster, "web"));
+        Assert.Equal(["broken: PoolInvalid"], GetVerdicts(cluster, "web"));
     }
 
     [Fact]

@@ -92,7 +92,7 @@ public sealed class SharingTests
         singleAddressCluster.Put("a", request => request with { SharingKey = "k" });
         singleAddressCluster.Put(
             "b", request => request with { SharingKey = "k", Ports = [new PortKey(default, 443)] });
-        Assert.Equal("NoFreeAddress", singleAddressCluster.Put("c", request => request with { SharingKey = "k" }));
+        Assert.Equal("PoolExhausted", singleAddressCluster.Put("c", request => request with { SharingKey = "k" }));
 
         singleAddressCluster.Put("a", request => request with { Ports = [new PortKey(default, 8080)] });
         Assert.Equal("10.0.0.1", singleAddressCluster["c"]);

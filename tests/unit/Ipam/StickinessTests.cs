@@ -37,7 +37,7 @@ public sealed class StickinessTests
         cluster.SetPools(Cluster.CreatePool("q", "192.0.2.1-192.0.2.1"));
         Assert.Equal(("10.0.0.1", "10.0.0.2"), (cluster["a"], cluster["b"]));
         cluster.Advance(Cluster.GracePeriod);
-        Assert.Equal(("192.0.2.1", "NoFreeAddress"), (cluster["a"], cluster["b"]));
+        Assert.Equal(("192.0.2.1", "PoolExhausted"), (cluster["a"], cluster["b"]));
     }
 
     [Fact]
@@ -139,8 +139,8 @@ public sealed class StickinessTests
         cluster.Advance(Allocator.HoldTime);
 
         Assert.Equal(("192.0.2.9", "10.0.0.1"), (cluster["recorded"], cluster["in-range"]));
-        Assert.Equal("PoolRefused", cluster["mismatched"]);
-        Assert.Equal(("PoolRefused", "PoolRefused"), (cluster["new"], cluster["explicit-request"]));
+        Assert.Equal("PoolInvalid", cluster["mismatched"]);
+        Assert.Equal(("PoolInvalid", "PoolInvalid"), (cluster["new"], cluster["explicit-request"]));
 
         cluster.SetPools(Cluster.CreatePool("frozen", "10.0.0.1-10.0.0.9", "192.0.2.9-192.0.2.9"));
         Assert.Equal(("192.0.2.9", "10.0.0.1"), (cluster["recorded"], cluster["in-range"]));

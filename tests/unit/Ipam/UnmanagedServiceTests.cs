@@ -12,7 +12,7 @@ public sealed class UnmanagedServiceTests
     {
         var cluster = Cluster.Create(Cluster.CreatePool("p", "10.0.0.1-10.0.0.2"));
         cluster.PutUnmanaged("unmanaged", "10.0.0.1");
-        Assert.Equal(("10.0.0.2", "NoFreeAddress"), (cluster.Put("a"), cluster.Put("b")));
+        Assert.Equal(("10.0.0.2", "PoolExhausted"), (cluster.Put("a"), cluster.Put("b")));
         Assert.Equal((2, 0), (cluster.GetUsage("p").AssignedIPv4, cluster.GetUsage("p").AvailableIPv4));
 
         cluster.PutUnmanaged("unmanaged", "192.0.2.1");
@@ -34,7 +34,7 @@ public sealed class UnmanagedServiceTests
         Assert.Equal(
             (AllocationReason.AddressInUse, ExpectedDetail), (cluster.GetReason("s"), cluster.Outcomes["s"].Detail));
         var verdict = Assert.Single(cluster.Allocator.Explain(new("shop", "s")));
-        Assert.Equal((PoolReason.RequestedAddressInUse, ExpectedDetail), (verdict.Reason, verdict.Detail));
+        Assert.Equal((PoolReason.AddressInUse, ExpectedDetail), (verdict.Reason, verdict.Detail));
 
         cluster.Send(new ServiceDeleted(new("other", "unmanaged")));
         Assert.Equal("10.0.0.7", cluster["s"]);

@@ -44,7 +44,7 @@ public sealed class AdmissionTests
 
     [Fact]
     public void Pool_with_a_reversed_range_is_rejected() =>
-        Assert.Equal("refused: lan ReversedRange", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.0.9-10.0.0.1")));
+        Assert.Equal("refused: lan InvalidAddresses", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.0.9-10.0.0.1")));
 
     [Fact]
     public void Already_stored_error_does_not_block_writes()
@@ -77,7 +77,7 @@ public sealed class AdmissionTests
     public void Invalid_pool_is_not_also_reported_for_removing_addresses_in_use()
     {
         AddServices("10.0.0.200");
-        Assert.Equal("refused: lan ReversedRange", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.0.9-10.0.0.1")));
+        Assert.Equal("refused: lan InvalidAddresses", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.0.9-10.0.0.1")));
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class AdmissionTests
     public void Object_in_another_namespace_cannot_be_created_but_can_be_updated_and_deleted()
     {
         var misplaced = Lan with { Metadata = Lan.Metadata with { Namespace = "default" } };
-        Assert.Equal("refused: lan OtherNamespace", DescribeVerdict(null, misplaced));
+        Assert.Equal("refused: lan NamespaceNotWatched", DescribeVerdict(null, misplaced));
         Assert.Equal(("", ""), (DescribeVerdict(misplaced, misplaced), DescribeVerdict(misplaced, null)));
     }
 
@@ -135,7 +135,7 @@ public sealed class AdmissionTests
         storedObjects.Add(CreateAdvertisement("first", new BgpAdvertisementSpec()));
         Assert.Equal("warned: second Duplicate",
             DescribeVerdict(null, CreateAdvertisement("second", new BgpAdvertisementSpec())));
-        Assert.Equal("warned: tor WithoutEffect",
+        Assert.Equal("warned: tor SettingIgnored",
             DescribeVerdict(null, CreatePeer("tor", new BgpPeerSpec() { DisableMp = true })));
     }
 

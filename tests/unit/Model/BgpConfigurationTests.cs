@@ -256,7 +256,7 @@ public sealed class BgpConfigurationTests
         });
         Assert.Equal(50, configuration.Peers[0].Bfd!.EchoInterval.TotalMilliseconds);
         Assert.Equal(
-            expectsWarning ? [ValidationReason.WithoutEffect] : [],
+            expectsWarning ? [ValidationReason.SettingIgnored] : [],
             configuration.Warnings.Select(warning => warning.Reason));
     }
 
@@ -266,7 +266,7 @@ public sealed class BgpConfigurationTests
         var configuration = tracker.Update(
             new ConfigurationInput() { BgpPeers = [CreatePeer(BasePeer with { DisableMp = true })] });
         var warning = Assert.Single(configuration.Warnings);
-        Assert.Equal(("spec.disableMP", ValidationReason.WithoutEffect), (warning.Field, warning.Reason));
+        Assert.Equal(("spec.disableMP", ValidationReason.SettingIgnored), (warning.Field, warning.Reason));
     }
 
     [Fact]
@@ -316,7 +316,7 @@ public sealed class BgpConfigurationTests
         Assert.Equal("metadata.annotations[clarion-lb.dev/med]", Assert.Single(invalid.Errors).Field);
         Assert.Equal(uint.MaxValue, invalid.BgpRules[0].Med);
         Assert.True(UpdateWithAnnotation("weighted", "true").BgpRules[0].IsWeighted);
-        Assert.Equal(ValidationReason.WithoutEffect, Assert.Single(UpdateWithAnnotation("mde", "1").Warnings).Reason);
+        Assert.Equal(ValidationReason.SettingIgnored, Assert.Single(UpdateWithAnnotation("mde", "1").Warnings).Reason);
     }
 
     private static BgpPeer CreatePeer(BgpPeerSpec spec) =>

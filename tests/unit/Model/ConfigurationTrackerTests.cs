@@ -114,7 +114,7 @@ public sealed class ConfigurationTrackerTests
         Assert.Equal(["first", "second"], GetPoolNames(after));
         Assert.Equal("10.0.0.0-10.0.0.255", after.Pools[0].Ranges[0].ToString());
         Assert.Empty(after.FrozenPools);
-        Assert.Equal(ValidationReason.ReversedRange, Assert.Single(after.Errors).Reason);
+        Assert.Equal(ValidationReason.InvalidAddresses, Assert.Single(after.Errors).Reason);
 
         var corrected = tracker.Update(CreateTwoPools("10.0.0.0/25", 3));
         Assert.Equal("10.0.0.0-10.0.0.127", corrected.Pools[0].Ranges[0].ToString());

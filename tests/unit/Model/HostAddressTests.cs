@@ -43,7 +43,8 @@ public sealed class HostAddressTests
         Assert.Equal(IpAddress.ParseOrThrow("10.0.0.5"), Assert.Single(configuration.HostAddresses).Address);
         Assert.Equal(
             new ValidationError(
-                new ConfigurationSource("IPAddressPool", "first"), "spec.addresses", ValidationReason.HoldsHostAddress,
+                new ConfigurationSource("IPAddressPool", "first"), "spec.addresses",
+                ValidationReason.ContainsHostAddress,
                 "10.0.0.5 belongs to node \"n\"; Clarion never assigns it, so remove it from pool \"first\""),
             Assert.Single(configuration.Warnings));
     }

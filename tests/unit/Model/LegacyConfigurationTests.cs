@@ -28,7 +28,7 @@ public sealed class LegacyConfigurationTests
         Assert.Equal((true, false), (configuration.Pools[0].AutoAssign, configuration.Pools[0].AvoidBuggyIps));
         Assert.Equal(["a", "b"], configuration.L2Rules.Select(rule => rule.Pools.Single().Value));
         Assert.Empty(configuration.Errors);
-        Assert.Equal(ValidationReason.LegacyInUse, Assert.Single(configuration.Warnings).Reason);
+        Assert.Equal(ValidationReason.LegacyConfigMapInUse, Assert.Single(configuration.Warnings).Reason);
         Assert.Contains(
             "run 'clarion migrate' to convert it", configuration.Warnings[0].Detail, StringComparison.Ordinal);
     }
@@ -81,7 +81,7 @@ public sealed class LegacyConfigurationTests
         "protocol", ValidationReason.OutOfRange)]
     [InlineData("""{"name": "x", "protocol": "layer2"}""", "addresses", ValidationReason.EmptyPool)]
     [InlineData("""{"name": "x", "protocol": "layer2", "addresses": ["10.9.0.9-10.9.0.1"]}""",
-        "addresses[0]", ValidationReason.ReversedRange)]
+        "addresses[0]", ValidationReason.InvalidAddresses)]
     [InlineData("""{"name": "x", "protocol": "layer2", "addresses": ["10.0.0.128/25"]}""",
         "addresses[0]", ValidationReason.OverlappingAddresses)]
     [InlineData("""{"name": "x", "protocol": "layer2", "addresses": ["10.9.0.0/24"], "auto-asign": true}""",
@@ -161,7 +161,7 @@ public sealed class LegacyConfigurationTests
         Assert.Empty(configuration.Pools);
         Assert.Empty(configuration.L2Rules);
         var warning = Assert.Single(
-            configuration.Warnings, warning => warning.Reason == ValidationReason.LegacyIgnored);
+            configuration.Warnings, warning => warning.Reason == ValidationReason.LegacyConfigMapIgnored);
         Assert.Contains("\"config\"", warning.Detail, StringComparison.Ordinal);
         Assert.Contains("BGPPeer \"router\"", warning.Detail, StringComparison.Ordinal);
 

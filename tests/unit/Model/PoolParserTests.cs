@@ -60,9 +60,9 @@ public sealed class PoolParserTests
     [InlineData("10.0.0.1-10.0.0.9-10.0.0.12", ValidationReason.InvalidAddresses)]
     [InlineData("fe80::1%eth0/64", ValidationReason.InvalidAddresses)]
     [InlineData("2001:db8::/129", ValidationReason.InvalidAddresses)]
-    [InlineData("10.0.0.9-10.0.0.1", ValidationReason.ReversedRange)]
-    [InlineData("::-0.0.0.0", ValidationReason.MixedFamilies)]
-    [InlineData("10.0.0.1-2001:db8::1", ValidationReason.MixedFamilies)]
+    [InlineData("10.0.0.9-10.0.0.1", ValidationReason.InvalidAddresses)]
+    [InlineData("::-0.0.0.0", ValidationReason.InvalidAddresses)]
+    [InlineData("10.0.0.1-2001:db8::1", ValidationReason.InvalidAddresses)]
     public void Invalid_entry_is_rejected_and_the_other_entries_are_still_parsed(string entry, ValidationReason reason)
     {
         var parsed = PoolParser.Parse(Objects.CreatePool("first", 0, 1, "192.0.2.0/24", entry));

@@ -53,8 +53,8 @@ public sealed class ServiceParserTests
     [InlineData("nonsense", ValidationReason.InvalidRequestedAddress)]
     [InlineData("192.0.2.1,", ValidationReason.InvalidRequestedAddress)]
     [InlineData("192.0.2.300", ValidationReason.InvalidRequestedAddress)]
-    [InlineData("192.0.2.1,192.0.2.2", ValidationReason.TooManyAddresses)]
-    [InlineData("192.0.2.1,2001:db8::1,2001:db8::2", ValidationReason.TooManyAddresses)]
+    [InlineData("192.0.2.1,192.0.2.2", ValidationReason.InvalidRequestedAddress)]
+    [InlineData("192.0.2.1,2001:db8::1,2001:db8::2", ValidationReason.InvalidRequestedAddress)]
     public void Invalid_loadBalancerIPs_annotation_is_rejected(string annotation, ValidationReason reason)
     {
         var request = Parse(new ServiceSpec(), (CurrentPrefix + "loadBalancerIPs", annotation));
@@ -71,7 +71,7 @@ public sealed class ServiceParserTests
             "192.0.2.7", Parse(new ServiceSpec() { LoadBalancerIP = "192.0.2.7" }).RequestedAddresses[0].ToString());
         Assert.Equal("spec.loadBalancerIP", Parse(new ServiceSpec() { LoadBalancerIP = "x" }).Error!.Field);
         Assert.Equal(
-            ValidationReason.RequestedTwice,
+            ValidationReason.InvalidRequestedAddress,
             Parse(new ServiceSpec() { LoadBalancerIP = "192.0.2.7" }, (CurrentPrefix + "loadBalancerIPs", "192.0.2.7"))
                 .Error!.Reason);
     }

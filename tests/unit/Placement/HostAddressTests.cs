@@ -27,7 +27,8 @@ public sealed class HostAddressTests
         Assert.Equal(PlacementReason.Ranked, GetReason("s"));
 
         Handle(Observed(ConfigurationWithHostAddress));
-        Assert.Equal(new ServicePlacement(Name("s"), null, PlacementReason.IpOfHost), planner.Placements[Name("s")]);
+        Assert.Equal(
+            new ServicePlacement(Name("s"), null, PlacementReason.IpUsedByHost), planner.Placements[Name("s")]);
         Assert.Equal(PlacementReason.LeastLoaded, GetReason("other"));
 
         Handle(Observed(DefaultConfiguration));
@@ -50,7 +51,7 @@ public sealed class HostAddressTests
             Pools = [],
             FrozenPools = [new(new("first"), [], LabelSet.Empty, MatchesAnyAddress: true)],
         });
-        Assert.Equal((PlacementReason.IpOfHost, PlacementReason.Ranked), (GetReason("s"), GetReason("other")));
+        Assert.Equal((PlacementReason.IpUsedByHost, PlacementReason.Ranked), (GetReason("s"), GetReason("other")));
     }
 
     private void Start(Configuration configuration) => Handle(

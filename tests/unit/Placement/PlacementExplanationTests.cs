@@ -85,7 +85,7 @@ public sealed class PlacementExplanationTests
             Observed(Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("s", "a"),
             Observed(Service("t", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("t", "b")]);
         Assert.Equal(["a Owner", "b NoLocalEndpoint"], GetNodeReasons("s"));
-        Assert.Equal(["a NoLocalEndpoint", "b NotInCommon"], GetNodeReasons("t"));
+        Assert.Equal(["a NoLocalEndpoint", "b SharedIpIneligible"], GetNodeReasons("t"));
     }
 
     [Fact]
@@ -101,8 +101,8 @@ public sealed class PlacementExplanationTests
             Observed(Service("late", "10.0.0.9"))]);
         Assert.Equal(
             [
-                "broken AdvertisementRefused", "gold OtherServices", "matching Applies", "no-nodes SelectsNoNode",
-                "other OtherPools",
+                "broken AdvertisementInvalid", "gold ServiceNotSelected", "matching Applies", "no-nodes NoNodeSelected",
+                "other PoolNotSelected",
             ],
             GetAdvertisementReasons("late"));
     }

@@ -13,7 +13,8 @@ public sealed class ReasonCatalogTests
         Assert.Equal(Enum.GetNames<AllocationReason>(), AllocationReasons.Catalog.All.Select(text => text.Code));
         Assert.All(ValidationReasons.Catalog.All.Concat(AllocationReasons.Catalog.All), AssertComplete);
         Assert.Equal(
-            "reference/reasons.md#reversedrange", ValidationReasons.Catalog[ValidationReason.ReversedRange].Anchor);
+            "reference/reasons.md#invalidaddresses",
+            ValidationReasons.Catalog[ValidationReason.InvalidAddresses].Anchor);
     }
 
     private static void AssertComplete(ReasonText text)

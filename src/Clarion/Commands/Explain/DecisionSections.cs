@@ -17,14 +17,14 @@ internal static class DecisionSections
                let text = PoolReasons.Catalog[verdict.Reason]
                let tone = verdict.Reason switch
                {
-                   PoolReason.Serves => Tone.Good,
-                   PoolReason.HasMistake or PoolReason.Full or PoolReason.ImpossibleRequest => Tone.Bad,
+                   PoolReason.Selected => Tone.Good,
+                   PoolReason.PoolInvalid or PoolReason.PoolExhausted or PoolReason.InvalidRequest => Tone.Bad,
                    _ => Tone.Plain,
                }
                select new Cell[]
                {
                    verdict.Pool.Value.Length == 0 ? "(no name)" : verdict.Pool.Value, ((Cell)text.Code).WithTone(tone),
-                   CreateExplanationCell(text, verdict.Detail, verdict.Reason == PoolReason.Serves),
+                   CreateExplanationCell(text, verdict.Detail, verdict.Reason == PoolReason.Selected),
                },
         ])
     {

@@ -47,7 +47,7 @@ internal sealed record NodeRole(ReasonText Reason, string? Detail, Tone Tone)
         if (node.Report is not null)
             return null;
         return new NodeRole(
-            HealthReasons.Catalog[HealthReason.FactsMissing],
+            HealthReasons.Catalog[HealthReason.HealthDataMissing],
             "The node is expected to announce the Service, but has no current SpeakerReport", Tone.Warning);
     }
 

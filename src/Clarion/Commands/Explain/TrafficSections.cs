@@ -25,10 +25,10 @@ internal static class TrafficSections
     /// </summary>
     public static IEnumerable<Finding> GetNotices(ServiceView service, KubeProxyStatus proxy)
     {
-        var strictArpOff = HostProblems.Catalog[HostProblem.StrictArpOff];
-        var isReported = service.Health.Findings.Any(finding => finding.Reason.Code == strictArpOff.Code);
+        var strictArpDisabled = HostProblems.Catalog[HostProblem.StrictArpDisabled];
+        var isReported = service.Health.Findings.Any(finding => finding.Reason.Code == strictArpDisabled.Code);
         if (proxy.HasStrictArp == false && !isReported)
-            yield return Finding.Create(FindingLevel.Notice, "ConfigMap/kube-proxy", strictArpOff, null);
+            yield return Finding.Create(FindingLevel.Notice, "ConfigMap/kube-proxy", strictArpDisabled, null);
         foreach (var node in service.Announcers.Where(node => proxy.ReadyNodes?.Contains(node) == false))
             yield return Finding.Create(FindingLevel.Notice, FindingReason.KubeProxyDown, $"Node/{node}", null);
     }

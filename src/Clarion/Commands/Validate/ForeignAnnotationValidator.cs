@@ -51,7 +51,7 @@ internal static class ForeignAnnotationValidator
             foreach (var address in foreign.Addresses.Except(request.RequestedAddresses)
                 .Where(address => ForeignRequest.RequestsFamily(request, address.Family)))
             {
-                yield return manifest.CreateWarning(field, ValidationReason.WithoutEffect,
+                yield return manifest.CreateWarning(field, ValidationReason.SettingIgnored,
                     $"\"{address}\" has no effect, because {Annotations.LoadBalancerIPs.Name} and spec.loadBalancerIP "
                     + "take precedence; remove one of the requests");
             }
@@ -67,7 +67,7 @@ internal static class ForeignAnnotationValidator
         {
             if (ForeignAnnotations.FindProduct(name) is { } product && !ForeignAnnotations.IsSupported(name))
             {
-                yield return manifest.CreateWarning($"{parent}.annotations[{name}]", ValidationReason.WithoutEffect,
+                yield return manifest.CreateWarning($"{parent}.annotations[{name}]", ValidationReason.SettingIgnored,
                     $"the annotation configures {product} and has no effect in Clarion; remove it");
             }
         }

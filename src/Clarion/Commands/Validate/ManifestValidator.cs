@@ -37,7 +37,7 @@ internal sealed class ManifestValidator(string clarionNamespace)
         foreach (var service in objects.Where(manifest => manifest is { Kind: "Service", ApiVersion: "v1" }))
             ValidateService(service);
         findings.AddRange(objects.Where(manifest => manifest.Kind == Kinds.FrrConfiguration.Kind).Select(
-            manifest => manifest.CreateWarning("spec", ValidationReason.WithoutEffect,
+            manifest => manifest.CreateWarning("spec", ValidationReason.SettingIgnored,
                 "Clarion ignores FRRConfigurations and does not install received routes; see "
                 + "docs/guides/migrate-from-metallb.md")));
         findings.AddRange(objects.SelectMany(ForeignAnnotationValidator.ValidateGateway));
@@ -86,7 +86,7 @@ internal sealed class ManifestValidator(string clarionNamespace)
         manifest.Namespace.Length > 0 && manifest.Namespace != clarionNamespace;
 
     private ValidationFinding CreateNamespaceWarning(ManifestObject manifest) => manifest.CreateWarning(
-        "metadata.namespace", ValidationReason.OtherNamespace,
+        "metadata.namespace", ValidationReason.NamespaceNotWatched,
         $"Clarion ignores configuration in namespace \"{manifest.Namespace}\"; use \"{clarionNamespace}\", "
         + "or pass --clarion-namespace if Clarion is installed in another namespace");
 

@@ -22,7 +22,7 @@ internal static class ConfigurationFindings
     public static IEnumerable<Finding> FindMisplacedObjects(ClusterSnapshot snapshot) =>
         snapshot.MisplacedObjects.Select(misplaced => Finding.Create(
             FindingLevel.Problem, $"{misplaced.Kind}/{misplaced.Key}",
-            ValidationReasons.Catalog[ValidationReason.OtherNamespace],
+            ValidationReasons.Catalog[ValidationReason.NamespaceNotWatched],
             $"The {misplaced.Kind} is in namespace \"{misplaced.Key.Namespace}\", but Clarion only watches "
                 + $"\"{snapshot.Namespace}\""));
 
@@ -58,7 +58,7 @@ internal static class ConfigurationFindings
             .ToList();
         return rules.SelectMany(entry => FindMissingPools(entry.Kind, entry.Rule, existingPools))
             .Concat(rulesWithoutNodes.Select(entry => Finding.Create(
-                FindingLevel.Notice, FindingReason.AdvertisementWithoutNode, $"{entry.Kind}/{entry.Rule.Name}", null)))
+                FindingLevel.Notice, FindingReason.NoNodeSelected, $"{entry.Kind}/{entry.Rule.Name}", null)))
             .Concat(unannouncedPools.Select(pool => Finding.Create(
                 FindingLevel.Notice, $"IPAddressPool/{pool.Name}",
                 ValidationReasons.Catalog[ValidationReason.UnannouncedPool],
@@ -84,7 +84,7 @@ internal static class ConfigurationFindings
             family = IpFamily.IPv6;
         else
             return null;
-        return Finding.Create(FindingLevel.Notice, FindingReason.PoolUsedUp, $"IPAddressPool/{pool}",
+        return Finding.Create(FindingLevel.Notice, FindingReason.PoolExhausted, $"IPAddressPool/{pool}",
             $"The pool has no free {family} addresses, so the next Service that needs one will stay pending");
     }
 }

@@ -66,7 +66,7 @@ internal sealed record Finding(FindingLevel Level, string Subject, ReasonText Re
     private static IEnumerable<Finding> FindDroppedRequests(Layer2QueryResult speakers) =>
         from view in speakers.Responses
         where view.DroppedFrames > 0
-        select Create(FindingLevel.Notice, FindingReason.QuestionsDropped, $"Node/{view.Node}",
+        select Create(FindingLevel.Notice, FindingReason.NeighborRequestsDropped, $"Node/{view.Node}",
             $"The speaker has dropped {view.DroppedFrames} ARP or NDP requests since it started");
 }
 

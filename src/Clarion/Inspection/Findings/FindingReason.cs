@@ -4,17 +4,17 @@ namespace Clarion.Inspection.Findings;
 internal enum FindingReason
 {
     NotInstalled,
-    KindsMissing,
+    CrdsMissing,
     ControllerNotReady,
-    ControllerSilent,
+    ControllerLeaseExpired,
     NoSpeakers,
     SpeakerDown,
-    VersionsDiffer,
+    VersionMismatch,
     CiliumPoolExists,
     StatusOutdated,
-    PoolUsedUp,
-    AdvertisementWithoutNode,
-    QuestionsDropped,
+    PoolExhausted,
+    NoNodeSelected,
+    NeighborRequestsDropped,
     KubeProxyDown,
     GatewayPodsDown,
     GatewayOutdated,
@@ -39,13 +39,13 @@ internal static class FindingReasons
             "No controller or speaker was found in this namespace.",
             "Install Clarion (docs/getting-started/installation.md), or pass --clarion-namespace if it runs in "
             + "another namespace."),
-        FindingReason.KindsMissing => (
+        FindingReason.CrdsMissing => (
             "The metallb.io CustomResourceDefinitions are not installed.",
             "Apply deploy/manifests/clarion.yaml, which contains the CRDs."),
         FindingReason.ControllerNotReady => (
             "No controller is Ready, so Services get no addresses.",
             "Run kubectl -n metallb-system describe deploy,pod -l component=controller, and check the controller log."),
-        FindingReason.ControllerSilent => (
+        FindingReason.ControllerLeaseExpired => (
             "The controller's Lease is not being renewed, so Services get no addresses.",
             "Run kubectl -n metallb-system logs deploy/controller, and check that this machine's clock is correct."),
         FindingReason.NoSpeakers => (
@@ -54,7 +54,7 @@ internal static class FindingReasons
         FindingReason.SpeakerDown => (
             "A speaker is not Ready. Other nodes take over its addresses after 15s.",
             "Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint."),
-        FindingReason.VersionsDiffer => (
+        FindingReason.VersionMismatch => (
             "Clarion's pods run different versions.",
             "Wait for the rollout to finish. If it hangs, run kubectl -n metallb-system rollout status ds/speaker."),
         FindingReason.CiliumPoolExists => (
@@ -64,7 +64,7 @@ internal static class FindingReasons
         FindingReason.StatusOutdated => (
             "The Service's status is out of date.",
             "Wait a few seconds. If this persists, check the controller log."),
-        FindingReason.PoolUsedUp => (
+        FindingReason.PoolExhausted => (
             "All addresses in the pool are in use, so the next Service that needs one will stay pending.",
             "Add addresses to the pool."),
         _ => GetEnvironmentText(reason),
@@ -72,10 +72,10 @@ internal static class FindingReasons
 
     private static (string Sentence, string Remedy) GetEnvironmentText(FindingReason reason) => reason switch
     {
-        FindingReason.AdvertisementWithoutNode => (
+        FindingReason.NoNodeSelected => (
             "The advertisement's nodeSelectors match no node, so it has no effect.",
             "Correct spec.nodeSelectors or the node labels (kubectl get nodes --show-labels)."),
-        FindingReason.QuestionsDropped => (
+        FindingReason.NeighborRequestsDropped => (
             "ARP or NDP requests arrived faster than the speaker could process them, and some were dropped.",
             "A few drops are harmless because clients retry. If the count grows, look for a loop or a flood on that "
                 + "network."),

@@ -16,7 +16,7 @@ internal static class InstallationFindings
     {
         var snapshot = dryRun.Snapshot;
         if (snapshot.Pools.Error?.Reason == ApiErrorReason.KindNotServed)
-            yield return Finding.Create(FindingLevel.Problem, FindingReason.KindsMissing, "metallb.io", null);
+            yield return Finding.Create(FindingLevel.Problem, FindingReason.CrdsMissing, "metallb.io", null);
         if (!snapshot.ClarionPods.IsLoaded)
             yield break;
         if (dryRun.Pods.Count == 0)
@@ -31,7 +31,7 @@ internal static class InstallationFindings
         if (ComponentPod.GetVersions(dryRun.Pods) is { Count: > 1 } versions)
         {
             yield return Finding.Create(
-                FindingLevel.Notice, FindingReason.VersionsDiffer, $"Namespace/{snapshot.Namespace}",
+                FindingLevel.Notice, FindingReason.VersionMismatch, $"Namespace/{snapshot.Namespace}",
                 $"Clarion's pods run different versions: {string.Join(" and ", versions)}");
         }
     }
@@ -53,7 +53,7 @@ internal static class InstallationFindings
         if (now - renewTime > MaxLeaseAge)
         {
             yield return Finding.Create(
-                FindingLevel.Problem, FindingReason.ControllerSilent, $"Lease/{LeaseNames.Controller}",
+                FindingLevel.Problem, FindingReason.ControllerLeaseExpired, $"Lease/{LeaseNames.Controller}",
                 $"The controller's Lease was last renewed {Cell.FromAge(renewTime, now).Text} ago, so Services get no "
                     + "addresses");
         }

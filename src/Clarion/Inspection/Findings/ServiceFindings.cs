@@ -23,7 +23,7 @@ internal static class ServiceFindings
         if (!service.HasAddress || service.Outcome is not { } outcome)
             return null;
         var isDifferenceExplained = service.Health.Findings.Any(finding => finding.Reason.Code
-            is nameof(AddressHealthReason.OtherStatusWriter) or nameof(AddressHealthReason.AddressHeldTwice));
+            is nameof(AddressHealthReason.StatusWriterConflict) or nameof(AddressHealthReason.DuplicateAllocation));
         if (isDifferenceExplained && !service.IsStatusCurrent)
             return null;
 

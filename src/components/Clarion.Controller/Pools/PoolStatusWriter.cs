@@ -119,7 +119,7 @@ internal sealed class PoolStatusWriter(
                 {
                     Type = "Exhausted",
                     Status = isExhausted ? "True" : "False",
-                    Reason = isExhausted ? "ServicesWait" : "NobodyWaits",
+                    Reason = isExhausted ? "ServicesPending" : "NoServicesPending",
                     Message = DescribeWaitingServices(usage.WaitingCount),
                 },
             ],

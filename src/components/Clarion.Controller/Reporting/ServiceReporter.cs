@@ -7,6 +7,7 @@ using Clarion.Controller.StatusUpdates;
 using Clarion.Health.Layer2;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
+using Clarion.Model.Services;
 using Clarion.Kubernetes.Events;
 using Microsoft.Extensions.Logging;
 
@@ -98,7 +99,8 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
     private static bool IsNewFailure(ServiceStatusWrite write, Condition condition)
     {
         var previous = DesiredServiceStatus.FindAllocatedCondition(write.Service);
-        var listsAllPools = write.Outcome.Reason is AllocationReason.NoFreeAddress or AllocationReason.NoMatchingPool;
+        var listsAllPools = write.Outcome.Reason is AllocationReason.PoolExhausted or AllocationReason.NoMatchingPool
+            && ServiceParser.FindRequestedPool(write.Service) is null;
         return previous?.Reason != condition.Reason || (!listsAllPools && previous?.Message != condition.Message);
     }
 
@@ -106,7 +108,7 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
     private static string GetFailureEventReason(in AllocationOutcome outcome) => outcome.Reason switch
     {
         AllocationReason.NoClusterIPs => "noclusterIPsIPFamily",
-        AllocationReason.NeedsTwoClusterIPs => "not enough clusterips",
+        AllocationReason.DualStackUnavailable => "not enough clusterips",
         AllocationReason.InvalidRequest when outcome.Addresses.Count > 0 => "LoadBalancerFailed",
         _ => "AllocationFailed",
     };

@@ -55,7 +55,7 @@ internal sealed class StatusConflictDetector(Service initial)
         {
             Type = ConditionTypes.StatusConflict,
             Status = ConditionTypes.True,
-            Reason = nameof(AddressHealthReason.OtherStatusWriter),
+            Reason = nameof(AddressHealthReason.StatusWriterConflict),
             Message = message,
         };
     }

@@ -76,10 +76,10 @@ public static class FlowServices
         (ReadBooleanAnnotation(service, Annotations.StableFlows),
             ReadBooleanAnnotation(service, Annotations.Spread)) switch
         {
-            (null, _) or (_, null) => FlowReason.NotTrueOrFalse,
+            (null, _) or (_, null) => FlowReason.InvalidAnnotation,
             (false, _) => FlowReason.SpreadWithoutStableFlows,
-            (_, true) when allowsSharedIp => FlowReason.SpreadOfSharedAddress,
-            _ when (service.Spec.Ports ?? []).Any(port => port.Protocol == "SCTP") => FlowReason.NotTcpOrUdp,
+            (_, true) when allowsSharedIp => FlowReason.SpreadWithSharedAddress,
+            _ when (service.Spec.Ports ?? []).Any(port => port.Protocol == "SCTP") => FlowReason.SctpUnsupported,
             _ => null,
         };
 

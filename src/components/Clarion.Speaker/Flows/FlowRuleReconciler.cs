@@ -151,7 +151,7 @@ internal sealed class FlowRuleReconciler(
         else
             failingSince ??= now;
         if (now - failingSince >= FailureGracePeriod)
-            return nodeCheck with { Report = new NodeFlowReport(FlowReason.RulesRefused, $"{errno}") };
+            return nodeCheck with { Report = new NodeFlowReport(FlowReason.RulesRejected, $"{errno}") };
         if (failingSince is not null)
             NextCheck = now;
         return nodeCheck;

@@ -130,7 +130,7 @@ internal sealed record NodeCheck(
         }
 
         return NfTables.FindDroppingOutputChain() is { } chain
-            ? new NodeFlowReport(FlowReason.ForeignRules, chain)
+            ? new NodeFlowReport(FlowReason.FirewallDropsByDefault, chain)
             : null;
     }
 

@@ -66,7 +66,7 @@ public sealed record HostInterface
 /// <summary>A node setting that interferes with layer 2 announcements.</summary>
 public sealed record HostSettingProblem
 {
-    /// <summary>The reason code, such as StrictArpOff.</summary>
+    /// <summary>The reason code, such as StrictArpDisabled.</summary>
     public string Reason { get; init => field = value ?? ""; } = "";
 
     /// <summary>The affected interface. It is absent if the problem affects the whole node.</summary>

@@ -3,28 +3,26 @@ namespace Clarion.Checks.Evaluation;
 /// <summary>The reason why a step of <c>clarion check</c> did not pass.</summary>
 public enum CheckReason
 {
-    NothingToProbe,
+    NoProbeTarget,
     ProbeUnavailable,
     NeighborNoReply,
     NeighborForeignHost,
     NeighborProxyArp,
     NeighborOtherNode,
     SynNoReply,
-    SynNoReplyFromRouter,
+    SynNotRouted,
     SynPartialLoss,
-    SynReturnsToSender,
+    SynHairpin,
     SynRefused,
     SynRejected,
     SynNotTranslated,
-    SynNotRouted,
     SynReplyNotTranslated,
     MtuBlackHole,
     ApplicationNoResponse,
     ClientCannotConnect,
     ClientHandshakeIncomplete,
     ClientHasNoRoute,
-    ClientInsideCluster,
-    ClientBehindProxy,
+    ClientIntercepted,
     ClientNotInSourceRanges,
 }
 
@@ -61,14 +59,14 @@ public static class CheckReasons
             "An announcing node did not reply to any TCP SYN.",
             "Verify that the node forwards the traffic: check its firewall's forward chain, IP forwarding, rp_filter, "
             + "kube-proxy and the NetworkPolicies of the pods."),
-        CheckReason.SynNoReplyFromRouter => (
-            "No TCP SYN that was sent through the router got a reply.",
-            "Verify that the router has a route to the IP with a reachable next hop, and that its firewall allows the "
-            + "traffic."),
+        CheckReason.SynNotRouted => (
+            "TCP SYNs that were sent through the router got no reply, or the router could not deliver them.",
+            "Verify that the router has a route to the IP with a reachable next hop, that no filter rejects the "
+            + "prefix, and that its firewall allows the traffic."),
         CheckReason.SynPartialLoss => (
             "Only some of the TCP SYNs got a reply, so one endpoint or one ECMP path is broken.",
             "Verify that each endpoint is reachable from each announcing node."),
-        CheckReason.SynReturnsToSender => (
+        CheckReason.SynHairpin => (
             "TCP SYNs got no reply, but the probing node runs an endpoint and drops SYNs that return to it without "
             + "masquerading.",
             RunOnClient),
@@ -82,10 +80,6 @@ public static class CheckReasons
             "A node routed a TCP SYN onward without reaching an endpoint.",
             "Verify that kube-proxy is running on the node and has rules for the IP, and that the node can reach the "
             + "pods."),
-        CheckReason.SynNotRouted => (
-            "The router could not deliver a TCP SYN to an announcing node.",
-            "Verify that the router has a route to the IP with a reachable next hop, and that no filter rejects the "
-            + "prefix."),
         CheckReason.SynReplyNotTranslated => (
             "A SYN-ACK arrived from a pod's address instead of the load balancer IP.",
             "Verify that the announcing node masquerades traffic that it forwards to other nodes."),
@@ -107,7 +101,7 @@ public static class CheckReasons
 
     private static (string, string) DescribeOtherReason(CheckReason reason) => reason switch
     {
-        CheckReason.NothingToProbe => (
+        CheckReason.NoProbeTarget => (
             "The Service has no IP or no ready endpoint.",
             "Run \"clarion explain\" for the Service to see the cause."),
         CheckReason.ProbeUnavailable => (
@@ -126,13 +120,10 @@ public static class CheckReasons
         CheckReason.ClientHasNoRoute => (
             "The machine that runs the CLI has no route to the IP.",
             "Add a route, or use --no-connect if this machine is not a client."),
-        CheckReason.ClientInsideCluster => (
-            "The CLI runs on a node or in a pod, where kube-proxy intercepts connections to load balancer IPs.",
-            RunOnClient),
-        CheckReason.ClientBehindProxy => (
-            "A transparent proxy, such as a VPN client or a sandbox, accepts the connections of the machine that runs "
-            + "the CLI.",
-            "Run the command on a client that connects to the IP directly."),
+        CheckReason.ClientIntercepted => (
+            "The CLI's connections do not take a client's path. kube-proxy intercepts them on a node or in a pod, and "
+            + "so does a transparent proxy, such as a VPN client or a sandbox.",
+            "Run the command on a client outside the cluster that connects to the IP directly."),
         CheckReason.ClientNotInSourceRanges => (
             "The address of the machine that runs the CLI is not in the Service's loadBalancerSourceRanges.",
             "Run the command on a client in one of these ranges."),

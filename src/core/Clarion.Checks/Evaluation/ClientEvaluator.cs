@@ -31,7 +31,7 @@ public static class ClientEvaluator
             CheckStep.Client, StepStatus.Skipped,
             $"A transparent proxy accepted a test connection to port {port} that cannot have reached the Service, so "
             + "connections from this machine prove nothing.",
-            CheckReason.ClientBehindProxy)
+            CheckReason.ClientIntercepted)
         {
             Gaps = [new CoverageGap(ResponseAspect, target.Address.ToString(), "a proxy intercepts the connections")],
         };
@@ -107,7 +107,7 @@ public static class ClientEvaluator
         CheckStep.Client, StepStatus.Skipped,
         $"The CLI runs {clusterLocation}, where kube-proxy intercepts the connection, so it proves nothing about "
         + "clients.",
-        CheckReason.ClientInsideCluster)
+        CheckReason.ClientIntercepted)
     {
         Gaps = [new CoverageGap("The response to clients", target.Address.ToString(), "the CLI runs in the cluster")],
     };

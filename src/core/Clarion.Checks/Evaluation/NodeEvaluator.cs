@@ -110,7 +110,8 @@ public static class NodeEvaluator
     {
         if (setting.Interface is null)
             return true;
-        var isIpv6Setting = setting.Reason is nameof(HostProblem.Ipv6Disabled) or nameof(HostProblem.Ipv6ForwardingOff);
+        var isIpv6Setting =
+            setting.Reason is nameof(HostProblem.Ipv6Disabled) or nameof(HostProblem.Ipv6ForwardingDisabled);
         var family = isIpv6Setting ? IpFamily.IPv6 : IpFamily.IPv4;
         return CheckInputReader.ReadNodeAddresses(node.Resource).Any(address => address.Family == family);
     }

@@ -10,7 +10,7 @@ public static class StepPreconditions
     /// <summary>Returns the result of step 1 for a Service that has no IP.</summary>
     public static StepResult DescribeMissingAddress(ServiceName service) =>
         new StepResult(
-            CheckStep.Service, StepStatus.Failed, $"Service {service} has no IP.", CheckReason.NothingToProbe);
+            CheckStep.Service, StepStatus.Failed, $"Service {service} has no IP.", CheckReason.NoProbeTarget);
 
     /// <summary>Evaluates step 1 for an IP.</summary>
     public static StepResult EvaluateService(CheckTarget target) => target.EndpointNodes switch
@@ -20,7 +20,7 @@ public static class StepPreconditions
             $"Service {target.Service} has the IP {target.Address}, but its EndpointSlices could not be read."),
         [] => new StepResult(
             CheckStep.Service, StepStatus.Failed,
-            $"Service {target.Service} has no ready {target.Address.Family} endpoint.", CheckReason.NothingToProbe),
+            $"Service {target.Service} has no ready {target.Address.Family} endpoint.", CheckReason.NoProbeTarget),
         // If there is no TCP port at all, steps 3 to 5 state that they are skipped.
         _ when !target.TcpPorts.IsEmpty && target.UnprobedPorts is [_, ..] unprobed => new StepResult(
             CheckStep.Service, StepStatus.Inconclusive,

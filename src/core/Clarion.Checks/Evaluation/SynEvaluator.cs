@@ -133,7 +133,7 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
                 step, StepStatus.Inconclusive,
                 $"{observation}, either because the router does not deliver them or because they returned to the "
                 + $"endpoint on {prober}.",
-                CheckReason.SynNoReplyFromRouter);
+                CheckReason.SynNotRouted);
         }
 
         if (target.HasEndpointOn(prober) && (port.Accepted > 0 || mayExplainAllLoss))
@@ -142,14 +142,14 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
                 step, StepStatus.Inconclusive,
                 $"{observation}, either because an endpoint is unreachable or because they returned to the endpoint "
                 + $"on {prober}.",
-                CheckReason.SynReturnsToSender);
+                CheckReason.SynHairpin);
         }
 
         if (port.Accepted > 0)
             return new StepResult(step, StepStatus.Failed, $"{observation}.", CheckReason.SynPartialLoss);
         return new StepResult(
             step, StepStatus.Inconclusive, $"{observation}.",
-            IsDirect ? CheckReason.SynNoReply : CheckReason.SynNoReplyFromRouter);
+            IsDirect ? CheckReason.SynNoReply : CheckReason.SynNotRouted);
     }
 
     private CheckReason GetReason(IcmpErrorKind kind)

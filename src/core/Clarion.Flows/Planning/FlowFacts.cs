@@ -71,6 +71,6 @@ public sealed record NodeFlowReport(FlowReason Reason, string Detail = "")
     public static NodeFlowReport Parse(string? code, string? detail)
     {
         var isKnown = Enum.TryParse<FlowReason>(code, out var reason) && Enum.IsDefined(reason);
-        return new NodeFlowReport(isKnown ? reason : FlowReason.RulesRefused, detail ?? "");
+        return new NodeFlowReport(isKnown ? reason : FlowReason.RulesRejected, detail ?? "");
     }
 }

@@ -85,7 +85,7 @@ public sealed record FlowPlan(
             .Select(node => FindNodeProblem(node, service)).OfType<FlowProblem>().ToList();
         var hasExcludedPods = problems.Exists(problem => nodesWithSharedPods.Contains(problem.Node!.Value));
         if (problems.Count == 0 && ports.Count == 0)
-            problems.Add(new FlowProblem(FlowReason.NoCarrier));
+            problems.Add(new FlowProblem(FlowReason.NoEndpointNodes));
         return new FlowPlan(service, ports, problems) { LeavesNewFlowsToKubeProxy = hasExcludedPods };
     }
 

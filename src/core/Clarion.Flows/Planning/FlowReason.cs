@@ -6,20 +6,20 @@ namespace Clarion.Flows.Planning;
 public enum FlowReason
 {
     Stable,
-    NotTrueOrFalse,
+    InvalidAnnotation,
     SpreadWithoutStableFlows,
-    SpreadOfSharedAddress,
-    NotTcpOrUdp,
-    NoCarrier,
+    SpreadWithSharedAddress,
+    SctpUnsupported,
+    NoEndpointNodes,
     TooManyServices,
     TooManyNodes,
     NotEnabled,
     NoNetAdmin,
     NoNftables,
-    RulesRefused,
+    RulesRejected,
     StrictConntrack,
     StrictReversePath,
-    ForeignRules,
+    FirewallDropsByDefault,
     ForeignDataPlane,
     NoNodeAddress,
     IpvsDataPlane,
@@ -52,11 +52,12 @@ public static class FlowReasons
             FlowReason.NotEnabled => $"The speaker on node {node} runs without --stable-flows.",
             FlowReason.NoNetAdmin => $"The speaker on node {node} lacks the NET_ADMIN capability.",
             FlowReason.NoNftables => $"nftables is unavailable on node {node}{suffix}.",
-            FlowReason.RulesRefused => $"The kernel on node {node} rejected the flow rules or a tunnel{suffix}.",
+            FlowReason.RulesRejected => $"The kernel on node {node} rejected the flow rules or a tunnel{suffix}.",
             FlowReason.StrictConntrack => $"Node {node} uses strict connection tracking (nf_conntrack_tcp_loose=0).",
             FlowReason.StrictReversePath =>
                 $"Strict reverse path filtering on node {node}{suffix} would drop packets forwarded by other nodes.",
-            FlowReason.ForeignRules => $"The firewall on node {node} drops outgoing packets by default{suffix}.",
+            FlowReason.FirewallDropsByDefault =>
+                $"The firewall on node {node} drops outgoing packets by default{suffix}.",
             FlowReason.ForeignDataPlane =>
                 $"The data plane of node {node}{suffix} may intercept packets before nftables.",
             FlowReason.IpvsDataPlane =>
@@ -76,21 +77,21 @@ public static class FlowReasons
         FlowReason.Stable => (
             "Connections survive when nodes join or leave.",
             "No action needed."),
-        FlowReason.NotTrueOrFalse => (
+        FlowReason.InvalidAnnotation => (
             "Annotation clarion-lb.dev/stable-flows or clarion-lb.dev/spread has a value other than true or false.",
             "Set the annotation to \"true\" or remove it."),
         FlowReason.SpreadWithoutStableFlows => (
             "Annotation clarion-lb.dev/spread requires stable flows, because connections would otherwise break when "
             + "a client moves to another node.",
             "Add the annotation clarion-lb.dev/stable-flows: \"true\"."),
-        FlowReason.SpreadOfSharedAddress => (
+        FlowReason.SpreadWithSharedAddress => (
             "A load balancer IP that can be shared with other Services cannot be spread across nodes.",
             "Remove either clarion-lb.dev/spread or the annotation that allows sharing: metallb.io/allow-shared-ip, "
             + "lbipam.cilium.io/sharing-key or kube-vip.io/loadbalancerIPs."),
-        FlowReason.NotTcpOrUdp => (
+        FlowReason.SctpUnsupported => (
             "The Service has an SCTP port, but stable flows support only TCP and UDP.",
             "Move the SCTP ports to a separate Service."),
-        FlowReason.NoCarrier => (
+        FlowReason.NoEndpointNodes => (
             "The Service has no pod on a node with a running speaker.",
             "Check that the Service has pods and that speakers run on their nodes."),
         FlowReason.TooManyServices => (
@@ -146,7 +147,7 @@ public static class FlowReasons
         FlowReason.NoNftables => (
             "nftables is unavailable on a node.",
             "Load the nf_tables kernel module and allow the speaker to open netfilter netlink sockets."),
-        FlowReason.RulesRefused => (
+        FlowReason.RulesRejected => (
             "The kernel on a node rejected the flow rules or a tunnel.",
             "Check that the node has the kernel modules listed in docs/guides/stable-flows.md, that the speaker is not "
             + "at its memory limit, and that no other program uses an nftables table named clarion or UDP port 7947."),
@@ -157,7 +158,7 @@ public static class FlowReasons
         FlowReason.StrictReversePath => (
             "Strict reverse path filtering on a node would drop packets forwarded by other nodes.",
             "Set rp_filter to 2 on the interface that has the node's InternalIP."),
-        FlowReason.ForeignRules => (
+        FlowReason.FirewallDropsByDefault => (
             "The firewall on a node drops outgoing packets by default, including packets forwarded to other nodes.",
             "Set the policy of the firewall's output and postrouting chains to accept, and exempt untracked packets "
             + "from any final drop rule."),

@@ -4,10 +4,10 @@ namespace Clarion.Health.Addresses;
 public enum AddressHealthReason
 {
     FamilyMissing,
-    OtherStatusWriter,
+    StatusWriterConflict,
     AddressReservedInSubnet,
     AddressIsGateway,
-    AddressHeldTwice,
+    DuplicateAllocation,
 }
 
 /// <summary>The messages for <see cref="AddressHealthReason"/>.</summary>
@@ -27,7 +27,7 @@ public static class AddressHealthReasons
             "The Service prefers dual stack (PreferDualStack) but has an address of only one family.",
             "Add addresses of the other family to the pool. The Service then gets one and keeps its current "
             + "address."),
-        AddressHealthReason.OtherStatusWriter => (
+        AddressHealthReason.StatusWriterConflict => (
             "Another controller overwrites the load balancer IPs in the Service's status.",
             "Disable the other load balancer (for K3s ServiceLB, start K3s with --disable=servicelb), or separate the "
             + "two load balancers with spec.loadBalancerClass."),
@@ -39,7 +39,7 @@ public static class AddressHealthReasons
             "A node has a route whose gateway is the Service's IP.",
             "If a router has this IP, request another IP with the metallb.io/loadBalancerIPs annotation. Otherwise, "
             + "remove the route, because the Service cannot regain the IP while the route exists."),
-        AddressHealthReason.AddressHeldTwice => (
+        AddressHealthReason.DuplicateAllocation => (
             "Two Services have the same address but are not allowed to share it.",
             "Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),

@@ -57,7 +57,7 @@ internal sealed class AddressRules : HealthRules
                 continue;
             }
 
-            var finding = AddressHealthReason.AddressHeldTwice.ToFinding(Impact.Degraded, CauseRank.Allocation,
+            var finding = AddressHealthReason.DuplicateAllocation.ToFinding(Impact.Degraded, CauseRank.Allocation,
                 $"{address.Address} is already allocated to the older Service {holder.Name}");
             yield return finding with { Service = request.Name };
         }
@@ -122,7 +122,7 @@ internal sealed class AddressRules : HealthRules
             : condition?.Message;
         if (message is null)
             return null;
-        var reason = AddressHealthReasons.Catalog[AddressHealthReason.OtherStatusWriter];
+        var reason = AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict];
         var impact = HasLostRecordedAddresses(service.Request) ? Impact.Down : Impact.Degraded;
         return new HealthFinding(impact, CauseRank.Allocation, reason, message) { Fix = "" };
     }

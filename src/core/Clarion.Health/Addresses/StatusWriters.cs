@@ -15,7 +15,7 @@ public static class StatusWriters
     public static string Describe(string? manager)
     {
         const string Problem = "overwrites the load balancer IPs in the Service's status.";
-        var generalFix = AddressHealthReasons.Catalog[AddressHealthReason.OtherStatusWriter].Remedy;
+        var generalFix = AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict].Remedy;
         if (manager is null)
             return $"Another controller {Problem} {generalFix}";
         if (HasPrefix(manager, "k3s"))

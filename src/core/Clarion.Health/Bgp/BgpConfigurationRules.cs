@@ -54,7 +54,7 @@ internal sealed class BgpConfigurationRules : HealthRules
     }
 
     private static HealthFinding CreateNotice(string kind, string name, string detail) =>
-        BgpHealthReason.BgpSettingWithoutEffect.ToFinding(
+        BgpHealthReason.BgpSettingIgnored.ToFinding(
             Impact.Notice, CauseRank.Configuration, $"{kind} {name} {detail}") with
         {
             Subject = $"{kind}/{name}",

@@ -5,15 +5,14 @@ public enum BgpHealthReason
 {
     SessionImpaired,
     BgpNodeAnnotationInvalid,
-    OtherBgpDaemon,
-    CompetingBgpDaemon,
+    BgpDaemonConflict,
     DuplicateBgpSession,
     FamilyNotAdvertised,
     NextHopUnusable,
     NextHopShared,
     BfdNotUp,
     GracefulRestartNotNegotiated,
-    BgpSettingWithoutEffect,
+    BgpSettingIgnored,
     BgpPoolOnLink,
     FrrConfigurationIgnored,
 }
@@ -37,11 +36,8 @@ public static class BgpHealthReasons
         BgpHealthReason.BgpNodeAnnotationInvalid => (
             "A node has no BGP session, because an annotation that the BGPPeer names is missing or invalid.",
             "Correct the annotation with kubectl annotate node, and see docs/guides/bgp-per-node.md."),
-        BgpHealthReason.OtherBgpDaemon => (
-            "A speaker does not connect, because another BGP daemon has a session between the same addresses.",
-            "Use another source address, and see docs/guides/bgp-other-daemons.md for further options."),
-        BgpHealthReason.CompetingBgpDaemon => (
-            "Another process keeps connecting to the router from the address of the speaker's session.",
+        BgpHealthReason.BgpDaemonConflict => (
+            "Another BGP daemon connects to the router from the same address as the speaker.",
             "Use another source address, and see docs/guides/bgp-other-daemons.md for further options."),
         BgpHealthReason.DuplicateBgpSession => (
             "Two BGPPeers make a node connect to the same router from the same address.",
@@ -61,7 +57,7 @@ public static class BgpHealthReasons
         BgpHealthReason.GracefulRestartNotNegotiated => (
             "The router did not negotiate graceful restart, so it drops the routes when a speaker restarts.",
             "Enable graceful restart on the router."),
-        BgpHealthReason.BgpSettingWithoutEffect => (
+        BgpHealthReason.BgpSettingIgnored => (
             "A BGP setting is valid but has no effect.",
             "Apply the change that the message describes, or remove the setting."),
         BgpHealthReason.BgpPoolOnLink => (

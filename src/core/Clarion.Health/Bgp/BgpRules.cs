@@ -12,8 +12,8 @@ internal sealed class BgpRules : HealthRules
     [
         .. CheckProblems(cluster),
         .. CheckSharedNextHops(cluster),
-        .. CheckForwarding(cluster, HostProblem.Ipv4ForwardingOff, IpFamily.IPv4),
-        .. CheckForwarding(cluster, HostProblem.Ipv6ForwardingOff, IpFamily.IPv6),
+        .. CheckForwarding(cluster, HostProblem.Ipv4ForwardingDisabled, IpFamily.IPv4),
+        .. CheckForwarding(cluster, HostProblem.Ipv6ForwardingDisabled, IpFamily.IPv6),
     ];
 
     /// <summary>Returns whether a problem keeps a session from sending the routes of a family.</summary>
@@ -50,9 +50,9 @@ internal sealed class BgpRules : HealthRules
     private static (BgpHealthReason Reason, Impact Impact) Classify(string kind) => kind switch
     {
         nameof(BgpProblemKind.NodeAnnotation) => (BgpHealthReason.BgpNodeAnnotationInvalid, Impact.Degraded),
-        nameof(BgpProblemKind.OtherDaemon) => (BgpHealthReason.OtherBgpDaemon, Impact.Degraded),
+        nameof(BgpProblemKind.OtherDaemon) or nameof(BgpProblemKind.CompetingDaemon) =>
+            (BgpHealthReason.BgpDaemonConflict, Impact.Degraded),
         nameof(BgpProblemKind.DuplicateSession) => (BgpHealthReason.DuplicateBgpSession, Impact.Degraded),
-        nameof(BgpProblemKind.CompetingDaemon) => (BgpHealthReason.CompetingBgpDaemon, Impact.Degraded),
         nameof(BgpProblemKind.FamilyNotNegotiated) => (BgpHealthReason.FamilyNotAdvertised, Impact.Degraded),
         nameof(BgpProblemKind.NoNextHop) or nameof(BgpProblemKind.UnsuitableNextHop) =>
             (BgpHealthReason.NextHopUnusable, Impact.Degraded),
@@ -61,7 +61,7 @@ internal sealed class BgpRules : HealthRules
         nameof(BgpProblemKind.BfdNotUp) => (BgpHealthReason.BfdNotUp, Impact.Degraded),
         nameof(BgpProblemKind.GracefulRestartNotNegotiated) =>
             (BgpHealthReason.GracefulRestartNotNegotiated, Impact.Degraded),
-        nameof(BgpProblemKind.SettingWithoutEffect) => (BgpHealthReason.BgpSettingWithoutEffect, Impact.Notice),
+        nameof(BgpProblemKind.SettingWithoutEffect) => (BgpHealthReason.BgpSettingIgnored, Impact.Notice),
         nameof(BgpProblemKind.OtherDaemonsNotChecked) => (BgpHealthReason.SessionImpaired, Impact.NotChecked),
         // This includes RoutingLoop and the kinds that a newer speaker reports.
         _ => (BgpHealthReason.SessionImpaired, Impact.Notice),

@@ -52,7 +52,7 @@ internal sealed class AnnouncementRules : HealthRules
 
         if (address.Layer2Nodes.Length > 1 && !Layer2Rules.IsSpread(address))
         {
-            findings.Add(HealthReason.SeveralNodesReply.ToFinding(Impact.Degraded, CauseRank.Announcement,
+            findings.Add(HealthReason.SplitBrain.ToFinding(Impact.Degraded, CauseRank.Announcement,
                 $"Nodes {NameList.Format(address.Layer2Nodes)} all reply for {address.Address}"));
         }
 

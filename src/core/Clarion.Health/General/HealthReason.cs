@@ -3,14 +3,14 @@ namespace Clarion.Health.General;
 /// <summary>The reasons for health findings that do not depend on one protocol.</summary>
 public enum HealthReason
 {
-    FactsMissing,
-    SpeakerWaits,
+    HealthDataMissing,
+    SpeakerWaiting,
     NodeDead,
     SpeakerReportStale,
     KubeProxyUnhealthy,
     KubeProxyStopped,
     AnnouncementMissing,
-    SeveralNodesReply,
+    SplitBrain,
     SessionDown,
     RouteNotSent,
     EndpointsTerminating,
@@ -34,11 +34,11 @@ public static class HealthReasons
 
     private static (string Sentence, string Remedy) Describe(HealthReason reason) => reason switch
     {
-        HealthReason.FactsMissing => (
+        HealthReason.HealthDataMissing => (
             "A report or an object that is needed to decide whether the IP works is missing or out of date.",
             "Check the speaker pods and that the SpeakerReport CRD is installed: kubectl -n metallb-system get "
             + "pods,speakerreports."),
-        HealthReason.SpeakerWaits => (
+        HealthReason.SpeakerWaiting => (
             "A speaker is not ready to announce addresses.",
             "Check the node's network interfaces and the speaker log."),
         HealthReason.NodeDead => (
@@ -57,7 +57,7 @@ public static class HealthReasons
         HealthReason.AnnouncementMissing => (
             "No node replies to ARP or NDP requests for the IP, although a node is eligible.",
             "Check the log and the /readyz endpoint of the speakers on the eligible nodes."),
-        HealthReason.SeveralNodesReply => (
+        HealthReason.SplitBrain => (
             "More than one node replies to ARP or NDP requests for the IP (split brain).",
             "Allow ICMP and the gossip port (UDP 7946 by default) between these nodes."),
         HealthReason.SessionDown => (

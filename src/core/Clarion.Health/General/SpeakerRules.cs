@@ -15,14 +15,14 @@ internal sealed class SpeakerRules : HealthRules
         var cause = cluster.Input.ReportsError is { } error
             ? $"the speakers' reports cannot be read: {error}"
             : $"on node {node.Name} {DescribeState(node.State)}";
-        return HealthReason.FactsMissing.ToFinding(
+        return HealthReason.HealthDataMissing.ToFinding(
             Impact.Unknown, CauseRank.Node, $"The announcement of {address.Address} is unknown, because {cause}");
     }
 
     /// <summary>Creates the finding for an IP that a node may have taken over since its last report.</summary>
     public static HealthFinding CreateTakeoverUnreported(AddressFacts address, ObservedNode node)
     {
-        var finding = HealthReason.FactsMissing.ToFinding(Impact.Unknown, CauseRank.Node,
+        var finding = HealthReason.HealthDataMissing.ToFinding(Impact.Unknown, CauseRank.Node,
             $"The announcement of {address.Address} is unknown, because a speaker has failed or stopped and the "
             + $"SpeakerReport of node {node.Name} does not show that yet");
         return finding with { Fix = $"If this persists, check the connection from {node.Name} to the API server." };
@@ -31,7 +31,7 @@ internal sealed class SpeakerRules : HealthRules
     /// <summary>Creates the finding for an IP when <see cref="HealthInput.ObjectsError"/> is set.</summary>
     public static HealthFinding CreateObjectsUnreadable(AddressFacts address)
     {
-        var finding = HealthReason.FactsMissing.ToFinding(Impact.Unknown, CauseRank.Configuration,
+        var finding = HealthReason.HealthDataMissing.ToFinding(Impact.Unknown, CauseRank.Configuration,
             $"The health of {address.Address} is unknown, because some Kubernetes objects cannot be read");
         return finding with { Fix = "Grant the permissions in docs/concepts/health.md." };
     }
@@ -59,7 +59,7 @@ internal sealed class SpeakerRules : HealthRules
         if (isRunning && node.LastReport?.Speaker is { } speaker
             && speaker.Pod == node.Pod?.Metadata.Name && speaker.NotReadyReason is { } reason)
         {
-            var finding = HealthReason.SpeakerWaits.ToFinding(Impact.Degraded, CauseRank.Node,
+            var finding = HealthReason.SpeakerWaiting.ToFinding(Impact.Degraded, CauseRank.Node,
                 $"The speaker on node {node.Name} cannot announce addresses: {reason}");
             yield return finding with { Node = node.Name };
         }
@@ -109,7 +109,7 @@ internal sealed class SpeakerRules : HealthRules
         && (report.Layer2.OmittedAddresses > 0 || report.Bgp.Sessions.Any(session => session.OmittedPrefixes > 0));
 
     private static HealthFinding CreateNotChecked(string detail) =>
-        HealthReason.FactsMissing.ToFinding(Impact.NotChecked, CauseRank.Node, detail);
+        HealthReason.HealthDataMissing.ToFinding(Impact.NotChecked, CauseRank.Node, detail);
 
     private static string DescribeState(ReportState state) => state switch
     {

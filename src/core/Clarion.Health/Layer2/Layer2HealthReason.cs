@@ -4,9 +4,8 @@ namespace Clarion.Health.Layer2;
 public enum Layer2HealthReason
 {
     InterfaceUnusable,
-    AddressInUse,
-    AddressContested,
-    AddressAnsweredTwice,
+    AddressConflict,
+    UnexpectedResponder,
     NoNodeOnSubnet,
     OwnerNotOnSubnet,
     SubnetInterfaceDown,
@@ -29,18 +28,15 @@ public static class Layer2HealthReasons
         Layer2HealthReason.InterfaceUnusable => (
             "An L2Advertisement lists an interface that a node cannot use.",
             "Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."),
-        Layer2HealthReason.AddressInUse => (
-            "A host outside the cluster is using a Service's address, so the address is not announced.",
-            "Change that host's address, or remove the address from its pool. Clarion checks again every minute."),
-        Layer2HealthReason.AddressContested => (
-            "A host outside the cluster has started using a Service's address, so traffic may reach either the "
-            + "host or the Service.",
-            "Change that host's address, or remove the address from its pool. Clarion continues to announce it."),
-        Layer2HealthReason.AddressAnsweredTwice => (
+        Layer2HealthReason.AddressConflict => (
+            "A host outside the cluster uses a Service's address. If the host had the address first, Clarion does "
+            + "not announce it and checks again every minute. Otherwise, traffic may reach the host or the Service.",
+            "Change that host's address, or remove the address from its pool."),
+        Layer2HealthReason.UnexpectedResponder => (
             "Another node in the cluster replies to ARP or NDP requests for an address that it should not "
             + "announce.",
-            "On that node, look for a running MetalLB speaker, the address configured on an interface, or kube- "
-            + "proxy without strictARP."),
+            "On that node, look for a running MetalLB speaker, the address configured on an interface, or "
+            + "kube-proxy without strictARP."),
         Layer2HealthReason.NoNodeOnSubnet => (
             "No node has an interface in the subnet of an IP that is announced on layer 2.",
             "Correct the addresses of the IPAddressPool, unless a router has an on-link route for the pool or the "

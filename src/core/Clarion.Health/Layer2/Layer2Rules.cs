@@ -48,14 +48,14 @@ internal sealed class Layer2Rules : HealthRules
         var usage = $"({conflict.Mac} on {conflict.Interface}) is using {address.Address}";
         if (conflict.IsNode)
         {
-            return Layer2HealthReason.AddressAnsweredTwice.ToFinding(
+            return Layer2HealthReason.UnexpectedResponder.ToFinding(
                 Impact.Notice, CauseRank.Announcement, $"Another cluster node {usage}");
         }
 
         return conflict.IsDefended
-            ? Layer2HealthReason.AddressContested.ToFinding(Impact.Degraded, CauseRank.Allocation,
+            ? Layer2HealthReason.AddressConflict.ToFinding(Impact.Degraded, CauseRank.Allocation,
                 $"A host outside the cluster {usage}, so traffic may reach that host")
-            : Layer2HealthReason.AddressInUse.ToFinding(silenceImpact, CauseRank.Allocation,
+            : Layer2HealthReason.AddressConflict.ToFinding(silenceImpact, CauseRank.Allocation,
                 $"A host outside the cluster {usage}, so the address is not announced");
     }
 

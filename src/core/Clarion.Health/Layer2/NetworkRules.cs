@@ -39,7 +39,7 @@ internal sealed class NetworkRules : HealthRules
         NodeName node, HostProblem problem, string detail, ObservedCluster cluster)
     {
         var finding = DescribeSetting(Impact.Notice, node, problem, detail) with { Node = node };
-        if (problem != HostProblem.StrictArpOff || cluster.Nodes.Length == 1)
+        if (problem != HostProblem.StrictArpDisabled || cluster.Nodes.Length == 1)
             return finding;
 
         // The node attracts traffic for IPs that it does not own, and nothing moves that traffic when the node fails.
@@ -143,7 +143,7 @@ internal sealed class NetworkRules : HealthRules
             if (interfaces.Find(item => item.Name == setting.Interface) is not { } affected
                 || ParseProblem(setting.Reason) is not { } problem)
                 continue;
-            var isIpv6Problem = problem is HostProblem.Ipv6Disabled or HostProblem.Ipv6ForwardingOff;
+            var isIpv6Problem = problem is HostProblem.Ipv6Disabled or HostProblem.Ipv6ForwardingDisabled;
             if (isIpv6Problem != (address.Address.Family == IpFamily.IPv6))
                 continue;
 

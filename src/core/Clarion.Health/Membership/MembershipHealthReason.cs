@@ -11,7 +11,6 @@ public enum MembershipHealthReason
     GossipIncompatible,
     NodeIsolated,
     NoTiebreaker,
-    SlowTiebreaker,
     ServedNetworkUnreachable,
 }
 
@@ -50,11 +49,10 @@ public static class MembershipHealthReasons
             "A node reaches no other node and no gateway, so it takes over IPs only from a node that is NotReady.",
             "Check the other nodes and this node's network. To move the IPs of a failed node now, run clarion drain."),
         MembershipHealthReason.NoTiebreaker => (
-            "A two-node cluster has neither a gateway nor a separate API server, so IPs may not fail over.",
-            "Give both nodes a default gateway that replies to ARP or NDP, or add a third node."),
-        MembershipHealthReason.SlowTiebreaker => (
-            "A two-node cluster has no gateway, so IPs fail over only when Kubernetes marks a node NotReady.",
-            "For sub-second failover, give both nodes a default gateway that replies to ARP or NDP."),
+            "A two-node cluster has no gateway, so IPs fail over only when Kubernetes marks a node NotReady. If the "
+            + "API server runs on one of the nodes, they may not fail over at all.",
+            "For sub-second failover, give both nodes a default gateway that replies to ARP or NDP, or add a third "
+            + "node."),
         MembershipHealthReason.ServedNetworkUnreachable => (
             "A node has lost contact with other nodes on a served network, although its interface has a carrier.",
             "Check the switch port and the VLAN of the interface. To move the node's IPs now, run clarion drain."),

@@ -54,7 +54,7 @@ internal sealed class MembershipRules : HealthRules
         {
             var detail = $"No gateway replies to {NameList.FormatNodes(withoutGateway)}, so in this two-node cluster "
                 + "IPs fail over only when Kubernetes marks a node NotReady";
-            yield return MembershipHealthReason.SlowTiebreaker.ToFinding(Impact.Notice, CauseRank.Membership, detail)
+            yield return MembershipHealthReason.NoTiebreaker.ToFinding(Impact.Notice, CauseRank.Membership, detail)
                 with { Subject = $"Node/{firstSlow}", Affects = address => address.UsesLayer2 };
         }
     }

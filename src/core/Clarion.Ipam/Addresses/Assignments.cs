@@ -65,7 +65,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             if (addresses.FindConflictingHolder(heldAddresses[i], service) is null)
                 AddAddress(service, heldAddresses[i]);
             else
-                service.LastLoss = new AddressLoss(heldAddresses[i], LossReason.HeldByAnother);
+                service.LastLoss = new AddressLoss(heldAddresses[i], LossReason.AddressInUse);
             // Whether or not the Service keeps the address, its new ports or sharing key may unblock other Services.
             changedAddresses.Enqueue(heldAddresses[i]);
         }
@@ -82,7 +82,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
                 continue;
             if (!service.Request.Families.Contains(address.Family))
             {
-                service.LastLoss = new AddressLoss(address, LossReason.FamilyGone);
+                service.LastLoss = new AddressLoss(address, LossReason.FamilyRemoved);
             }
             else if (addresses.FindConflictingHolder(address, service) is null)
             {
@@ -92,7 +92,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             }
             else
             {
-                service.LastLoss = new AddressLoss(address, LossReason.HeldByAnother);
+                service.LastLoss = new AddressLoss(address, LossReason.AddressInUse);
                 duplicateCount++;
             }
         }
@@ -117,7 +117,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             if (isOwnWrite || previousAddresses.Contains(address)
                 || addresses.FindConflictingHolder(address, service) is null)
                 continue;
-            service.LastLoss = new AddressLoss(address, LossReason.HeldByAnother);
+            service.LastLoss = new AddressLoss(address, LossReason.AddressInUse);
             duplicateCount++;
         }
 
@@ -193,7 +193,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             UnannouncedAddresses.Remove(address);
         }
 
-        if (reason == LossReason.UsedByAnotherHost)
+        if (reason == LossReason.AllocationConflict)
         {
             service.Conflicts = service.Conflicts.Add(address);
             reservations.Update(service);
@@ -201,7 +201,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
         }
 
         reservations.AddHold(address, service.Name);
-        if (reason == LossReason.PoolGone && !service.OrphanedAddresses.TryGet(address.Family, out _))
+        if (reason == LossReason.RemovedFromPool && !service.OrphanedAddresses.TryGet(address.Family, out _))
             service.OrphanedAddresses = service.OrphanedAddresses.With(address);
     }
 

@@ -19,7 +19,7 @@ internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable add
     {
         var provisional = network.ExcludedAddresses.Select(host => host.Address).Where(IsProvisional);
         var gateways = network.Gateways.Where(assignments.UnannouncedAddresses.Contains);
-        return Withdraw(provisional.Union(gateways), LossReason.AddressOfNetwork);
+        return Withdraw(provisional.Union(gateways), LossReason.AddressReserved);
     }
 
     /// <summary>
@@ -28,8 +28,8 @@ internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable add
     /// </summary>
     public List<ServiceState> WithdrawConflictingAddresses() =>
     [
-        .. Withdraw(network.ConfirmedConflicts.Where(network.Gateways.Contains), LossReason.AddressOfNetwork),
-        .. Withdraw(network.ConfirmedConflicts.Where(IsProvisional), LossReason.UsedByAnotherHost),
+        .. Withdraw(network.ConfirmedConflicts.Where(network.Gateways.Contains), LossReason.AddressReserved),
+        .. Withdraw(network.ConfirmedConflicts.Where(IsProvisional), LossReason.AllocationConflict),
     ];
 
     /// <summary>Records that a node has announced these addresses, so they are no longer provisional.</summary>

@@ -9,26 +9,24 @@ public enum AllocationReason
     Allocated,
     NotLoadBalancer,
     NoClusterIPs,
-    NeedsTwoClusterIPs,
+    DualStackUnavailable,
     InvalidRequest,
     WrongFamily,
     NoPools,
     PoolMissing,
     NoMatchingPool,
-    NoFreeAddress,
+    PoolExhausted,
     UnknownPool,
     PoolOnStandby,
-    PoolRefused,
+    PoolInvalid,
     PoolNotAllowed,
     PoolLacksFamily,
-    PoolExhausted,
     AddressNotInPool,
     AddressInOtherPool,
     AddressAvoided,
-    AddressOfHost,
-    AddressOfNetwork,
+    AddressReserved,
     AddressInUse,
-    AddressConflicts,
+    AllocationConflict,
 }
 
 /// <summary>Provides the message and the fix for each <see cref="AllocationReason"/>.</summary>
@@ -47,7 +45,7 @@ public static class AllocationReasons
         AllocationReason.NoClusterIPs => (
             "The Service has no ClusterIP, so its IP family is unknown.",
             "Remove \"clusterIP: None\", because a LoadBalancer Service cannot be headless."),
-        AllocationReason.NeedsTwoClusterIPs => (
+        AllocationReason.DualStackUnavailable => (
             "The Service requires dual stack but has only one ClusterIP.",
             "Enable dual stack in the cluster, or set spec.ipFamilyPolicy to PreferDualStack."),
         AllocationReason.InvalidRequest => (
@@ -62,13 +60,13 @@ public static class AllocationReasons
         AllocationReason.NoMatchingPool => (
             "No auto-assign pool matches the Service and its IP families.",
             "Check autoAssign and serviceAllocation on the pools, or create a pool with the Service's IP families."),
-        AllocationReason.NoFreeAddress => (
-            "Every pool that the Service can use is full.",
+        AllocationReason.PoolExhausted => (
+            "The requested pool, or every pool that the Service can use, is full.",
             "Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free."),
         AllocationReason.UnknownPool => (
             "The requested pool does not exist.",
             "Create the pool, or correct the metallb.io/address-pool annotation."),
-        AllocationReason.PoolRefused => (
+        AllocationReason.PoolInvalid => (
             "The pool that the Service needs, or the ConfigMap that defines it, is invalid and assigns no new "
             + "addresses.",
             "Fix the error shown in the pool's Valid condition or in the Events of the pool or ConfigMap."),
@@ -78,9 +76,6 @@ public static class AllocationReasons
         AllocationReason.PoolLacksFamily => (
             "The requested pool has no addresses of an IP family that the Service needs.",
             "Add a range of that family to the pool, or change the Service's spec.ipFamilies."),
-        AllocationReason.PoolExhausted => (
-            "The requested pool is full.",
-            "Add addresses to the pool or delete unused Services. An address is assigned as soon as one is free."),
         _ => GetRemainingText(reason),
     };
 
@@ -94,13 +89,14 @@ public static class AllocationReasons
         AllocationReason.PoolOnStandby => (
             "The requested pool is on standby, because an older pool has the same addresses.",
             "Delete the older pool to complete the rename."),
-        AllocationReason.AddressConflicts => (
+        AllocationReason.AllocationConflict => (
             "Other hosts on the network use the IPs that were chosen for the Service.",
             "Remove the addresses of other hosts from the pool, or remove the Service's clarion-lb.dev/address-record "
             + "annotation to try again."),
-        AllocationReason.AddressOfNetwork => (
-            "The requested address belongs to a node's gateway or interface, or is reserved in a node's subnet.",
-            "Request another address."),
+        AllocationReason.AddressReserved => (
+            "The requested address belongs to a node, a gateway or the API server, or is reserved in a node's "
+            + "subnet.",
+            "Request another address. To reach a Service on a node's address, use a NodePort."),
         AllocationReason.AddressNotInPool => (
             "The requested address is not in any pool.",
             "Request an address from an existing pool, or add the address to a pool."),
@@ -110,10 +106,6 @@ public static class AllocationReasons
         AllocationReason.AddressAvoided => (
             "The requested address ends in .0 or .255, and its pool sets avoidBuggyIPs.",
             "Request another address, or set the pool's avoidBuggyIPs to false."),
-        AllocationReason.AddressOfHost => (
-            "The requested address belongs to a node or the API server. Announcing it would make that host "
-            + "unreachable.",
-            "Request another address. To reach a Service on a node's address, use a NodePort."),
         AllocationReason.AddressInUse => (
             "The requested address is in use by another Service.",
             "Request another address, or share it by giving both Services the same metallb.io/allow-shared-ip "

@@ -6,16 +6,16 @@ namespace Clarion.Ipam.Reasons;
 /// </summary>
 public enum LossReason
 {
-    ClaimGone,
-    FamilyGone,
-    PoolGone,
-    PoolClosed,
-    PoolAvoidsAddress,
-    PoolsDiffer,
-    AddressOfHost,
-    AddressOfNetwork,
-    UsedByAnotherHost,
-    HeldByAnother,
+    RequestRemoved,
+    FamilyRemoved,
+    RemovedFromPool,
+    PoolNotAllowed,
+    AddressAvoided,
+    AddressInOtherPool,
+    HostAddress,
+    AddressReserved,
+    AllocationConflict,
+    AddressInUse,
     Replaced,
 }
 
@@ -26,35 +26,35 @@ public static class LossReasons
 
     private static (string Sentence, string Remedy) GetText(LossReason reason) => reason switch
     {
-        LossReason.ClaimGone => (
+        LossReason.RequestRemoved => (
             "The Service is no longer of type LoadBalancer or lacks a required ClusterIP.",
             "Check the Service's type and its AddressAllocated condition, and fix the cause to get an address again."),
-        LossReason.FamilyGone => (
+        LossReason.FamilyRemoved => (
             "The Service no longer has a ClusterIP of the address's IP family.",
             "To use both families, set spec.ipFamilyPolicy to PreferDualStack or RequireDualStack."),
-        LossReason.PoolGone => (
+        LossReason.RemovedFromPool => (
             "The address is no longer in any pool.",
             "Add the address to a pool. If the Service has received another address since, request the previous one "
             + "with the metallb.io/loadBalancerIPs annotation."),
-        LossReason.PoolClosed => (
+        LossReason.PoolNotAllowed => (
             "The pool that contains the address is now reserved for other Services.",
             "Change the pool's serviceAllocation if this Service should use the pool."),
-        LossReason.PoolAvoidsAddress => (
+        LossReason.AddressAvoided => (
             "The address ends in .0 or .255, and its pool now sets avoidBuggyIPs.",
             "To use the address again, set the pool's avoidBuggyIPs to false."),
-        LossReason.PoolsDiffer => (
+        LossReason.AddressInOtherPool => (
             "The Service's two addresses are now in different pools.",
             "To use both addresses again, put them in the same pool."),
-        LossReason.AddressOfHost => (
+        LossReason.HostAddress => (
             "The address belongs to a node or the API server.",
             "No action needed for the Service. Keep node and API server addresses out of the pools."),
-        LossReason.AddressOfNetwork => (
+        LossReason.AddressReserved => (
             "The address belongs to a node's gateway or interface, or is reserved in a node's subnet.",
             "No action needed for the Service. Keep such addresses out of the pools."),
-        LossReason.UsedByAnotherHost => (
+        LossReason.AllocationConflict => (
             "Another host on the network uses the address, so the address was withdrawn before it was announced.",
             "Remove the address from the pool."),
-        LossReason.HeldByAnother => (
+        LossReason.AddressInUse => (
             "The address is in use by another Service that cannot share it with this Service.",
             "To share the address, give both Services the same metallb.io/allow-shared-ip annotation and different "
             + "ports."),

@@ -6,22 +6,21 @@ namespace Clarion.Ipam.Reasons;
 /// </summary>
 public enum PoolReason
 {
-    Serves,
-    ComesLater,
-    HasMistake,
-    OnStandby,
-    ImpossibleRequest,
+    Selected,
+    LowerPriority,
+    PoolInvalid,
+    PoolOnStandby,
+    InvalidRequest,
     OtherPoolRequested,
-    LacksRequestedAddress,
-    NamespaceUnknown,
-    KeptForNamespaces,
-    KeptForServices,
-    AvoidsRequestedAddress,
-    RequestedAddressOfHost,
-    RequestedAddressInUse,
-    OnRequestOnly,
-    LacksFamily,
-    Full,
+    RequestedAddressOutsidePool,
+    NamespaceNotLoaded,
+    PoolNotAllowed,
+    AddressAvoided,
+    AddressReserved,
+    AddressInUse,
+    AutoAssignDisabled,
+    PoolLacksFamily,
+    PoolExhausted,
 }
 
 /// <summary>Provides the message and the fix for each <see cref="PoolReason"/>.</summary>
@@ -31,52 +30,49 @@ public static class PoolReasons
 
     private static (string Sentence, string Remedy) GetText(PoolReason reason) => reason switch
     {
-        PoolReason.Serves => (
+        PoolReason.Selected => (
             "The Service's address is from this pool.",
             "No action needed."),
-        PoolReason.ComesLater => (
+        PoolReason.LowerPriority => (
             "The Service can use this pool, but another pool takes precedence.",
             "No action needed. To use this pool, request it with the metallb.io/address-pool annotation."),
-        PoolReason.HasMistake => (
+        PoolReason.PoolInvalid => (
             "The pool is invalid and assigns no new addresses.",
             "Run \"clarion warnings\" to see the validation error, and fix the pool."),
-        PoolReason.OnStandby => (
+        PoolReason.PoolOnStandby => (
             "The pool is on standby, because an older pool has the same addresses.",
             "Delete the older pool to complete the rename."),
-        PoolReason.ImpossibleRequest => (
+        PoolReason.InvalidRequest => (
             "No pool can satisfy the Service's request.",
             "Correct the Service's spec or annotations."),
         PoolReason.OtherPoolRequested => (
             "The Service requests another pool.",
             "To use this pool, change or remove the Service's metallb.io/address-pool annotation."),
-        PoolReason.LacksRequestedAddress => (
+        PoolReason.RequestedAddressOutsidePool => (
             "The requested address is not in this pool.",
             "Add the address to the pool, or request an address from the pool."),
-        PoolReason.NamespaceUnknown => (
+        PoolReason.NamespaceNotLoaded => (
             "The pool has namespaceSelectors, and the labels of the Service's namespace have not been loaded yet.",
             "Wait a moment. If this persists, check that the controller can read namespaces."),
-        PoolReason.KeptForNamespaces => (
-            "The pool is reserved for other namespaces.",
-            "Add the Service's namespace to the pool's serviceAllocation, or use another pool."),
-        PoolReason.KeptForServices => (
-            "The pool is reserved for Services with other labels.",
-            "Add labels to the Service that match the pool's serviceAllocation.serviceSelectors."),
-        PoolReason.AvoidsRequestedAddress => (
+        PoolReason.PoolNotAllowed => (
+            "The pool is reserved for other namespaces, or for Services with other labels.",
+            "Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool."),
+        PoolReason.AddressAvoided => (
             "The requested address ends in .0 or .255, and the pool sets avoidBuggyIPs.",
             "Request another address, or set the pool's avoidBuggyIPs to false."),
-        PoolReason.RequestedAddressOfHost => (
+        PoolReason.AddressReserved => (
             "The requested address belongs to a node, a gateway or the API server, or is reserved in a node's subnet.",
             "Request another address. Such addresses are never assigned."),
-        PoolReason.RequestedAddressInUse => (
+        PoolReason.AddressInUse => (
             "The requested address is in use by another Service.",
             "Request another address, or share it with the metallb.io/allow-shared-ip annotation."),
-        PoolReason.OnRequestOnly => (
+        PoolReason.AutoAssignDisabled => (
             "The pool assigns addresses only on request (autoAssign: false).",
             "Request the pool with the metallb.io/address-pool annotation, or set its autoAssign to true."),
-        PoolReason.LacksFamily => (
+        PoolReason.PoolLacksFamily => (
             "The pool has no addresses of an IP family that the Service needs.",
             "Add a range of that family to the pool, or change the Service's spec.ipFamilies."),
-        PoolReason.Full => (
+        PoolReason.PoolExhausted => (
             "All addresses in the pool are in use.",
             "Add addresses to the pool, or delete unused Services."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no message."),

@@ -25,7 +25,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
             return ExplainRequestedAddresses(service);
         if (IsBlockedByConflicts(service))
         {
-            return (AllocationReason.AddressConflicts,
+            return (AllocationReason.AllocationConflict,
                 $"Clarion withdrew {string.Join(", ", service.Conflicts)} because another host on the network replied "
                 + "for each address");
         }
@@ -72,16 +72,16 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         var pool = pools.Find(address);
         var canRequest = pool is not null && AddressSelector.CanRequest(service, pool, address);
         if (!canRequest && pools.Configuration.FindHost(address) is { } host)
-            return (AllocationReason.AddressOfHost, $"Requested address {host}");
+            return (AllocationReason.AddressReserved, $"Requested address {host}");
         if (pool is null)
         {
             return pools.IsFrozen(address, request.RequestedPool)
-                ? (AllocationReason.PoolRefused, $"The pool for requested address {address} is invalid")
+                ? (AllocationReason.PoolInvalid, $"The pool for requested address {address} is invalid")
                 : (AllocationReason.AddressNotInPool, $"Requested address {address} is not in any pool");
         }
 
         if (!canRequest && pools.FindHost(address) is { } owner)
-            return (AllocationReason.AddressOfNetwork, $"Requested address {owner}");
+            return (AllocationReason.AddressReserved, $"Requested address {owner}");
         if (request.RequestedPool is { } name && name != pool.Name)
         {
             if (ExplainStandby(name) is { } standby)
@@ -120,7 +120,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         if (pools.Find(name) is not { } pool)
         {
             return pools.IsFrozen(name)
-                ? (AllocationReason.PoolRefused, $"Requested pool \"{name}\" is invalid")
+                ? (AllocationReason.PoolInvalid, $"Requested pool \"{name}\" is invalid")
                 : (AllocationReason.UnknownPool, $"Requested pool \"{name}\" does not exist");
         }
 
@@ -170,8 +170,8 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
 
         var detail = string.Join("; ", parts);
         if (pools.All.Count == 0)
-            return (AllocationReason.PoolRefused, detail);
-        return (fullPools.Count > 0 ? AllocationReason.NoFreeAddress : AllocationReason.NoMatchingPool, detail);
+            return (AllocationReason.PoolInvalid, detail);
+        return (fullPools.Count > 0 ? AllocationReason.PoolExhausted : AllocationReason.NoMatchingPool, detail);
     }
 
     private bool IsUsable(PoolState pool, ServiceRequest request) =>

@@ -59,7 +59,7 @@ internal sealed class Assigner(
     {
         if (FindIneligibilityReason(service.Request) is not null)
         {
-            assignments.ReleaseAll(service, LossReason.ClaimGone);
+            assignments.ReleaseAll(service, LossReason.RequestRemoved);
             return AssignmentState.None;
         }
 
@@ -76,7 +76,7 @@ internal sealed class Assigner(
         service.GraceDeadline = null;
         if (state is AssignmentState.Forbidden or AssignmentState.Orphaned or AssignmentState.None)
         {
-            assignments.ReleaseAll(service, checker.FindLossReason(service) ?? LossReason.PoolClosed);
+            assignments.ReleaseAll(service, checker.FindLossReason(service) ?? LossReason.PoolNotAllowed);
             return AssignmentState.None;
         }
 
@@ -120,7 +120,7 @@ internal sealed class Assigner(
         if (request.Families.IsEmpty)
             return AllocationReason.NoClusterIPs;
         return request.FamilyPolicy == FamilyPolicy.RequireDualStack && request.Families.Length < 2
-            ? AllocationReason.NeedsTwoClusterIPs
+            ? AllocationReason.DualStackUnavailable
             : null;
     }
 
@@ -253,9 +253,9 @@ internal sealed class Assigner(
         for (var i = 0; i < heldAddresses.Count; i++)
         {
             if (!service.Request.Families.Contains(heldAddresses[i].Family))
-                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.FamilyGone);
+                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.FamilyRemoved);
             else if (pools.Configuration.FindHost(heldAddresses[i]) is not null)
-                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.AddressOfHost);
+                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.HostAddress);
         }
 
         if (service.Addresses.Count == 0)
@@ -272,7 +272,7 @@ internal sealed class Assigner(
         for (var i = 0; i < heldAddresses.Count; i++)
         {
             if (pools.Find(heldAddresses[i]) is null && !pools.IsFrozen(heldAddresses[i], service.Pool))
-                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.PoolGone);
+                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.RemovedFromPool);
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class AssignmentChecker(PoolTable pools)
         }
 
         if (FindLossReason(service) is { } lossReason)
-            return lossReason == LossReason.PoolGone ? AssignmentState.Orphaned : AssignmentState.Forbidden;
+            return lossReason == LossReason.RemovedFromPool ? AssignmentState.Orphaned : AssignmentState.Forbidden;
         pool = pools.Find(service.Addresses.First)!.Name;
         return CompareWithRequest(service, pool, canExtend: true);
     }
@@ -39,14 +39,14 @@ internal sealed class AssignmentChecker(PoolTable pools)
         {
             var address = service.Addresses[i];
             if (pools.Find(address) is not { } pool)
-                return LossReason.PoolGone;
+                return LossReason.RemovedFromPool;
             if (pool.IsAvoided(address))
-                return LossReason.PoolAvoidsAddress;
+                return LossReason.AddressAvoided;
             if (!ReferenceEquals(pool, firstPool))
-                return LossReason.PoolsDiffer;
+                return LossReason.AddressInOtherPool;
         }
 
-        return firstPool is not null && pools.Allows(firstPool, service.Request) ? null : LossReason.PoolClosed;
+        return firstPool is not null && pools.Allows(firstPool, service.Request) ? null : LossReason.PoolNotAllowed;
     }
 
     private bool IsFrozen(ServiceState service)

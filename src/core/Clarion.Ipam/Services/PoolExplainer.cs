@@ -21,16 +21,17 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
     [
         .. pools.All.OrderBy(pool => pool.Name).Select(pool => Explain(service, pool)),
         .. pools.Configuration.StandbyPools.Select(pool => new PoolVerdict(
-            pool.Name, PoolReason.OnStandby, $"The pool is on standby until pool \"{pool.ActivePool}\" is deleted")),
+            pool.Name, PoolReason.PoolOnStandby,
+            $"The pool is on standby until pool \"{pool.ActivePool}\" is deleted")),
         .. pools.Configuration.FrozenPools.Select(pool => new PoolVerdict(
-            pool.Name, service.Pool == pool.Name ? PoolReason.Serves : PoolReason.HasMistake, null)),
+            pool.Name, service.Pool == pool.Name ? PoolReason.Selected : PoolReason.PoolInvalid, null)),
     ];
 
     private PoolVerdict Explain(ServiceState service, PoolState pool)
     {
         if (IsServedBy(service, pool))
-            return new PoolVerdict(pool.Name, PoolReason.Serves, null);
-        var (reason, detail) = FindExclusionReason(service, pool) ?? (PoolReason.ComesLater, null);
+            return new PoolVerdict(pool.Name, PoolReason.Selected, null);
+        var (reason, detail) = FindExclusionReason(service, pool) ?? (PoolReason.LowerPriority, null);
         return new PoolVerdict(pool.Name, reason, detail);
     }
 
@@ -41,13 +42,13 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
     {
         var request = service.Request;
         if (FindRequestError(request) is { } error)
-            return (PoolReason.ImpossibleRequest, error);
+            return (PoolReason.InvalidRequest, error);
         if (request.RequestedPool is { } name && name != pool.Name)
             return (PoolReason.OtherPoolRequested, $"The Service requests pool \"{name}\"");
         foreach (var address in request.RequestedAddresses)
         {
             if (!ReferenceEquals(pools.Find(address), pool))
-                return (PoolReason.LacksRequestedAddress, $"Requested address {address} is not in this pool");
+                return (PoolReason.RequestedAddressOutsidePool, $"Requested address {address} is not in this pool");
         }
 
         if (CheckServiceAllocation(request, pool) is { } restriction)
@@ -76,11 +77,13 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
         {
             var hasSelectors = pool.Definition.Allocation is { NamespaceSelectors.IsEmpty: false };
             return hasSelectors && pools.IsWaitingForNamespaceLabels(request.Name.Namespace)
-                ? (PoolReason.NamespaceUnknown, null)
-                : (PoolReason.KeptForNamespaces, DescribeAllowedNamespaces(pool.Definition));
+                ? (PoolReason.NamespaceNotLoaded, null)
+                : (PoolReason.PoolNotAllowed, DescribeAllowedNamespaces(pool.Definition));
         }
 
-        return pool.MatchesServiceSelectors(request) ? null : (PoolReason.KeptForServices, null);
+        return pool.MatchesServiceSelectors(request)
+            ? null
+            : (PoolReason.PoolNotAllowed, "The pool is reserved for Services with other labels");
     }
 
     private (PoolReason Reason, string? Detail)? CheckRequestedAddresses(ServiceState service, PoolState pool)
@@ -88,11 +91,11 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
         foreach (var address in service.Request.RequestedAddresses)
         {
             if (pools.FindHost(address) is { } host)
-                return (PoolReason.RequestedAddressOfHost, $"Requested address {host}");
+                return (PoolReason.AddressReserved, $"Requested address {host}");
             if (pool.IsAvoided(address))
-                return (PoolReason.AvoidsRequestedAddress, $"Requested address {address} is excluded by avoidBuggyIPs");
+                return (PoolReason.AddressAvoided, $"Requested address {address} is excluded by avoidBuggyIPs");
             if (addresses.DescribeConflict(address, service) is { } conflict)
-                return (PoolReason.RequestedAddressInUse, conflict);
+                return (PoolReason.AddressInUse, conflict);
         }
 
         return null;
@@ -101,9 +104,9 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
     private static (PoolReason Reason, string? Detail)? CheckAvailability(ServiceRequest request, PoolState pool)
     {
         if (request.RequestedPool is null && !pool.Definition.AutoAssign)
-            return (PoolReason.OnRequestOnly, null);
+            return (PoolReason.AutoAssignDisabled, null);
         if (pool.FindMissingFamily(request) is { } missingFamily)
-            return (PoolReason.LacksFamily, $"The pool has no {missingFamily} addresses");
+            return (PoolReason.PoolLacksFamily, $"The pool has no {missingFamily} addresses");
 
         var exhaustedFamilies =
             request.Families.RemoveAll(family => !pool.HasFamily(family) || pool.GetAvailableCount(family) > 0);
@@ -113,15 +116,15 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
             return null;
 
         var hostsSuffix = pool.Hosts.IsEmpty ? "" : $"; {HostAddress.Describe(pool.Hosts)}";
-        return (PoolReason.Full,
+        return (PoolReason.PoolExhausted,
             $"The pool has no free {exhaustedFamilies[0]} address ({pool.GetUsedCount(exhaustedFamilies[0])} in "
                 + $"use{hostsSuffix})");
     }
 
-    private static string? DescribeAllowedNamespaces(AddressPool pool)
+    private static string DescribeAllowedNamespaces(AddressPool pool)
     {
         if (pool.Allocation is not { Namespaces.IsEmpty: false } allocation)
-            return null;
+            return "The pool is reserved for other namespaces";
         var noun = allocation.Namespaces.Length == 1 ? "namespace" : "namespaces";
         return $"The pool is reserved for {noun} {string.Join(", ", allocation.Namespaces)}";
     }

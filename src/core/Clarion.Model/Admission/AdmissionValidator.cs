@@ -83,7 +83,7 @@ public static class AdmissionValidator
         };
 
     private static ValidationError CreateWrongNamespaceError(ProposedWrite write, string ownNamespace) => new(
-        write.Source, "metadata.namespace", ValidationReason.OtherNamespace,
+        write.Source, "metadata.namespace", ValidationReason.NamespaceNotWatched,
         $"the object has no effect in namespace \"{write.Metadata.Namespace}\"; create it in \"{ownNamespace}\"");
 
     /// <param name="version">The version that replaces the written object, or null to remove the object.</param>

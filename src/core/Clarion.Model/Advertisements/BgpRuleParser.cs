@@ -69,7 +69,7 @@ internal static class BgpRuleParser
                         + (name == Annotations.Med ? $"a number from 0 to {uint.MaxValue}" : "true or false"));
                     break;
                 default:
-                    errors.AddWarning(field, ValidationReason.WithoutEffect,
+                    errors.AddWarning(field, ValidationReason.SettingIgnored,
                         $"unknown annotation \"{name}\" is ignored; use {Annotations.Med} or {Annotations.Weighted}");
                     break;
             }

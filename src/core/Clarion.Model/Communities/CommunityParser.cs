@@ -33,7 +33,7 @@ internal static class CommunityParser
             else
                 values.Add(new KeyValuePair<string, CommunitySet>(alias.Name, value));
             if (alias.Name?.Contains(':', StringComparison.Ordinal) == true)
-                errors.AddWarning($"{field}.name", ValidationReason.WithoutEffect,
+                errors.AddWarning($"{field}.name", ValidationReason.SettingIgnored,
                     $"no BGPAdvertisement can refer to \"{alias.Name}\", because text with a colon is read as a "
                         + "number; remove the colon");
         }

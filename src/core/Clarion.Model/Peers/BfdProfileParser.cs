@@ -34,7 +34,7 @@ internal static class BfdProfileParser
         void WarnIfTooShort(int? value, string field)
         {
             if (value < SustainableIntervalMilliseconds)
-                errors.AddWarning($"spec.{field}", ValidationReason.WithoutEffect,
+                errors.AddWarning($"spec.{field}", ValidationReason.SettingIgnored,
                     $"{value} ms is too short for a busy node to sustain, so sessions use "
                         + $"{SustainableIntervalMilliseconds} ms");
         }
@@ -46,7 +46,7 @@ internal static class BfdProfileParser
         CheckRange(spec.MinimumTtl, 1, 254, "minimumTtl");
         if (spec is { EchoInterval: { } echoInterval, EchoMode: not true })
         {
-            errors.AddWarning("spec.echoInterval", ValidationReason.WithoutEffect,
+            errors.AddWarning("spec.echoInterval", ValidationReason.SettingIgnored,
                 $"{echoInterval} ms has no effect without echo mode; set echoMode: true or remove echoInterval");
         }
 

@@ -10,7 +10,7 @@ internal static class PeerWarnings
     public static void Add(BgpPeer resource, Peer peer, ValidationErrorCollector errors)
     {
         foreach (var (field, detail) in CheckFields(resource, peer).Concat(CheckAddresses(peer)))
-            errors.AddWarning(field, ValidationReason.WithoutEffect, detail);
+            errors.AddWarning(field, ValidationReason.SettingIgnored, detail);
     }
 
     private static IEnumerable<(string Field, string Detail)> CheckFields(BgpPeer resource, Peer peer)

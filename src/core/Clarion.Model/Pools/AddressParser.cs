@@ -26,7 +26,7 @@ internal static class AddressParser
                 continue;
             if (normalized is not null)
             {
-                errors.AddWarning($"{field}[{i}]", ValidationReason.UnusualNotation,
+                errors.AddWarning($"{field}[{i}]", ValidationReason.NonstandardNotation,
                     $"\"{entries[i]}\" is interpreted as {normalized}; use that notation instead");
             }
 
@@ -63,14 +63,14 @@ internal static class AddressParser
 
         if (first.Family != last.Family)
         {
-            errors.Add(field, ValidationReason.MixedFamilies,
+            errors.Add(field, ValidationReason.InvalidAddresses,
                 $"\"{entry}\" mixes {first.Family} and {last.Family}; use a separate range for each family");
             return null;
         }
 
         if (first > last)
         {
-            errors.Add(field, ValidationReason.ReversedRange,
+            errors.Add(field, ValidationReason.InvalidAddresses,
                 $"\"{entry}\" is reversed; use {last}-{first}");
             return null;
         }

@@ -24,7 +24,7 @@ public static class ForeignAnnotationParser
         foreach (var name in annotations.Keys.Where(ForeignAnnotations.IsSupported).Order(StringComparer.Ordinal))
         {
             if (DescribeIneffective(request, annotations, name) is { } detail)
-                yield return CreateError(request, name, ValidationReason.WithoutEffect, detail);
+                yield return CreateError(request, name, ValidationReason.SettingIgnored, detail);
         }
     }
 

@@ -60,7 +60,7 @@ public static class ServiceParser
                 _ => FamilyPolicy.SingleStack,
             },
             RequestedAddresses = requestedAddresses,
-            RequestedPool = ToPoolName(FindAnnotation(annotations, Annotations.AddressPool)),
+            RequestedPool = FindRequestedPool(service),
             SharingKey = TrimToNull(FindAnnotation(annotations, Annotations.AllowSharedIp)),
             BackendKey = isLocal ? LabelSet.From(spec.Selector).ToString() : "",
             Ports = [.. (spec.Ports ?? []).Select(port => new PortKey(ReadProtocol(port.Protocol), port.Port))],
@@ -100,7 +100,7 @@ public static class ServiceParser
         var field = annotation is null
             ? "spec.loadBalancerIP"
             : $"metadata.annotations[{Annotations.LoadBalancerIPs.Name}]";
-        var reason = ValidationReason.RequestedTwice;
+        var reason = ValidationReason.InvalidRequestedAddress;
         var detail = "addresses are requested in both the annotation and spec.loadBalancerIP; keep only the annotation";
         var isUnambiguous = annotation is null || specAddress is null;
         if (isUnambiguous && TryReadAddresses(text, out var addresses, out reason, out detail))
@@ -109,6 +109,10 @@ public static class ServiceParser
             new ConfigurationSource("Service", $"{service.Metadata.Key}"), field, reason, detail);
         return [];
     }
+
+    /// <summary>Returns the pool that the Service requests with MetalLB's annotation, or null.</summary>
+    public static PoolName? FindRequestedPool(Service service) =>
+        ToPoolName(FindAnnotation(service.Metadata.Annotations, Annotations.AddressPool));
 
     internal static bool TryReadAddresses(
         string text, out ImmutableArray<IpAddress> addresses, out ValidationReason reason, out string detail)
@@ -128,7 +132,7 @@ public static class ServiceParser
 
             if (address.Value == 0)
             {
-                reason = ValidationReason.DhcpUnsupported;
+                reason = ValidationReason.InvalidRequestedAddress;
                 detail = $"\"{part}\" requests an address through DHCP, which Clarion does not support; "
                     + "request an address from a pool, or remove the request";
                 return false;
@@ -136,7 +140,7 @@ public static class ServiceParser
 
             if (addresses.Any(other => other.Family == address.Family))
             {
-                reason = ValidationReason.TooManyAddresses;
+                reason = ValidationReason.InvalidRequestedAddress;
                 detail = $"\"{text}\" has more than one {address.Family} address; request at most one per family";
                 return false;
             }

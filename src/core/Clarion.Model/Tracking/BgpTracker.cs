@@ -90,7 +90,7 @@ internal sealed class BgpTracker
                 $"BFDProfile \"{name}\" is missing or invalid, so the session runs without BFD; create or correct it");
         else if (bfd.EchoInterval > TimeSpan.Zero && !peer.IsGateway
             && (peer.IsMultihop || (peer.Address.Family != IpFamily.IPv4 && peer.NodeSources.PeerAddress is null)))
-            Warn(ValidationReason.WithoutEffect,
+            Warn(ValidationReason.SettingIgnored,
                 $"BFDProfile \"{name}\" enables echoMode, which requires a directly connected IPv4 peer, so this "
                     + "session runs without echo mode");
         return peer with { Bfd = bfd };

@@ -113,7 +113,11 @@ public sealed class ConfigurationTracker
 
         var source = new ConfigurationSource("ConfigMap", name);
         var detail = $"ConfigMap \"{name}\" is ignored because {overridingObject} exists; delete one or the other";
-        return [new ValidationError(source, $"data.{LegacyDocument.DataKey}", ValidationReason.LegacyIgnored, detail)];
+        return
+        [
+            new ValidationError(
+                source, $"data.{LegacyDocument.DataKey}", ValidationReason.LegacyConfigMapIgnored, detail),
+        ];
     }
 
     /// <summary>

@@ -51,7 +51,7 @@ internal static class HostAddressExclusion
                 ? new ConfigurationSource("IPAddressPool", pool.Name.Value)
                 : new ConfigurationSource("ConfigMap", legacyName),
             legacyName is null ? "spec.addresses" : $"data.{LegacyDocument.DataKey}",
-            ValidationReason.HoldsHostAddress,
+            ValidationReason.ContainsHostAddress,
             $"{HostAddress.Describe(hosts)}; Clarion never assigns {pronoun}, so remove {pronoun} from pool "
                 + $"\"{pool.Name}\"");
     }

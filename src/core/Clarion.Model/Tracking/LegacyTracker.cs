@@ -155,7 +155,7 @@ internal sealed class LegacyTracker
     private ImmutableArray<ValidationError> GetWarnings()
     {
         var legacyFormatWarning = new ValidationError(
-            Source, $"data.{LegacyDocument.DataKey}", ValidationReason.LegacyInUse,
+            Source, $"data.{LegacyDocument.DataKey}", ValidationReason.LegacyConfigMapInUse,
             $"the cluster is configured by ConfigMap \"{document!.Name}\" in the format of MetalLB v0.12 and earlier; "
             + "run 'clarion migrate' to convert it to custom resources");
         return [legacyFormatWarning, .. parsed.Warnings, .. parsed.Pools.SelectMany(pool => pool.Parsed.Warnings)];

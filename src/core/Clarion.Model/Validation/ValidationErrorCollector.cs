@@ -43,7 +43,7 @@ internal sealed class ValidationErrorCollector(ConfigurationSource source)
         {
             if (!knownNames.Contains(name))
             {
-                AddWarning($"metadata.annotations[{name}]", ValidationReason.WithoutEffect,
+                AddWarning($"metadata.annotations[{name}]", ValidationReason.SettingIgnored,
                     $"unknown annotation \"{name}\" is ignored; {fix}");
             }
         }

@@ -7,10 +7,8 @@ namespace Clarion.Model.Validation;
 public enum ValidationReason
 {
     InvalidAddresses,
-    UnusualNotation,
+    NonstandardNotation,
     HostBitsSet,
-    ReversedRange,
-    MixedFamilies,
     EmptyPool,
     OverlappingAddresses,
     IdenticalPool,
@@ -19,18 +17,15 @@ public enum ValidationReason
     OutOfRange,
     Malformed,
     Required,
-    LegacyInUse,
-    LegacyIgnored,
+    LegacyConfigMapInUse,
+    LegacyConfigMapIgnored,
     UnknownReference,
     UnannouncedPool,
-    HoldsHostAddress,
-    OtherNamespace,
+    ContainsHostAddress,
+    NamespaceNotWatched,
     InvalidRequestedAddress,
-    TooManyAddresses,
-    RequestedTwice,
-    DhcpUnsupported,
     UnknownAnnotation,
-    WithoutEffect,
+    SettingIgnored,
     AddressesInUse,
     ProfileInUse,
 }
@@ -43,20 +38,15 @@ public static class ValidationReasons
     private static (string Sentence, string Remedy) GetText(ValidationReason reason) => reason switch
     {
         ValidationReason.InvalidAddresses => (
-            "A value is not a valid IP address, CIDR or address range.",
+            "A value is not a valid IP address, CIDR or address range, or a range is reversed or mixes IPv4 and "
+            + "IPv6.",
             "Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32."),
-        ValidationReason.UnusualNotation => (
+        ValidationReason.NonstandardNotation => (
             "An address entry uses a nonstandard notation that other software may reject or interpret differently.",
             "Rewrite the entry in standard notation. New pools that use the nonstandard notation are rejected."),
         ValidationReason.HostBitsSet => (
             "A CIDR has host bits set. The pool covers the whole network, as in MetalLB.",
             "Use the network address or, for a single address, a prefix length of /32 or /128."),
-        ValidationReason.ReversedRange => (
-            "The first address of a range is higher than the last.",
-            "Swap the two addresses."),
-        ValidationReason.MixedFamilies => (
-            "A range mixes IPv4 and IPv6.",
-            "Use separate ranges for IPv4 and IPv6."),
         ValidationReason.EmptyPool => (
             "The pool has no addresses.",
             "Add at least one CIDR or range under addresses, or delete the pool."),
@@ -78,10 +68,10 @@ public static class ValidationReasons
         ValidationReason.Required => (
             "A required field is missing.",
             "Add the field."),
-        ValidationReason.LegacyInUse => (
+        ValidationReason.LegacyConfigMapInUse => (
             "The cluster is configured by a legacy ConfigMap in the format of MetalLB v0.12 and earlier.",
             "Run 'clarion migrate' to convert the ConfigMap to custom resources, then apply them."),
-        ValidationReason.LegacyIgnored => (
+        ValidationReason.LegacyConfigMapIgnored => (
             "The legacy ConfigMap is ignored because custom resources configure the cluster.",
             "Delete the ConfigMap, or delete the custom resources to use the ConfigMap again."),
         ValidationReason.UnknownReference => (
@@ -99,28 +89,21 @@ public static class ValidationReasons
         ValidationReason.IdenticalPool => (
             "The pool has the same addresses as an older pool, which applies until it is deleted.",
             "Delete the older pool to complete the rename. No Service changes its IP."),
-        ValidationReason.HoldsHostAddress => (
+        ValidationReason.ContainsHostAddress => (
             "The pool contains an address of a node or the API server. Assigning it would make that host unreachable.",
             "Remove the address from the pool. Until then, Clarion skips it and assigns the other addresses normally."),
-        ValidationReason.OtherNamespace => (
+        ValidationReason.NamespaceNotWatched => (
             "The object is in a namespace that Clarion does not watch.",
             "Create it in the namespace where Clarion is installed."),
         ValidationReason.InvalidRequestedAddress => (
-            "The Service requests a load balancer IP that is not a valid IP address.",
-            "Request one address, or one IPv4 and one IPv6 address separated by a comma."),
-        ValidationReason.TooManyAddresses => (
-            "The Service requests more than one address per family.",
-            "Request one address, or one IPv4 and one IPv6 address."),
-        ValidationReason.DhcpUnsupported => (
-            "The Service requests 0.0.0.0 or ::, which makes kube-vip use DHCP. Clarion does not support DHCP.",
-            "Request an address from a pool, or remove the request."),
-        ValidationReason.RequestedTwice => (
-            "The Service requests addresses both in an annotation and in spec.loadBalancerIP.",
-            "Keep the annotation metallb.io/loadBalancerIPs and remove spec.loadBalancerIP."),
+            "The Service requests an invalid IP address, several addresses of one family, an address through DHCP "
+            + "(0.0.0.0 or ::), or addresses in both an annotation and spec.loadBalancerIP.",
+            "Request one address, or one IPv4 and one IPv6 address separated by a comma, in the annotation "
+            + "metallb.io/loadBalancerIPs only."),
         ValidationReason.UnknownAnnotation => (
             "The Service has an unknown annotation, which has no effect.",
             "Correct the name. docs/reference/annotations.md lists the supported annotations."),
-        ValidationReason.WithoutEffect => (
+        ValidationReason.SettingIgnored => (
             "A setting has no effect. The rest of the object is applied.",
             "No action is required. Remove the setting to clear the warning."),
         ValidationReason.AddressesInUse => (

@@ -5,12 +5,12 @@ namespace Clarion.Neighbors.Interfaces;
 /// </summary>
 public enum HostProblem
 {
-    StrictArpOff,
+    StrictArpDisabled,
     ReversePathStrict,
     AddressOnInterface,
     ReversePathWithoutAddress,
-    Ipv4ForwardingOff,
-    Ipv6ForwardingOff,
+    Ipv4ForwardingDisabled,
+    Ipv6ForwardingDisabled,
     Ipv6Disabled,
 }
 
@@ -21,7 +21,7 @@ public static class HostProblems
 
     private static (string Sentence, string Remedy) GetText(HostProblem problem) => problem switch
     {
-        HostProblem.StrictArpOff => (
+        HostProblem.StrictArpDisabled => (
             "kube-proxy runs in IPVS mode without strictARP, so every node replies to ARP requests for every load "
             + "balancer IP.",
             "Set ipvs.strictARP to true in ConfigMap kube-system/kube-proxy and restart kube-proxy."),
@@ -33,10 +33,10 @@ public static class HostProblems
             "Reverse path filtering drops requests on an interface without an IPv4 address, even in loose mode.",
             "Give the interface an IPv4 address and set its rp_filter to 2, or set both its rp_filter and "
             + "net.ipv4.conf.all.rp_filter to 0."),
-        HostProblem.Ipv4ForwardingOff => (
+        HostProblem.Ipv4ForwardingDisabled => (
             "IPv4 forwarding is disabled, so the node drops requests instead of passing them to the Service's pods.",
             "Set net.ipv4.ip_forward and the interface's forwarding setting to 1."),
-        HostProblem.Ipv6ForwardingOff => (
+        HostProblem.Ipv6ForwardingDisabled => (
             "IPv6 forwarding is disabled, so the node drops requests instead of passing them to the Service's pods.",
             "Set net.ipv6.conf.all.forwarding to 1."),
         HostProblem.Ipv6Disabled => (

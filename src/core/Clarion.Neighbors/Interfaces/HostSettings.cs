@@ -21,7 +21,7 @@ public sealed record HostSettings(
         {
             var values = string.Join(", ", uplinksWithoutStrictArp.Select(uplink =>
                 $"{uplink.Name} has arp_ignore={uplink.ArpIgnore} and arp_announce={uplink.ArpAnnounce}"));
-            yield return new HostFinding(HostProblem.StrictArpOff, null,
+            yield return new HostFinding(HostProblem.StrictArpDisabled, null,
                 $"kube-proxy runs in IPVS mode without strictARP ({values}), so the node replies to ARP requests for "
                 + "every load balancer IP");
         }
@@ -57,7 +57,7 @@ public sealed record HostSettings(
 
         if (!uplink.ForwardsIpv4)
         {
-            yield return new HostFinding(HostProblem.Ipv4ForwardingOff, name,
+            yield return new HostFinding(HostProblem.Ipv4ForwardingDisabled, name,
                 $"net.ipv4.conf.{name}.forwarding=0 prevents requests from reaching the pods");
         }
 
@@ -68,7 +68,7 @@ public sealed record HostSettings(
         }
         else if (!uplink.ForwardsIpv6)
         {
-            yield return new HostFinding(HostProblem.Ipv6ForwardingOff, name,
+            yield return new HostFinding(HostProblem.Ipv6ForwardingDisabled, name,
                 "net.ipv6.conf.all.forwarding=0 prevents requests from reaching the pods");
         }
     }

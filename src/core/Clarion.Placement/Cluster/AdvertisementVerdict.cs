@@ -20,13 +20,13 @@ public readonly record struct AdvertisementVerdict(string Advertisement, Adverti
         AdvertisementReason GetReason(TRule rule)
         {
             if (pool is null || !rule.SelectsPool(pool.Value.Name, pool.Value.Labels))
-                return AdvertisementReason.OtherPools;
+                return AdvertisementReason.PoolNotSelected;
             if (!rule.SelectsService(service.Labels))
-                return AdvertisementReason.OtherServices;
+                return AdvertisementReason.ServiceNotSelected;
             if (!effectiveRules.Contains(rule))
-                return AdvertisementReason.AdvertisementRefused;
+                return AdvertisementReason.AdvertisementInvalid;
             if (!cluster.Nodes.Values.Any(node => rule.SelectsNode(node.Labels)))
-                return AdvertisementReason.SelectsNoNode;
+                return AdvertisementReason.NoNodeSelected;
             return AdvertisementReason.Applies;
         }
     }

@@ -46,7 +46,7 @@ public sealed record PlacementExplanation(
         foreach (var node in nodes.Where(node => !failoverOrder.Any(ordered => ordered.Node == node.Name)))
         {
             var isEligibleForGroup = isIncluded && group.Group.Eligible.Any(eligible => eligible.Node == node.Name);
-            var reason = isEligibleForGroup ? NodeReason.SpeakerNotReady : NodeReason.NotInCommon;
+            var reason = isEligibleForGroup ? NodeReason.SpeakerNotReady : NodeReason.SharedIpIneligible;
             if (isIncluded && !isEligibleForGroup && group.CommonNodes.Contains(node))
                 reason = NodeReason.NotOnSubnet;
             if (eligibility.FindIneligibilityReason(node) is { } ineligibilityReason)

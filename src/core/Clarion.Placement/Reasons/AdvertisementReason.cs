@@ -9,16 +9,16 @@ public enum AdvertisementReason
     Applies,
 
     /// <summary>The advertisement does not select the Service's pool.</summary>
-    OtherPools,
+    PoolNotSelected,
 
     /// <summary>The advertisement's serviceSelectors do not match the Service.</summary>
-    OtherServices,
+    ServiceNotSelected,
 
     /// <summary>The advertisement failed validation.</summary>
-    AdvertisementRefused,
+    AdvertisementInvalid,
 
     /// <summary>The advertisement applies to the Service, but its nodeSelectors match no node.</summary>
-    SelectsNoNode,
+    NoNodeSelected,
 }
 
 /// <summary>The messages for <see cref="AdvertisementReason"/>.</summary>
@@ -32,16 +32,16 @@ public static class AdvertisementReasons
         AdvertisementReason.Applies => (
             "The advertisement applies to the Service.",
             "No action needed."),
-        AdvertisementReason.OtherPools => (
+        AdvertisementReason.PoolNotSelected => (
             "The advertisement does not select the pool that contains the Service's IP.",
             "Add the pool to the advertisement's ipAddressPools, or create an advertisement for the pool."),
-        AdvertisementReason.OtherServices => (
+        AdvertisementReason.ServiceNotSelected => (
             "The advertisement's serviceSelectors do not match the Service's labels.",
             "Fix the advertisement's serviceSelectors or the Service's labels."),
-        AdvertisementReason.AdvertisementRefused => (
+        AdvertisementReason.AdvertisementInvalid => (
             "The advertisement is invalid, so it does not start any new announcements.",
             "Run 'clarion warnings' to find the invalid field, and correct it."),
-        AdvertisementReason.SelectsNoNode => (
+        AdvertisementReason.NoNodeSelected => (
             "The advertisement applies to the Service, but its nodeSelectors match no node.",
             "Compare the advertisement's nodeSelectors with the node labels: kubectl get nodes --show-labels."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),

@@ -13,7 +13,7 @@ public enum NodeReason
     SpeakerNotReady,
 
     /// <summary>The node is eligible for this Service, but not for another Service that shares the address.</summary>
-    NotInCommon,
+    SharedIpIneligible,
 
     /// <summary>The Service has externalTrafficPolicy Local, and the node has no endpoint.</summary>
     NoLocalEndpoint,
@@ -73,7 +73,7 @@ public static class NodeReasons
         NodeReason.SpeakerNotReady => (
             "The node or its speaker pod is not Ready.",
             "Check the node's speaker pod: kubectl -n metallb-system get pods -l component=speaker -o wide."),
-        NodeReason.NotInCommon => (
+        NodeReason.SharedIpIneligible => (
             "Another Service that shares the IP cannot be announced from this node.",
             "Give each Service its own IP, or run their pods on the same nodes."),
         NodeReason.NoLocalEndpoint => (

@@ -34,7 +34,7 @@ public enum PlacementReason
     IpNotAllowed,
 
     /// <summary>One of the Service's addresses belongs to a node or the API server.</summary>
-    IpOfHost,
+    IpUsedByHost,
 
     /// <summary>The Service allows IP sharing, but one of its advertisements has serviceSelectors.</summary>
     SharedIpWithServiceSelector,
@@ -106,7 +106,7 @@ public static class PlacementReasons
         PlacementReason.IpNotAllowed => (
             "The Service has an IP outside all pools, or its IPs belong to different pools.",
             "Add the IPs to a single IPAddressPool, or let the controller assign a new IP."),
-        PlacementReason.IpOfHost => (
+        PlacementReason.IpUsedByHost => (
             "The Service's IP belongs to a node or the API server, so announcing it would make that host unreachable.",
             "Wait for the controller to remove the IP. If this persists, check that the controller is running."),
         PlacementReason.SharedIpWithServiceSelector => (

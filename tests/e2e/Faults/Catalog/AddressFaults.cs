@@ -33,7 +33,7 @@ internal static class AddressFaults
             Setup = OutsideSubnet with { Client = "far" },
             Prepare = "add router route $IP4 dev eth0; add router route $IP6 dev eth0",
         },
-        new Fault("pool has only the gateway's IP", Outage.IPv4, "Down (NoFreeAddress|NoMatchingPool|NoAddress)")
+        new Fault("pool has only the gateway's IP", Outage.IPv4, "Down (PoolExhausted|NoMatchingPool|NoAddress)")
         {
             Setup = SingleStack with { IPv4 = "10.89.0.1" },
         },
@@ -45,7 +45,7 @@ internal static class AddressFaults
         {
             Setup = SingleStack with { Pool = "10.89.0.99/32, $IP4/32" },
         },
-        new Fault("requested IP belongs to another host", Outage.Both, "Down AddressInUse")
+        new Fault("requested IP belongs to another host", Outage.Both, "Down AddressConflict")
         {
             Setup = ServiceSetup.Layer2 with { Annotations = "metallb.io/loadBalancerIPs: '$IP4,$IP6'" },
             Prepare = "add_service_ips stranger",
@@ -107,7 +107,7 @@ internal static class AddressFaults
                 """,
             Scope = FaultScope.ClusterAlone,
         },
-        new Fault("second controller writes the status", Outage.IPv4, "OtherStatusWriter.*other-lb")
+        new Fault("second controller writes the status", Outage.IPv4, "StatusWriterConflict.*other-lb")
         {
             Setup = SingleStack,
             Inject =

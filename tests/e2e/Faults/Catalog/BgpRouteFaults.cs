@@ -34,7 +34,7 @@ internal static class BgpRouteFaults
             Setup = ServiceSetup.Bgp,
             Inject = "filter_service n2 drop",
         },
-        new Fault("router rejects the routes", Outage.Both, "BgpTcp failed SynNotRouted|SynNoReplyFromRouter")
+        new Fault("router rejects the routes", Outage.Both, "BgpTcp failed SynNotRouted")
         {
             Setup = TwoNodes,
             Inject = "reject_routes",
@@ -44,12 +44,12 @@ internal static class BgpRouteFaults
             Setup = ServiceSetup.Bgp,
             Inject = "reject_routes",
         },
-        new Fault("router's firewall drops the traffic", Outage.Both, "SynNoReplyFromRouter")
+        new Fault("router's firewall drops the traffic", Outage.Both, "SynNotRouted")
         {
             Setup = TwoNodes,
             Inject = "filter_service router drop",
         },
-        new Fault("static route overrides the BGP route", Outage.Both, "SynNoReplyFromRouter|SynNotRouted")
+        new Fault("static route overrides the BGP route", Outage.Both, "SynNotRouted")
         {
             Setup = TwoNodes,
             Inject = "add router route $IP4 via 10.89.0.99 metric 1; add router route $IP6 via fd89::99 metric 1",

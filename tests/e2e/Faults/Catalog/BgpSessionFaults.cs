@@ -64,7 +64,7 @@ internal static class BgpSessionFaults
 
     private static Fault[] CreateSolitary() =>
     [
-        new Fault("another BGP daemon has the session", Outage.None, "Degraded OtherBgpDaemon.*n1")
+        new Fault("another BGP daemon has the session", Outage.None, "Degraded BgpDaemonConflict.*n1")
         {
             Inject =
                 """

@@ -65,12 +65,12 @@ internal static class Layer2PathFaults
             Inject = "add n1 route blackhole 10.244.3.0/25; add n1 route blackhole fd44:0:0:3::/80",
             Scope = FaultScope.Cluster,
         },
-        new Fault("IPv4 forwarding is off on the owner", Outage.IPv4, "Ipv4ForwardingOff: Node n1")
+        new Fault("IPv4 forwarding is off on the owner", Outage.IPv4, "Ipv4ForwardingDisabled: Node n1")
         {
             Inject = "set_sysctl n1 net.ipv4.conf.eth0.forwarding 0",
             Scope = FaultScope.Cluster,
         },
-        new Fault("IPv6 forwarding is off on the owner", Outage.IPv6, "Ipv6ForwardingOff: Node n1")
+        new Fault("IPv6 forwarding is off on the owner", Outage.IPv6, "Ipv6ForwardingDisabled: Node n1")
         {
             Inject = "set_sysctl n1 net.ipv6.conf.all.forwarding 0",
             Scope = FaultScope.Cluster,

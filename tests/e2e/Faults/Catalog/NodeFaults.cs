@@ -4,7 +4,7 @@ namespace Clarion.Tests.E2E.Faults.Catalog;
 internal static class NodeFaults
 {
     private const string DropPings = "icmp type echo-request drop; icmpv6 type echo-request drop";
-    private const string OwnerUnknown = "Unknown (FactsMissing|SpeakerReportStale)";
+    private const string OwnerUnknown = "Unknown (HealthDataMissing|SpeakerReportStale)";
     private const string FailedOver = "Neighbor passed : Only the owner n[23] ";
 
     public static IReadOnlyList<Fault> All { get; } =

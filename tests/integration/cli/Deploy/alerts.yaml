@@ -38,8 +38,8 @@ tests:
       - {series: 'clarion_address_health{ip="192.0.2.6", service="a/s6", state="Healthy", reason=""}', values: 1x30}
       - {series: 'clarion_address_health{ip="192.0.2.7", service="a/s7", state="Down", reason="SessionDown"}', values: _x10 1x20}
       - {series: 'clarion_address_health{ip="192.0.2.8", service="a/s8", state="Degraded", reason="SessionDown"}', values: _x10 1x20}
-      - {series: 'clarion_address_health{ip="192.0.2.9", service="a/s9", state="Unknown", reason="FactsMissing"}', values: _x10 1x20}
-      - {series: 'clarion_services_stable_flows_inactive{pod="controller-1", reason="NoCarrier"}', values: 1x30}
+      - {series: 'clarion_address_health{ip="192.0.2.9", service="a/s9", state="Unknown", reason="HealthDataMissing"}', values: _x10 1x20}
+      - {series: 'clarion_services_stable_flows_inactive{pod="controller-1", reason="NoEndpointNodes"}', values: 1x30}
       - {series: 'clarion_services_stable_flows_inactive{pod="controller-1", reason="PathBlocked"}', values: _x10 1x20}
       - {series: 'clarion_gateway_proxy_stale{proxy="proxy-1", cause="NotConnected"}', values: _x10 1x20}
       - {series: 'clarion_gateway_requests_total{route="a/r", code="2xx"}', values: 0+100x30}

@@ -47,7 +47,7 @@ public sealed class DecisionTests
         });
         // The random clusters must cover nearly every reason, or the comparison proves too little.
         AllocationReason[] uncoveredReasons =
-            [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided, AllocationReason.AddressConflicts];
+            [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided, AllocationReason.AllocationConflict];
         Assert.Empty(Enum.GetValues<AllocationReason>().Except([.. reasons, .. uncoveredReasons]));
     }
 

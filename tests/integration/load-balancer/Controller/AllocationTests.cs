@@ -81,7 +81,7 @@ public abstract class AllocationTests(ServerFixture api)
         await harness.CreateServiceAsync("holder");
         await harness.WaitForIpsAsync("holder", "10.89.0.1");
         await harness.CreateServiceAsync("pending");
-        var message = await harness.WaitForReasonAsync("pending", "NoFreeAddress");
+        var message = await harness.WaitForReasonAsync("pending", "PoolExhausted");
         Assert.Contains("Pool \"one\" is full.", message, StringComparison.Ordinal);
         await harness.WaitForEventAsync("pending", "AllocationFailed", "Add addresses to a pool");
         await harness.Pools.WaitForAsync("one", pool => pool.Status is { AssignedIPv4: 1, AvailableIPv4: 0 }

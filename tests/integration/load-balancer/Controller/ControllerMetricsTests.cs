@@ -34,7 +34,7 @@ public abstract class ControllerMetricsTests(ServerFixture api)
         await harness.CreateServiceAsync("next");
         await harness.WaitForIpsAsync("next", "10.89.0.201");
         await harness.CreateServiceAsync("late");
-        await harness.WaitForReasonAsync("late", "NoFreeAddress");
+        await harness.WaitForReasonAsync("late", "PoolExhausted");
         var after = await scraper.ScrapeAsync();
         Assert.Equal(("2", "2"),
             (GetPoolMetric(after, "ipv4_addresses_total"), GetPoolMetric(after, "ipv4_addresses_in_use_total")));

@@ -76,7 +76,7 @@ public abstract class EventTests(ServerFixture api)
         await harness.WaitForIpsAsync("existing", "10.89.0.0");
         await harness.CreateServiceAsync("pending");
         await harness.WaitForEventAsync(
-            "pending", "AllocationFailed", await harness.WaitForReasonAsync("pending", "NoFreeAddress"));
+            "pending", "AllocationFailed", await harness.WaitForReasonAsync("pending", "PoolExhausted"));
 
         await harness.DeletePoolAsync("small");
         await harness.WaitForEventAsync(

@@ -62,7 +62,7 @@ public sealed class HealthDebouncerTests
 
         Assert.Equal("Down: NoEndpoints", Update(20, HealthState.Down, "AnnouncementMissing"));
         Assert.Equal("Degraded: SessionDown", Update(21, HealthState.Degraded, "SessionDown"));
-        Assert.Equal("Degraded: SessionDown", Update(22, HealthState.Unknown, "FactsMissing"));
+        Assert.Equal("Degraded: SessionDown", Update(22, HealthState.Unknown, "HealthDataMissing"));
     }
 
     /// <summary>Applies a verdict and returns the message of the Healthy condition.</summary>

@@ -31,7 +31,7 @@ public abstract class HealthTests(ServerFixture api)
     {
         await using var cluster = await StartClusterAsync();
         await using var controller = await StartControllerAsync(cluster);
-        var unknown = await WaitForConditionAsync(cluster, "FactsMissing");
+        var unknown = await WaitForConditionAsync(cluster, "HealthDataMissing");
         Assert.Equal(("Unknown", null), (unknown.Healthy!.Status, unknown.Announced));
 
         var speaker = cluster.StartSpeaker("a");
@@ -40,10 +40,10 @@ public abstract class HealthTests(ServerFixture api)
 
         var announcer = await speaker.GetAnnouncerAsync();
         announcer.SetConflictingHost(new MacAddress(0x020000000099));
-        var down = await WaitForConditionAsync(cluster, "AddressInUse");
+        var down = await WaitForConditionAsync(cluster, "AddressConflict");
         Assert.StartsWith("Down: A host outside the cluster (02:00:00:00:00:99", down.Healthy!.Message,
             StringComparison.Ordinal);
-        Assert.Equal($"10.7.0.1 {cluster.Namespace}/web Down AddressInUse", ReadHealthMetric(controller));
+        Assert.Equal($"10.7.0.1 {cluster.Namespace}/web Down AddressConflict", ReadHealthMetric(controller));
 
         announcer.SetConflictingHost(null);
         await WaitForConditionAsync(cluster, null);

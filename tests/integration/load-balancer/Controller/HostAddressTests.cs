@@ -49,10 +49,10 @@ public abstract class HostAddressTests(ServerFixture api)
         await harness.WaitForIpsAsync("web", "10.88.0.2");
         var expectedMessage = $"10.88.0.1 belongs to node \"{node}\"";
         Assert.Contains(
-            expectedMessage, await harness.WaitForReasonAsync("by-annotation", "AddressOfHost"),
+            expectedMessage, await harness.WaitForReasonAsync("by-annotation", "AddressReserved"),
             StringComparison.Ordinal);
         Assert.Contains(
-            expectedMessage, await harness.WaitForReasonAsync("field", "AddressOfHost"), StringComparison.Ordinal);
+            expectedMessage, await harness.WaitForReasonAsync("field", "AddressReserved"), StringComparison.Ordinal);
         await harness.WaitForEventAsync("by-annotation", "AllocationFailed", expectedMessage);
         await harness.WaitForEventAsync("first", "ConfigurationWarning", expectedMessage);
         await harness.Pools.WaitForAsync("first", pool => pool.Status is { AssignedIPv4: 1, AvailableIPv4: 2 }
@@ -78,7 +78,7 @@ public abstract class HostAddressTests(ServerFixture api)
 
         await harness.AddNodeAsync("10.88.1.1", "10.88.1.2");
         await harness.WaitForIpsAsync("web", "10.88.1.3");
-        await harness.WaitForReasonAsync("by-annotation", "AddressOfHost");
+        await harness.WaitForReasonAsync("by-annotation", "AddressReserved");
         await harness.WaitForIpsAsync("by-annotation");
         await harness.WaitForEventAsync("by-annotation", "ClearAssignment", "10.88.1.2");
     }

@@ -10,10 +10,10 @@ namespace Clarion.Tests.Integration.Controller;
 public sealed class InvalidPoolTests(ControllerApiServerFixture api)
 {
     [Theory]
-    [InlineData("spec.addresses[0]", "ReversedRange", "10.90.0.9-10.90.0.1")]
+    [InlineData("spec.addresses[0]", "InvalidAddresses", "10.90.0.9-10.90.0.1")]
     [InlineData("spec.addresses[0]", "InvalidAddresses", "10.90.0.0/33")]
     [InlineData("spec.addresses[1]", "InvalidAddresses", "10.90.0.0/24", "nonsense")]
-    [InlineData("spec.addresses[0]", "MixedFamilies", "10.90.0.1-fd90::1")]
+    [InlineData("spec.addresses[0]", "InvalidAddresses", "10.90.0.1-fd90::1")]
     [InlineData("spec.addresses[0]", "OverlappingAddresses", "10.89.0.128/25")]
     [InlineData("spec.addresses", "EmptyPool")]
     public async Task Invalid_pool_is_rejected_with_field_and_reason_without_affecting_other_pools(
@@ -27,7 +27,7 @@ public sealed class InvalidPoolTests(ControllerApiServerFixture api)
         await harness.CreateServiceAsync("by-annotation", null, ("metallb.io/address-pool", "wrong"));
 
         await harness.WaitForIpsAsync("web", "10.89.0.0");
-        await harness.WaitForReasonAsync("by-annotation", "PoolRefused");
+        await harness.WaitForReasonAsync("by-annotation", "PoolInvalid");
         var message = await harness.WaitForEventAsync("wrong", "ConfigurationRefused");
         Assert.StartsWith($"{field}: ", message, StringComparison.Ordinal);
         Assert.Contains($"({expectedReason})", message, StringComparison.Ordinal);

@@ -55,7 +55,7 @@ public abstract class LegacyConfigMapTests(ServerFixture api)
 
         harness.StartController(orphanGracePeriod: TimeSpan.FromMilliseconds(100));
         await harness.CreateServiceAsync("new");
-        await harness.WaitForReasonAsync("new", "PoolRefused");
+        await harness.WaitForReasonAsync("new", "PoolInvalid");
         await harness.WaitForIpsAsync("web", "10.89.0.200");
 
         await harness.SetLegacyConfigAsync(SinglePoolConfig);
@@ -73,7 +73,7 @@ public abstract class LegacyConfigMapTests(ServerFixture api)
         await harness.WaitForIpsAsync("web", "10.89.0.200");
 
         await harness.CreatePoolAsync("first", "10.89.0.0/24");
-        var message = await harness.WaitForEventAsync("config", "ConfigurationWarning", "(LegacyIgnored)");
+        var message = await harness.WaitForEventAsync("config", "ConfigurationWarning", "(LegacyConfigMapIgnored)");
         Assert.Contains("ConfigMap \"config\"", message, StringComparison.Ordinal);
         Assert.Contains("IPAddressPool \"first\"", message, StringComparison.Ordinal);
         var service = await harness.Services.WaitForAsync(

@@ -25,7 +25,7 @@ public sealed class ServiceWriterTests
     private static readonly ServiceName Name = new("shop", "web");
 
     private static readonly AllocationOutcome Outcome =
-        new(Name, AddressPair.None, null, AllocationReason.NoFreeAddress, "");
+        new(Name, AddressPair.None, null, AllocationReason.PoolExhausted, "");
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

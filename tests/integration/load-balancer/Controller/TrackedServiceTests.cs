@@ -78,7 +78,7 @@ public sealed class TrackedServiceTests
     }
 
     private static AllocationOutcome CreateOutcome(string detail) =>
-        new AllocationOutcome(Name, AddressPair.None, null, AllocationReason.NoFreeAddress, detail);
+        new AllocationOutcome(Name, AddressPair.None, null, AllocationReason.PoolExhausted, detail);
 
     private static Service CreateService(string version) => new()
     {

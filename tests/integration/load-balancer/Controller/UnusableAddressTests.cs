@@ -40,6 +40,6 @@ public abstract class UnusableAddressTests(ServerFixture api)
         await harness.CreateServiceAsync("router", null, ("metallb.io/loadBalancerIPs", "10.89.0.1"));
         Assert.Equal(
             "Requested address 10.89.0.1 belongs to the gateway of node \"n1\". Request another address.",
-            await harness.WaitForReasonAsync("router", "AddressOfNetwork"));
+            await harness.WaitForReasonAsync("router", "AddressReserved"));
     }
 }

@@ -33,9 +33,9 @@ public sealed class FlowFactsTests
 
     [Theory]
     [InlineData("true", "true", "UDP", null)]
-    [InlineData("yes", "false", "TCP", FlowReason.NotTrueOrFalse)]
+    [InlineData("yes", "false", "TCP", FlowReason.InvalidAnnotation)]
     [InlineData("false", "true", "TCP", FlowReason.SpreadWithoutStableFlows)]
-    [InlineData("true", "false", "SCTP", FlowReason.NotTcpOrUdp)]
+    [InlineData("true", "false", "SCTP", FlowReason.SctpUnsupported)]
     public void Service_with_invalid_flow_settings_is_rejected(
         string stableFlows, string spread, string protocol, FlowReason? expectedReason) =>
         Assert.Equal(expectedReason,
@@ -49,7 +49,7 @@ public sealed class FlowFactsTests
             new KeyValuePair<string, string>("metallb.io/allow-shared-ip", "db")).ToDictionary();
         service = service with { Metadata = service.Metadata with { Annotations = annotations } };
         Assert.Equal(
-            FlowReason.SpreadOfSharedAddress, Assert.Single(FlowServices.Read([service], [], "")).ValidationError);
+            FlowReason.SpreadWithSharedAddress, Assert.Single(FlowServices.Read([service], [], "")).ValidationError);
     }
 
     [Fact]

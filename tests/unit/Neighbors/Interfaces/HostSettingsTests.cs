@@ -10,11 +10,11 @@ public sealed class HostSettingsTests
     [Theory]
     [InlineData("eth0 1 2 2", "kube-ipvs0 10.9.0.200", "")]
     [InlineData("eth0 0 2 2", "kube-ipvs0 10.9.0.200",
-        "StrictArpOff kube-proxy runs in IPVS mode without strictARP (eth0 has arp_ignore=0 and arp_announce=2), so "
-        + "the node replies to ARP requests for every load balancer IP")]
+        "StrictArpDisabled kube-proxy runs in IPVS mode without strictARP (eth0 has arp_ignore=0 and arp_announce=2), "
+        + "so the node replies to ARP requests for every load balancer IP")]
     [InlineData("eth0 1 0 2", "kube-ipvs0 10.9.0.201",
-        "StrictArpOff kube-proxy runs in IPVS mode without strictARP (eth0 has arp_ignore=1 and arp_announce=0), so "
-        + "the node replies to ARP requests for every load balancer IP")]
+        "StrictArpDisabled kube-proxy runs in IPVS mode without strictARP (eth0 has arp_ignore=1 and arp_announce=0), "
+        + "so the node replies to ARP requests for every load balancer IP")]
     [InlineData("eth0 0 0 2", "eth0 10.9.0.1", "")]
     [InlineData("eth0 0 0 1", "eth0 10.9.0.1", "")]
     [InlineData("eth0 0 0 0;eth1 0 0 2", "eth0 10.9.0.1", "")]

@@ -23,7 +23,7 @@ public abstract class ClusterTests(ServerFixture api)
         await using var cluster = await StartAnnouncingClusterAsync();
         var explanation = await RunJsonAsync(cluster, $"explain {cluster.Namespace}/web");
         Assert.Equal(["10.7.0.1"], ToStrings(explanation["service"]!["addresses"]!));
-        Assert.Equal("first Serves", DescribeRow(explanation["pools"]!, "pool", "first", "reason"));
+        Assert.Equal("first Selected", DescribeRow(explanation["pools"]!, "pool", "first", "reason"));
         var owner = (string)explanation["announcement"]!["owner"]!;
         Assert.Equal([owner], ToStrings(explanation["announcement"]!["announcedBy"]!));
         Assert.Equal($"{owner} Owner", DescribeRow(explanation["nodes"]!, "node", owner, "reason"));

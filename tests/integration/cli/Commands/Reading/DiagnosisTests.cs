@@ -17,7 +17,7 @@ public sealed class DiagnosisTests
                 {kind: Service, metadata: {name: new, namespace: shop},
                  spec: {type: LoadBalancer, clusterIPs: [10.96.0.9]}}
                 """);
-        Assert.Contains("OtherNamespace IPAddressPool/default/lost", await GetWarningsAsync(api));
+        Assert.Contains("NamespaceNotWatched IPAddressPool/default/lost", await GetWarningsAsync(api));
         var result = await RecordedCli.RunAsync(api, "explain shop/new");
         Assert.Contains(
             "The IPAddressPool is in namespace \"default\", but Clarion only watches \"metallb-system\".",
@@ -33,7 +33,7 @@ public sealed class DiagnosisTests
             .Add("{kind: L2Advertisement, metadata: {name: lost, namespace: default}, spec: {}}");
         Assert.Equal(
             [
-                "OtherNamespace L2Advertisement/default/lost", "NoMatchingAdvertisement Service/shop/web",
+                "NamespaceNotWatched L2Advertisement/default/lost", "NoMatchingAdvertisement Service/shop/web",
                 "UnannouncedPool IPAddressPool/first",
             ],
             await GetWarningsAsync(api));
@@ -79,10 +79,10 @@ public sealed class DiagnosisTests
             """{"nodeSelectors": [{"matchLabels": {"zone": "nowhere"}}]}"""));
         api.SetReport("n1", "layer2", "{}");
         Assert.Equal(
-            ["NoMatchingAdvertisement Service/shop/web", "AdvertisementWithoutNode L2Advertisement/all"],
+            ["NoMatchingAdvertisement Service/shop/web", "NoNodeSelected L2Advertisement/all"],
             await GetWarningsAsync(api));
         var result = JsonNode.Parse((await RecordedCli.RunAsync(api, "explain shop/web -o json")).Output)!;
-        Assert.Equal("SelectsNoNode", (string?)result["l2Advertisements"]![0]!["reason"]);
+        Assert.Equal("NoNodeSelected", (string?)result["l2Advertisements"]![0]!["reason"]);
     }
 
     [Fact]
@@ -106,8 +106,8 @@ public sealed class DiagnosisTests
             .Add("{kind: ConfigMap, metadata: {name: config, namespace: shop}, data: {config: 'colour: red'}}");
         Assert.Equal(
             [
-                "OtherNamespace IPAddressPool/default/lost", "OtherNamespace BFDProfile/default/fast",
-                "OtherNamespace ConfigMap/default/config",
+                "NamespaceNotWatched IPAddressPool/default/lost", "NamespaceNotWatched BFDProfile/default/fast",
+                "NamespaceNotWatched ConfigMap/default/config",
             ],
             await GetWarningsAsync(api));
     }
@@ -123,7 +123,7 @@ public sealed class DiagnosisTests
                 """);
         api.SetReport("n1", "layer2", "{}");
         Assert.Equal(
-            ["NoPeer Service/shop/web", "BgpSettingWithoutEffect BGPAdvertisement/fabric"],
+            ["NoPeer Service/shop/web", "BgpSettingIgnored BGPAdvertisement/fabric"],
             await GetWarningsAsync(api));
 
         api.Add("""
@@ -215,7 +215,7 @@ public sealed class DiagnosisTests
             """);
         var result = await RecordedCli.RunAsync(api, "explain shop/new");
         Assert.Contains(expectedReason, result.Output.Split("Pools")[0], StringComparison.Ordinal);
-        Assert.DoesNotContain("ComesLater", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("LowerPriority", result.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -300,15 +300,15 @@ public sealed class DiagnosisTests
         Assert.Contains("Belongs to:     node \"n1\"\n", addressResult.Output, StringComparison.Ordinal);
         Assert.Equal(
             [
-                "StatusOutdated Service/shop/web", "IpOfHost Service/shop/web",
-                "HoldsHostAddress IPAddressPool/first",
+                "StatusOutdated Service/shop/web", "IpUsedByHost Service/shop/web",
+                "ContainsHostAddress IPAddressPool/first",
             ],
             await GetWarningsAsync(api));
 
         api.Modify("Service", "web", service =>
             service["metadata"]!["annotations"]!["metallb.io/loadBalancerIPs"] = "192.0.2.1");
         var result = JsonNode.Parse((await RecordedCli.RunAsync(api, "explain shop/web -o json")).Output)!;
-        Assert.Equal("AddressOfHost", (string?)result["service"]!["allocation"]);
+        Assert.Equal("AddressReserved", (string?)result["service"]!["allocation"]);
         Assert.Contains(
             OwnerMessage, (string?)result["pools"]![0]!["explanation"]!["message"], StringComparison.Ordinal);
     }
@@ -354,7 +354,7 @@ public sealed class DiagnosisTests
         api.SetReport("n1", "layer2", """
             {addresses: [{address: 192.0.2.1, conflicts: [{interface: eth0, mac: "02:00:00:00:00:77"}]}]}
             """);
-        Assert.Equal(["AddressInUse Service/shop/web"], await GetWarningsAsync(api));
+        Assert.Equal(["AddressConflict Service/shop/web"], await GetWarningsAsync(api));
         foreach (var command in (string[])["status", "services", "l2 owners", "explain web", "explain 192.0.2.1"])
         {
             var run = await RecordedCli.RunAsync(api, command);

@@ -19,29 +19,29 @@ health:
   cause: NoEndpoints
 pools:
 - pool: bank
-  reason: KeptForNamespaces
+  reason: PoolNotAllowed
   explanation:
     message: The pool is reserved for namespace bank.
-    remedy: Add the Service's namespace to the pool's serviceAllocation, or use another pool.
-    docs: reference/reasons.md#keptfornamespaces
+    remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
+    docs: reference/reasons.md#poolnotallowed
 - pool: first
-  reason: Serves
+  reason: Selected
   explanation:
     message: The Service's address is from this pool.
     remedy: No action needed.
-    docs: reference/reasons.md#serves
+    docs: reference/reasons.md#selected
 - pool: manual
-  reason: OnRequestOnly
+  reason: AutoAssignDisabled
   explanation:
     message: "The pool assigns addresses only on request (autoAssign: false)."
     remedy: Request the pool with the metallb.io/address-pool annotation, or set its autoAssign to true.
-    docs: reference/reasons.md#onrequestonly
+    docs: reference/reasons.md#autoassigndisabled
 - pool: broken
-  reason: HasMistake
+  reason: PoolInvalid
   explanation:
     message: The pool is invalid and assigns no new addresses.
     remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: reference/reasons.md#hasmistake
+    docs: reference/reasons.md#poolinvalid
 announcement:
   announcedBy:
   - n1
@@ -86,11 +86,11 @@ nodes:
     docs: reference/reasons.md#excluded
 l2Advertisements:
 - name: gold
-  reason: OtherServices
+  reason: ServiceNotSelected
   explanation:
     message: The advertisement's serviceSelectors do not match the Service's labels.
     remedy: Fix the advertisement's serviceSelectors or the Service's labels.
-    docs: reference/reasons.md#otherservices
+    docs: reference/reasons.md#servicenotselected
 - name: lan
   reason: Applies
   explanation:

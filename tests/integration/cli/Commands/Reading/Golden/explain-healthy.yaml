@@ -17,11 +17,11 @@ health:
   cause: null
 pools:
 - pool: first
-  reason: Serves
+  reason: Selected
   explanation:
     message: The Service's address is from this pool.
     remedy: No action needed.
-    docs: reference/reasons.md#serves
+    docs: reference/reasons.md#selected
 announcement:
   announcedBy:
   - n1

@@ -6,33 +6,33 @@ service:
   - IPv4 (SingleStack)
   - ports 80/TCP
   created: "2025-12-31T23:50:00Z"
-  allocation: NoFreeAddress
+  allocation: PoolExhausted
 health: []
 pools:
 - pool: bank
-  reason: KeptForNamespaces
+  reason: PoolNotAllowed
   explanation:
     message: The pool is reserved for namespace bank.
-    remedy: Add the Service's namespace to the pool's serviceAllocation, or use another pool.
-    docs: reference/reasons.md#keptfornamespaces
+    remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
+    docs: reference/reasons.md#poolnotallowed
 - pool: first
-  reason: Full
+  reason: PoolExhausted
   explanation:
     message: The pool has no free IPv4 address (4 in use).
     remedy: Add addresses to the pool, or delete unused Services.
-    docs: reference/reasons.md#full
+    docs: reference/reasons.md#poolexhausted
 - pool: manual
-  reason: OnRequestOnly
+  reason: AutoAssignDisabled
   explanation:
     message: "The pool assigns addresses only on request (autoAssign: false)."
     remedy: Request the pool with the metallb.io/address-pool annotation, or set its autoAssign to true.
-    docs: reference/reasons.md#onrequestonly
+    docs: reference/reasons.md#autoassigndisabled
 - pool: broken
-  reason: HasMistake
+  reason: PoolInvalid
   explanation:
     message: The pool is invalid and assigns no new addresses.
     remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: reference/reasons.md#hasmistake
+    docs: reference/reasons.md#poolinvalid
 announcement: {}
 nodes: []
 l2Advertisements: []

@@ -47,7 +47,7 @@ services:
     total: 0
   since: null
   health: Down
-  state: NoFreeAddress
+  state: PoolExhausted
 - namespace: shop
   name: web
   addresses:

@@ -56,10 +56,10 @@ warnings:
 - level: problem
   about: Service/shop/back
   finding:
-    code: NoFreeAddress
+    code: PoolExhausted
     message: Pool "first" is full.
     remedy: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
-    docs: reference/reasons.md#nofreeaddress
+    docs: reference/reasons.md#poolexhausted
 - level: problem
   about: Gateway/shop/back
   finding:

@@ -114,17 +114,17 @@ warnings:
 - level: problem
   about: IPAddressPool/broken
   finding:
-    code: ReversedRange
+    code: InvalidAddresses
     message: "spec.addresses[0]: \"192.0.2.90-192.0.2.80\" is reversed; use 192.0.2.80-192.0.2.90."
-    remedy: Swap the two addresses.
-    docs: reference/reasons.md#reversedrange
+    remedy: Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32.
+    docs: reference/reasons.md#invalidaddresses
 - level: problem
   about: Service/shop/waiting
   finding:
-    code: NoFreeAddress
+    code: PoolExhausted
     message: "Pool \"first\" is full; pool \"bank\" is reserved for other Services; pool \"manual\" assigns addresses only on request (autoAssign: false); pool \"broken\" is invalid."
     remedy: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
-    docs: reference/reasons.md#nofreeaddress
+    docs: reference/reasons.md#poolexhausted
 - level: problem
   about: Service/shop/local
   finding:
@@ -149,10 +149,10 @@ warnings:
 - level: problem
   about: Service/shop/twin
   finding:
-    code: AddressHeldTwice
+    code: DuplicateAllocation
     message: "192.0.2.10 is already allocated to the older Service shop/web."
     remedy: Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation.
-    docs: reference/reasons.md#addressheldtwice
+    docs: reference/reasons.md#duplicateallocation
 - level: problem
   about: BGPPeer/spare
   finding:
@@ -163,17 +163,17 @@ warnings:
 - level: notice
   about: Namespace/metallb-system
   finding:
-    code: VersionsDiffer
+    code: VersionMismatch
     message: "Clarion's pods run different versions: 0.0.9 and 0.1.0."
     remedy: Wait for the rollout to finish. If it hangs, run kubectl -n metallb-system rollout status ds/speaker.
-    docs: reference/reasons.md#versionsdiffer
+    docs: reference/reasons.md#versionmismatch
 - level: notice
   about: ConfigMap/config
   finding:
-    code: LegacyIgnored
+    code: LegacyConfigMapIgnored
     message: "data.config: ConfigMap \"config\" is ignored because IPAddressPool \"bank\" exists; delete one or the other."
     remedy: Delete the ConfigMap, or delete the custom resources to use the ConfigMap again.
-    docs: reference/reasons.md#legacyignored
+    docs: reference/reasons.md#legacyconfigmapignored
 - level: notice
   about: Service/shop/twin
   finding:

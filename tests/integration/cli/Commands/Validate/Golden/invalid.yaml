@@ -4,9 +4,9 @@ findings:
   verdict: error
   object: IPAddressPool/first
   field: spec.addresses[1]
-  reason: ReversedRange
+  reason: InvalidAddresses
   message: "\"192.168.2.20-192.168.2.10\" is reversed; use 192.168.2.10-192.168.2.20"
-  remedy: Swap the two addresses.
+  remedy: Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32.
 - file: "-"
   line: 10
   verdict: warning
@@ -36,7 +36,7 @@ findings:
   verdict: warning
   object: L2Advertisement/all
   field: metadata.namespace
-  reason: OtherNamespace
+  reason: NamespaceNotWatched
   message: Clarion ignores configuration in namespace "default"; use "metallb-system", or pass --clarion-namespace if Clarion is installed in another namespace
   remedy: Create it in the namespace where Clarion is installed.
 - file: "-"
@@ -134,7 +134,7 @@ findings:
   field: metadata.annotations[metallb.io/loadBalancerIPs]
   reason: InvalidRequestedAddress
   message: "\"192.168.1.2411\" is not an IP address; use one address, or one IPv4 and one IPv6 address separated by a comma"
-  remedy: Request one address, or one IPv4 and one IPv6 address separated by a comma.
+  remedy: Request one address, or one IPv4 and one IPv6 address separated by a comma, in the annotation metallb.io/loadBalancerIPs only.
 - file: "-"
   line: 74
   verdict: error
