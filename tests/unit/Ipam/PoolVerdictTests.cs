@@ -107,7 +107,7 @@ public sealed class PoolVerdictTests
         });
         cluster.Put("web");
         cluster.Put(Cluster.CreateRequest("web") with { Name = new ServiceName("unknown", "web") });
-        Assert.Equal(["a: PoolNotAllowed"], GetVerdicts(cluster, "web"));
+        Assert.Equal(["a: PoolNotAllowed (The pool is reserved for other namespaces)"], GetVerdicts(cluster, "web"));
         Assert.Equal(
             ["a: NamespaceNotLoaded"], FormatVerdicts(cluster.Allocator.Explain(new ServiceName("unknown", "web"))));
     }
