@@ -49,7 +49,7 @@ internal sealed record GatewayView(
 
     /// <summary>The Gateways of Clarion's GatewayClasses, sorted by name.</summary>
     public IReadOnlyList<Api.Gateways.Gateway> Gateways { get; } =
-        [.. Translator.GetManagedGateways(Objects).OrderBy(gateway => gateway.Metadata.Key)];
+        [.. Objects.GetManagedGateways().OrderBy(gateway => gateway.Metadata.Key)];
 
     /// <summary>
     /// The backends of each route and Ingress, keyed by KIND/NAMESPACE/NAME, with one entry for each (rule, listener)
@@ -97,7 +97,7 @@ internal sealed record GatewayView(
     {
         var key = new ObjectKey(parent.Namespace ?? route.Metadata.Namespace ?? "", parent.Name);
         var gatewayKey = parent.Kind is null or "Gateway" ? key
-            : Objects.ListenerSets.Where(set => set.Metadata.Key == key).Select(ListenerSetAttachment.GetParentKey)
+            : Objects.ListenerSets.Where(set => set.Metadata.Key == key).Select(set => set.GetParentKey())
                 .FirstOrDefault();
         return Objects.Gateways.FirstOrDefault(gateway => gateway.Metadata.Key == gatewayKey);
     }

@@ -34,5 +34,5 @@ internal static class RecordedBudgetVerdicts
         .Any(condition => condition.Reason == nameof(RoutingReason.BudgetExceeded));
 
     private static IEnumerable<RouteParentStatus> GetParentStatuses(IRoute route) =>
-        (route.Status.Parents ?? []).Where(parent => parent.ControllerName == Translator.ControllerName);
+        (route.Status.Parents ?? []).Where(parent => parent.ControllerName == ControllerNames.Gateway);
 }

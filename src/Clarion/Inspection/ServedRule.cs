@@ -14,7 +14,7 @@ internal sealed record ServedRule(GatewayPort Port, GatewayListener Listener, Ht
     public string Path => Rule.Matches is [{ Path.Value: { } path }, ..] ? path : "/";
 
     /// <summary>Whether the path is a regular expression.</summary>
-    public bool IsPattern => Rule.Matches is [{ Path.Type: HttpRule.RegexPrefix }, ..];
+    public bool IsPattern => Rule.Matches is [{ Path.Type: MatchTypes.RegexPrefix }, ..];
 
     /// <summary>The Ingress of the rule. It is valid only if <see cref="IngressNames.IsIngress"/> is true.</summary>
     public ObjectKey IngressKey

@@ -20,8 +20,10 @@ namespace Clarion.Api;
 /// </summary>
 public static class Kinds
 {
+    /// <summary>The API group of Gateway API.</summary>
+    public const string GatewayGroup = "gateway.networking.k8s.io";
+
     private const string MetalLbGroup = "metallb.io";
-    private const string GatewayGroup = "gateway.networking.k8s.io";
 
     public static ObjectKind<Service> Service => field ??=
         new ObjectKind<Service>(

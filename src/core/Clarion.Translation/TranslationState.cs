@@ -15,7 +15,7 @@ namespace Clarion.Routing;
 /// afterward. Everything that a route adds to shared state is counted, so <see cref="Detach"/> can undo it without
 /// visiting other routes. A full translation attaches all routes to a new instance with the same code.
 /// </summary>
-internal sealed class Translation
+internal sealed class TranslationState
 {
     private readonly BackendResolver backends;
     private readonly UsedBackends usedBackends;
@@ -38,14 +38,14 @@ internal sealed class Translation
 
     /// <param name="objects">The objects after <see cref="GatewayAdmission"/>.</param>
     /// <param name="previous">The previous translation, or null. Its unchanged routes are not read again.</param>
-    public Translation(GatewayObjects objects, Translation? previous)
+    public TranslationState(GatewayObjects objects, TranslationState? previous)
     {
         backends = new BackendResolver(objects, previous?.backends);
         usedBackends = new UsedBackends(backends, changedParts);
         trafficPolicies = new PolicyBinder(objects, backends);
         usedPolicies = new UsedPolicies(usedBackends, changedParts);
         ledger = new RouteLedger(objects.Budgets);
-        gateways = Translator.GetManagedGateways(objects).OrderBy(gateway => gateway.Metadata.Key)
+        gateways = objects.GetManagedGateways().OrderBy(gateway => gateway.Metadata.Key)
             .Select(gateway => new GatewayState(gateway, objects, backends, trafficPolicies))
             .ToDictionary(gateway => gateway.Key);
         parents = new RouteParents(gateways);
@@ -63,7 +63,7 @@ internal sealed class Translation
         var previousParts = previous?.Result.Parts ?? PartitionedSnapshot.Empty;
         Result = new TranslationResult(
             previousParts.ReplaceAll(changedParts.Values.OfType<SnapshotPart>()),
-            Translator.GetManagedClasses(objects),
+            objects.GetManagedClasses(),
             gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.Status),
             gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.ExposedPorts),
             gateways.Values.SelectMany(gateway => gateway.ListenerSetStatuses).ToImmutableDictionary(),

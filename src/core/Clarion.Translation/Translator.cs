@@ -18,7 +18,7 @@ namespace Clarion.Routing;
 /// <item>Validate the TrafficPolicies and bind them to their targets (<see cref="Policies.PolicyBinder"/>).</item>
 /// <item>Find the listeners that allow each route (<see cref="RouteState"/>), and reject the routes that are over
 /// budget (<see cref="RouteLedger"/>).</item>
-/// <item>Validate the rules of the remaining routes (<see cref="Rules.RuleReader"/>), resolve their backends
+/// <item>Validate the rules of the remaining routes (<see cref="Routes.RuleReader"/>), resolve their backends
 /// (<see cref="BackendResolver"/>) and attach them.</item>
 /// <item>Collect the ports, endpoints and certificates into a <see cref="RoutingSnapshot"/>, and build the statuses.
 /// </item>
@@ -32,16 +32,11 @@ namespace Clarion.Routing;
 /// rejected instead of being served without the check.</item>
 /// <item>Invalid configuration is reported in a condition (<see cref="Reasons.RoutingError"/>), not thrown.</item>
 /// </list>
-/// <para>An instance keeps its <see cref="Translation"/> between calls and is not thread-safe.</para>
+/// <para>An instance keeps its <see cref="TranslationState"/> between calls and is not thread-safe.</para>
 /// </remarks>
 public sealed class Translator
 {
-    /// <summary>The <c>spec.controllerName</c> of the GatewayClasses that Clarion manages.</summary>
-    public const string ControllerName = Api.Vocabulary.ControllerNames.Gateway;
-
-    internal const string Group = "gateway.networking.k8s.io";
-
-    private Translation? translation;
+    private TranslationState? translation;
 
     /// <summary>Translates the objects once, without a cache.</summary>
     public static TranslationResult Translate(GatewayObjects objects) => new Translator().Update(objects);
@@ -59,7 +54,7 @@ public sealed class Translator
         ArgumentNullException.ThrowIfNull(objects);
         if (translation is null || changes is null || NeedsFullTranslation(changes)
             || translation.AffectsPolicyBudgets(changes, objects))
-            translation = new Translation(GatewayAdmission.Apply(objects), translation);
+            translation = new TranslationState(GatewayAdmission.Apply(objects), translation);
         else
             translation.Apply(changes, objects);
         return translation.Result;
@@ -74,16 +69,4 @@ public sealed class Translator
         ArgumentNullException.ThrowIfNull(changes);
         return translation?.CanApply(changes) != true;
     }
-
-    /// <summary>Returns the Gateways whose class Clarion manages.</summary>
-    public static IEnumerable<Gateway> GetManagedGateways(GatewayObjects objects)
-    {
-        ArgumentNullException.ThrowIfNull(objects);
-        var classNames = GetManagedClasses(objects).Select(entry => entry.Metadata.Name).ToHashSet(
-            StringComparer.Ordinal);
-        return objects.Gateways.Where(gateway => classNames.Contains(gateway.Spec.GatewayClassName));
-    }
-
-    internal static ImmutableArray<GatewayClass> GetManagedClasses(GatewayObjects objects) =>
-        [.. objects.Classes.Where(entry => entry.Spec.ControllerName == ControllerName)];
 }

@@ -13,7 +13,7 @@ public sealed class ProjectDependencyTests
         Assert.Equal(
             [
                 "Clarion.Api", "Clarion.Hosting", "Clarion.Kubernetes", "Clarion.Model", "Clarion.Primitives",
-                "Clarion.Routing",
+                "Clarion.Routing", "Clarion.Translation",
             ],
             GetDependencies("src/components/Clarion.Gateway/Clarion.Gateway.csproj"));
 

@@ -21,9 +21,13 @@ internal static class ReferenceRules
         ["Clarion.Bfd"] = ["Clarion.Primitives"],
         ["Clarion.Flows"] = ["Clarion.Primitives"],
         ["Clarion.Neighbors"] = ["Clarion.Primitives"],
-        ["Clarion.Routing"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Model"],
+        ["Clarion.Routing"] = ["Clarion.Primitives", "Clarion.Api"],
+        ["Clarion.Translation"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Routing"],
         ["Clarion.Migration"] =
-            ["Clarion.Primitives", "Clarion.Api", "Clarion.Schemas", "Clarion.Model", "Clarion.Routing"],
+        [
+            "Clarion.Primitives", "Clarion.Api", "Clarion.Schemas", "Clarion.Model", "Clarion.Routing",
+            "Clarion.Translation",
+        ],
         ["Clarion.Health"] =
         [
             "Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Membership", "Clarion.Placement",

@@ -14,13 +14,13 @@ public sealed class DesiredStatusTests
         var current = new RouteStatus([CreateParentStatus("http", "example.com/other"), CreateParentStatus("http")]);
         var merged = StatusMerger.Merge(current, [CreateParentStatus("https")], DateTimeOffset.UnixEpoch);
         Assert.Equal(
-            ["example.com/other http True", $"{Translator.ControllerName} https True"],
+            ["example.com/other http True", $"{ControllerNames.Gateway} https True"],
             merged.Parents!.Select(parent =>
                 $"{parent.ControllerName} {parent.ParentRef.SectionName} {parent.Conditions.Single().Status}"));
     }
 
     private static RouteParentStatus CreateParentStatus(
-        string section, string controller = Translator.ControllerName) =>
+        string section, string controller = ControllerNames.Gateway) =>
         new RouteParentStatus(new ParentReference("front", SectionName: section), controller,
             [new Api.Meta.Condition() { Type = "Accepted", Status = "True" }]);
 }

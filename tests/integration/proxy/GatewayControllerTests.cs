@@ -235,7 +235,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         var client = new SnapshotClient(connector, "proxy", TimeProvider.System, NullLogger.Instance);
         await client.RunAsync(Reject, cancellationToken);
 
-        Task<bool> Reject(Routing.Snapshots.SnapshotChange? _)
+        Task<bool> Reject(SnapshotChange? _)
         {
             client.Reject(new InvalidOperationException("Broken."));
             return Task.FromResult(false);

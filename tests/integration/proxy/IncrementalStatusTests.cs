@@ -29,7 +29,7 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
         informers.Classes.Cache.Put(new GatewayClass
         {
             Metadata = CreateMetadata("clarion") with { Namespace = null },
-            Spec = new GatewayClassSpec(Translator.ControllerName),
+            Spec = new GatewayClassSpec(ControllerNames.Gateway),
         });
         informers.Gateways.Cache.Put(new Api.Gateways.Gateway
         {

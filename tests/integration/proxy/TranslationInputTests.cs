@@ -37,7 +37,7 @@ public sealed class TranslationInputTests : IAsyncDisposable
         informers.Classes.Cache.Put(new GatewayClass
         {
             Metadata = CreateMetadata(null, "clarion"),
-            Spec = new GatewayClassSpec(Translator.ControllerName),
+            Spec = new GatewayClassSpec(ControllerNames.Gateway),
         });
     }
 

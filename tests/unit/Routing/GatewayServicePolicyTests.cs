@@ -75,7 +75,7 @@ public sealed class GatewayServicePolicyTests
             .AddTrafficPolicy("listener", Allow, $"{Front}/l0").AddTrafficPolicy("route", Allow, "HTTPRoute/www")
             .AddTrafficPolicy("unrelated", Allow, "Gateway/back");
         var reference = new ParametersReference("clarion-lb.dev", "TrafficPolicy", "class", "a");
-        cluster.Classes[0] = cluster.Classes[0] with { Spec = new(Translator.ControllerName, reference) };
+        cluster.Classes[0] = cluster.Classes[0] with { Spec = new(ControllerNames.Gateway, reference) };
 
         var result = cluster.Translate();
 

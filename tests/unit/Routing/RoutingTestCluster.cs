@@ -26,7 +26,7 @@ internal sealed class RoutingTestCluster
         new GatewayClass
         {
             Metadata = new ObjectMeta { Name = "clarion" },
-            Spec = new GatewayClassSpec(Translator.ControllerName),
+            Spec = new GatewayClassSpec(ControllerNames.Gateway),
         },
         new GatewayClass
         {

@@ -33,7 +33,7 @@ public sealed class TrafficPolicyTests
             .AddTrafficPolicy("gateway", "'sourceRanges': {'allow': ['10.1.0.0/16', '192.0.2.0/24']}", "Gateway/front")
             .AddTrafficPolicy("class", Allow);
         var reference = new ParametersReference("clarion-lb.dev", "TrafficPolicy", "class", "a");
-        cluster.Classes[0] = cluster.Classes[0] with { Spec = new(Translator.ControllerName, reference) };
+        cluster.Classes[0] = cluster.Classes[0] with { Spec = new(ControllerNames.Gateway, reference) };
 
         var result = cluster.Translate();
 

@@ -45,7 +45,7 @@ internal sealed class EffectivePolicyTable(GatewayView view)
             table.Add($"listener {listener.Name}", table.Explain(GetPath(gateway, listener.Name)));
         var setListeners =
             from set in view.Objects.ListenerSets
-            where Routing.Attachment.ListenerSetAttachment.GetParentKey(set) == gateway.Metadata.Key
+            where set.GetParentKey() == gateway.Metadata.Key
             from listener in set.Spec.Listeners
             select $"{set.Metadata.Key}/{listener.Name}";
         foreach (var name in setListeners)

@@ -200,8 +200,8 @@ internal static class IngressReport
         var type = match.Path?.Type switch
         {
             "PathPrefix" => "Prefix",
-            HttpRule.StringPrefix => "string prefix",
-            HttpRule.RegexPrefix => "regular expression",
+            MatchTypes.StringPrefix => "string prefix",
+            MatchTypes.RegexPrefix => "regular expression",
             var other => other ?? "",
         };
         return match.Headers is [var header, ..] ? $"{type}, canary {DescribeCondition(header)}" : type;

@@ -39,7 +39,7 @@ internal static class GatewayCommand
                 gateway.Metadata.Key, "", gateway.Spec.Listeners, gateway.Status.Listeners))
             .Concat(
                 from set in view.Objects.ListenerSets
-                let gateway = ListenerSetAttachment.GetParentKey(set)
+                let gateway = set.GetParentKey()
                 where gateway is not null && gatewaysByKey.ContainsKey(gateway.Value)
                 from row in CreateRows(
                     gateway.Value, $"{set.Metadata.Key}/", set.Spec.Listeners, set.Status.Listeners)

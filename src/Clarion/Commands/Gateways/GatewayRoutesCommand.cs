@@ -139,7 +139,7 @@ internal static class GatewayRoutesCommand
     {
         "Exact" => "=",
         "RegularExpression" => "~",
-        HttpRule.RegexPrefix => "~*",
+        MatchTypes.RegexPrefix => "~*",
         _ => "",
     };
 

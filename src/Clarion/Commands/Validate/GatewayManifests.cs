@@ -40,7 +40,7 @@ internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, Li
     public ManifestObject? Find(string kind, ObjectKey key) => manifestsByKey.GetValueOrDefault((kind, key));
 
     /// <inheritdoc cref="ForeignPolicyManifests.Read"/>
-    public List<(Routing.Foreign.ForeignPolicyKind Kind, Api.Policies.ForeignPolicy Policy)> ReadForeignPolicies() =>
+    public List<(ForeignPolicyKind Kind, Api.Policies.ForeignPolicy Policy)> ReadForeignPolicies() =>
         ForeignPolicyManifests.Read(objects, findings);
 
     /// <summary>Returns the usable objects of a kind, and adds a finding for each of the others.</summary>

@@ -151,7 +151,7 @@ internal sealed class GatewayValidator
     {
         foreach (var gatewayClass in result.Classes)
         {
-            var conditions = StatusConditions.CreateForClass(gatewayClass, result);
+            var conditions = result.CreateClassConditions(gatewayClass);
             yield return ("GatewayClass", gatewayClass.Metadata.Key, conditions);
         }
 
@@ -366,6 +366,6 @@ internal sealed class GatewayValidator
     private static GatewayClass CreateClass(string name) => new()
     {
         Metadata = new ObjectMeta { Name = name },
-        Spec = new GatewayClassSpec(Translator.ControllerName),
+        Spec = new GatewayClassSpec(ControllerNames.Gateway),
     };
 }

@@ -42,7 +42,7 @@ internal static class PolicyManifests
         {
             Metadata = new ObjectMeta { Name = StandInPrefix + key },
             Spec = new GatewayClassSpec(
-                Translator.ControllerName, new ParametersReference(kind.Group, kind.Kind, key.Name, key.Namespace)),
+                ControllerNames.Gateway, new ParametersReference(kind.Group, kind.Kind, key.Name, key.Namespace)),
         }));
         return policies;
     }

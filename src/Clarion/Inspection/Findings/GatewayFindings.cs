@@ -32,7 +32,7 @@ internal static class GatewayFindings
     private static IEnumerable<Finding> FindInGatewayApi(GatewayView view) =>
     [
         .. from gatewayClass in view.Translation.Classes
-           from condition in GetProblemConditions(StatusConditions.CreateForClass(gatewayClass, view.Translation))
+           from condition in GetProblemConditions(view.Translation.CreateClassConditions(gatewayClass))
            select FromCondition($"GatewayClass/{gatewayClass.Metadata.Name}", condition),
         .. view.Gateways.SelectMany(gateway => FindForGateway(view, gateway)),
         .. view.Objects.Routes.OrderBy(entry => entry.Route.Metadata.Key).SelectMany(
@@ -95,7 +95,7 @@ internal static class GatewayFindings
             // The CRD's default status has the reason Pending, which GatewayOutdated already reports.
             .. FromStatus(subject, gateway.Status.Conditions, gateway.Status.Listeners)
                 .Where(finding => !isOutdated || finding.Reason.Code != "Pending"),
-            .. view.Objects.ListenerSets.Where(set => ListenerSetAttachment.GetParentKey(set) == gateway.Metadata.Key)
+            .. view.Objects.ListenerSets.Where(set => set.GetParentKey() == gateway.Metadata.Key)
                 .SelectMany(set => FromStatus(
                     $"ListenerSet/{set.Metadata.Key}", set.Status.Conditions, set.Status.Listeners)),
         ];
@@ -151,7 +151,7 @@ internal static class GatewayFindings
     /// <summary>Reads the controller's report, for users who may not list the policies of other products.</summary>
     private static IEnumerable<Condition> GetRecordedForeignPolicies(IRoute route) => GetProblemConditions(
         from parent in route.Status.Parents ?? []
-        where parent.ControllerName == Translator.ControllerName
+        where parent.ControllerName == ControllerNames.Gateway
         from condition in parent.Conditions ?? []
         where condition.Type == StatusConditions.ForeignPolicy
         select condition);
@@ -159,7 +159,7 @@ internal static class GatewayFindings
     private static IEnumerable<Condition> GetPolicyProblems(GatewayView view, BackendTlsPolicy policy)
     {
         var statuses = (policy.Status.Ancestors ?? [])
-            .Where(status => status.ControllerName == Translator.ControllerName).ToList();
+            .Where(status => status.ControllerName == ControllerNames.Gateway).ToList();
         if (statuses.Count > 0)
             return statuses.SelectMany(status => GetProblemConditions(status.Conditions));
         return view.IsListed("Service") ? MissingPolicyTargets.CreateConditions(policy, view.Objects) : [];

@@ -31,7 +31,7 @@ internal static class TrafficPolicyFindings
     public static IReadOnlyList<PolicyAncestorStatus> GetTargets(GatewayView view, TrafficPolicy policy)
     {
         var recorded = (policy.Status.Ancestors ?? [])
-            .Where(target => target.ControllerName == Translator.ControllerName).ToList();
+            .Where(target => target.ControllerName == ControllerNames.Gateway).ToList();
         var isCurrent = recorded.SelectMany(target => target.Conditions)
             .All(condition => condition.ObservedGeneration == policy.Metadata.Generation);
         if (recorded.Count > 0 && isCurrent)

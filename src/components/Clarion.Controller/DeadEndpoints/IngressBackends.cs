@@ -28,12 +28,20 @@ internal static class IngressBackends
     /// <summary>Other namespaces are left out, because the Ingress may not be allowed to use their Services.</summary>
     private static IEnumerable<ObjectKey> GetAnnotationServices(Ingress ingress)
     {
-        var namesService = ingress.Metadata.Annotations?.Keys.Any(
-            name => name is $"{NginxAnnotations.Prefix}default-backend" or $"{NginxAnnotations.Prefix}auth-url");
-        if (namesService != true)
-            return [];
-        var settings = NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations);
-        return new[] { settings.DefaultBackend, settings.ExternalAuth?.Url.Service }.OfType<ObjectKey>()
-            .Where(service => service.Namespace == ingress.Metadata.Key.Namespace);
+        var ns = ingress.Metadata.Key.Namespace;
+        if (FindAnnotation(ingress, "default-backend") is { } name && AnnotationSyntax.IsDnsName(name))
+            yield return new ObjectKey(ns, name);
+        if (FindAnnotation(ingress, "auth-url") is { } text
+            && AnnotationSyntax.ParseUrl(text) is { Service: { } service } url
+            && service.Namespace == ns
+            && AuthUrlVariables.FindUnsupportedUse(url) is null)
+            yield return service;
+    }
+
+    /// <summary>Returns the value of an ingress-nginx annotation, or null if it is missing or too long.</summary>
+    private static string? FindAnnotation(Ingress ingress, string name)
+    {
+        var value = ingress.Metadata.Annotations?.GetValueOrDefault(AnnotationSyntax.Prefix + name)?.Trim();
+        return value?.Length <= AnnotationSyntax.MaxValueLength ? value : null;
     }
 }

@@ -17,7 +17,7 @@ internal static class ListenerBackends
         var classNames = classes.Where(gatewayClass => gatewayClass.Spec.ControllerName == ControllerNames.Gateway)
             .Select(gatewayClass => gatewayClass.Metadata.Name).ToHashSet();
         var setsByGateway = listenerSets.Where(set => GatewayBackends.IsAccepted(set.Status.Conditions ?? []))
-            .ToLookup(ListenerSetAttachment.GetParentKey);
+            .ToLookup(set => set.GetParentKey());
         foreach (var gateway in gateways.Where(gateway => classNames.Contains(gateway.Spec.GatewayClassName)))
         {
             var ownServices = GetServices(gateway.Metadata, gateway.Spec.Listeners, gateway.Status.Listeners);

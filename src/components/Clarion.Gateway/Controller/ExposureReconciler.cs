@@ -91,7 +91,7 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
     /// </summary>
     private bool BelongsToOtherController(Api.Gateways.Gateway gateway) =>
         informers.Classes.Store.TryGet(new ObjectKey("", gateway.Spec.GatewayClassName), out var gatewayClass)
-        && gatewayClass.Spec.ControllerName != Translator.ControllerName;
+        && gatewayClass.Spec.ControllerName != ControllerNames.Gateway;
 
     /// <summary>
     /// Deletes the Service and slices of a Gateway that moved to another controller's class, so that its traffic no

@@ -99,7 +99,7 @@ internal static class StatusMerger
         var merged = new List<T>();
         foreach (var entry in existing ?? [])
         {
-            if (getControllerName(entry) != Translator.ControllerName)
+            if (getControllerName(entry) != ControllerNames.Gateway)
             {
                 merged.Add(entry);
             }

@@ -86,7 +86,7 @@ internal sealed class StatusReconciler : IDisposable
             : translatedClass;
         IReadOnlyList<Condition> conditions =
         [
-            .. StatusConditions.CreateForClass(gatewayClass, result),
+            .. result.CreateClassConditions(gatewayClass),
             StatusConditions.CreateComponentNamespace(gatewayClass.Metadata.Generation, informers.ComponentNamespace),
             .. ExternalNames.CreateConditions(gatewayClass.Metadata.Generation, result.AllowsExternalNames),
         ];
@@ -134,7 +134,7 @@ internal sealed class StatusReconciler : IDisposable
             if (writtenStatuses.TryGetValue(route, out var lastWritten) && lastWritten == statusArray)
                 continue;
             var isManaged = !parentStatuses.IsEmpty
-                || (route.Status.Parents ?? []).Any(entry => entry.ControllerName == Translator.ControllerName);
+                || (route.Status.Parents ?? []).Any(entry => entry.ControllerName == ControllerNames.Gateway);
             ApiWrite? write = null;
             if (isManaged)
             {
@@ -209,7 +209,7 @@ internal sealed class StatusReconciler : IDisposable
         where T : class, IObject
     {
         var isUnused = desired.Ancestors!.Count == 0
-            && (existing.Ancestors ?? []).All(entry => entry.ControllerName != Translator.ControllerName);
+            && (existing.Ancestors ?? []).All(entry => entry.ControllerName != ControllerNames.Gateway);
         return isUnused ? [] : CreatePatchIfChanged(
             kind, policy, existing, StatusMerger.Merge(existing, desired, now), ApiJson.Default.PolicyStatus);
     }

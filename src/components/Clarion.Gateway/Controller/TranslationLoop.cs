@@ -184,7 +184,7 @@ internal sealed class TranslationLoop(
     private void AllocatePorts(GatewayObjects objects)
     {
         var isLeaderNow = Volatile.Read(ref isLeader);
-        var gateways = Translator.GetManagedGateways(objects).ToList();
+        var gateways = objects.GetManagedGateways().ToList();
         var ingressClasses = IngressClassService.CreateAll(objects.Ingress).ToList();
         // Followers, and a leader at the start of its term, restore the allocations from the signed slices.
         if (!isLeaderNow || !hasAllocatedPorts)

@@ -10,6 +10,12 @@ public sealed record ListenerSet : ApiObject
     public ListenerSetSpec Spec { get; init => field = value ?? new(); } = new();
 
     public ListenerSetStatus Status { get; init => field = value ?? new(); } = new();
+
+    /// <summary>Returns the key of the parent Gateway, or null if the parent is not a Gateway.</summary>
+    public ObjectKey? GetParentKey() =>
+        Spec.ParentRef is { Group: null or Kinds.GatewayGroup, Kind: null or "Gateway" } parent
+            ? new ObjectKey(parent.Namespace ?? Metadata.Namespace ?? "", parent.Name)
+            : null;
 }
 
 /// <summary>gateway.networking.k8s.io/v1 ListenerSet <c>spec</c>.</summary>

@@ -2,9 +2,15 @@ using System.Globalization;
 
 namespace Clarion.Routing.Ingresses.Nginx;
 
-/// <summary>The formats that several annotations share.</summary>
-internal static class AnnotationSyntax
+/// <summary>The formats that several annotations of ingress-nginx share.</summary>
+public static class AnnotationSyntax
 {
+    /// <summary>The prefix of the annotations of ingress-nginx.</summary>
+    public const string Prefix = "nginx.ingress.kubernetes.io/";
+
+    /// <summary>The limit on the length of a value that is not a list, in characters.</summary>
+    public const int MaxValueLength = 2_048;
+
     private const int MaxDnsNameLength = 253;
 
     public static string[] Split(string list) =>
@@ -73,8 +79,22 @@ internal static class AnnotationSyntax
 
 /// <summary>The parts of a URL.</summary>
 /// <param name="Rest">The path, the query and the fragment. It can be empty.</param>
-internal sealed record UrlParts(string Scheme, string Host, int? Port, string Rest)
+public sealed record UrlParts(string Scheme, string Host, int? Port, string Rest)
 {
     /// <summary>Whether the host is a variable for the host of the client's request.</summary>
     public bool HasRequestHost => Host is "$host" or "$http_host" or "$best_http_host" or "$server_name";
+
+    /// <summary>The host in lowercase and without brackets or a final dot, or null for the request's host.</summary>
+    public string? FixedHost => HasRequestHost ? null : Host.ToLowerInvariant().TrimEnd('.').Trim('[', ']');
+
+    /// <summary>The path and the query. It can be empty.</summary>
+    public string Target => Rest.Split('#')[0];
+
+    /// <summary>The Service whose DNS name is the host, or null.</summary>
+    public ObjectKey? Service => FixedHost?.Split('.') switch
+    {
+        [var name, var @namespace, "svc"] => new ObjectKey(@namespace, name),
+        [var name, var @namespace, "svc", "cluster", "local"] => new ObjectKey(@namespace, name),
+        _ => null,
+    };
 }

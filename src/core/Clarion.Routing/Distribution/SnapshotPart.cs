@@ -88,12 +88,6 @@ public sealed record HostPart(string Gateway, GatewayListener Listener)
     public GatewayListener? TlsListener { get; init; }
 }
 
-/// <summary>Identifies a listener in a snapshot.</summary>
-/// <param name="Gateway">The value of <see cref="GatewayPort.Gateway"/>.</param>
-/// <param name="Port">The value of <see cref="GatewayPort.Port"/>.</param>
-/// <param name="Name">The value of <see cref="GatewayListener.Name"/>.</param>
-public readonly record struct ListenerId(string Gateway, int Port, string Name);
-
 /// <summary>A delta that turns one snapshot into another.</summary>
 /// <param name="From">
 /// The version that the delta applies to, or null if the change contains a complete snapshot.

@@ -35,9 +35,9 @@ internal static class UnusableMatches
 
     private static string? FindError(HttpRouteMatch match)
     {
-        if (match.Path is { Type: HttpRule.RegexPrefix, Value: { } prefix }
+        if (match.Path is { Type: MatchTypes.RegexPrefix, Value: { } prefix }
             && RegexPrefixes.Validate(prefix) is { } cause)
-            return $"regular expression {RoutingError.Quote(prefix)} {cause}";
+            return $"regular expression {UserText.Quote(prefix)} {cause}";
         var errors =
             from value in (match.Headers ?? []).Concat(match.QueryParams ?? [])
                 .Select(value => (value.Type, Pattern: (string?)value.Value))
@@ -46,7 +46,7 @@ internal static class UnusableMatches
             let pattern = value.Pattern ?? "/"
             let error = StringMatcher.ValidatePattern(pattern)
             where error is not null
-            select $"regular expression {RoutingError.Quote(pattern)} {error}";
+            select $"regular expression {UserText.Quote(pattern)} {error}";
         return errors.FirstOrDefault();
     }
 }

@@ -25,7 +25,7 @@ internal sealed class PathTable
     private readonly int maxPrefixLength;
 
     /// <summary>
-    /// The <see cref="HttpRule.StringPrefix"/> and <see cref="HttpRule.RegexPrefix"/> matches, longest first.
+    /// The <see cref="MatchTypes.StringPrefix"/> and <see cref="MatchTypes.RegexPrefix"/> matches, longest first.
     /// </summary>
     private readonly Candidate[] stringPrefixes;
 
@@ -122,13 +122,13 @@ internal sealed class PathTable
 
         public string Path => LastSegment is null ? Match.Path?.Value ?? "/" : "/";
 
-        public string? LastSegment => Match.Path?.Type == HttpRule.LastElement ? Match.Path.Value : null;
+        public string? LastSegment => Match.Path?.Type == MatchTypes.LastElement ? Match.Path.Value : null;
 
         public bool IsExact => Match.Path?.Type == "Exact";
 
         public bool IsRegex { get; } = Match.Path?.Type is StringMatcher.RegularExpression or StringMatcher.StartsWith;
 
-        public bool IsStringPrefix { get; } = Match.Path?.Type is HttpRule.StringPrefix or HttpRule.RegexPrefix;
+        public bool IsStringPrefix { get; } = Match.Path?.Type is MatchTypes.StringPrefix or MatchTypes.RegexPrefix;
 
         public int PrefixLength => Rule.PrefixPrecedence ?? Path.Length;
 

@@ -94,11 +94,11 @@ public sealed class RegexSubstitution
     {
         var (root, captureCount, patternError) = PatternParser.ParseTree(pattern, MaxCaptures);
         if (root is null)
-            return (null, $"The pattern {RoutingError.Quote(pattern)} {patternError}. Use RE2 syntax.");
+            return (null, $"The pattern {UserText.Quote(pattern)} {patternError}. Use RE2 syntax.");
         var (template, templateError) = TargetTemplate.Parse(text, captureCount, isRedirect);
         var field = isRedirect ? "location" : "replacement";
         if (template is null)
-            return (null, $"The {field} {RoutingError.Quote(text)} {templateError}.");
+            return (null, $"The {field} {UserText.Quote(text)} {templateError}.");
         return (new RegexSubstitution(new CapturingPattern(root, captureCount), template), null);
     }
 

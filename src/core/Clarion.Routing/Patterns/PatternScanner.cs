@@ -118,7 +118,7 @@ internal sealed class PatternScanner(string pattern)
         if (name.Length > 1 && CharacterClass.FindRanges(name, isNegated) is { } members)
             ranges.AddRange(members);
         else
-            Fail($"is invalid: unknown character class {Reasons.RoutingError.Quote(name)}");
+            Fail($"is invalid: unknown character class {UserText.Quote(name)}");
         return true;
     }
 
@@ -137,7 +137,7 @@ internal sealed class PatternScanner(string pattern)
         var name = TryRead("{") ? ReadUntil("}") : $"{ReadCharacter()}";
         var bits = CharacterClass.FindCategories(name);
         if (bits == 0)
-            Fail($"is invalid: unknown Unicode category {Reasons.RoutingError.Quote(name)}");
+            Fail($"is invalid: unknown Unicode category {UserText.Quote(name)}");
         categories |= isNegated ? ~bits : bits;
         return true;
     }

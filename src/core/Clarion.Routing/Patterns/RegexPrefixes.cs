@@ -3,7 +3,7 @@ using Clarion.Routing.Matching.Patterns;
 
 namespace Clarion.Routing.Matching;
 
-/// <summary>Implements the match type <see cref="Snapshots.HttpRule.RegexPrefix"/>.</summary>
+/// <summary>Implements the match type <see cref="MatchTypes.RegexPrefix"/>.</summary>
 internal static class RegexPrefixes
 {
     private const string OperatorCharacters = @"\^$*+?()[]{}|";

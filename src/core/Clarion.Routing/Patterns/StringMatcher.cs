@@ -24,13 +24,13 @@ internal readonly struct StringMatcher(string? type, string value)
     private readonly Pattern? expression = type switch
     {
         RegularExpression => PatternCache.GetValue(value, Compile),
-        Snapshots.HttpRule.RegexPrefix when !RegexPrefixes.IsSimple(value) =>
+        MatchTypes.RegexPrefix when !RegexPrefixes.IsSimple(value) =>
             Compile(RegexPrefixes.ToWholePathPattern(value)),
         _ => null,
     };
 
-    private readonly bool isRegexPrefix = type == Snapshots.HttpRule.RegexPrefix;
-    private readonly bool isPrefix = type is StartsWith or Snapshots.HttpRule.StringPrefix;
+    private readonly bool isRegexPrefix = type == MatchTypes.RegexPrefix;
+    private readonly bool isPrefix = type is StartsWith or MatchTypes.StringPrefix;
 
     /// <summary>
     /// Returns why a regular expression is unusable, as a clause such as "is invalid: ...", or null if it is usable.

@@ -9,11 +9,8 @@ namespace Clarion.Routing.Ingresses;
 /// </summary>
 public static class IngressNames
 {
-    /// <summary>The kind of an Ingress in a <see cref="RouteId"/> and in failure reports.</summary>
+    /// <summary>The kind of an Ingress in route identifiers and in failure reports.</summary>
     public const string Kind = "Ingress";
-
-    /// <summary>The phrase that marks a problem with an <c>auth-url</c> whose path may have been taken over.</summary>
-    public const string NamespaceWithoutHost = "another namespace that is not known to own the host";
 
     /// <summary>The key of the policy that redirects to HTTPS, which all hosts share.</summary>
     internal const string HttpsRedirectPolicy = "(Ingress)/https-redirect";
@@ -41,8 +38,4 @@ public static class IngressNames
         ArgumentNullException.ThrowIfNull(route);
         return IsIngress(route) ? route[..^Suffix.Length] : route;
     }
-
-    /// <summary>Extends the message of an error because of which an Ingress fails closed.</summary>
-    internal static RoutingError AddDenial(RoutingError error) =>
-        error.Append("Until then, the requests of the Ingress are rejected.");
 }

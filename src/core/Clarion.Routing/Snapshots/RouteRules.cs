@@ -29,24 +29,6 @@ public sealed record HttpRule(
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 
-    /// <summary>
-    /// An internal path match type for gRPC matches that name a method but no service. It compares only the last path
-    /// segment.
-    /// </summary>
-    public const string LastElement = "LastElement";
-
-    /// <summary>
-    /// An internal path match type for prefixes that need not end at a segment boundary, as in nginx. It competes with
-    /// <c>PathPrefix</c> matches by length.
-    /// </summary>
-    public const string StringPrefix = "StringPrefix";
-
-    /// <summary>
-    /// An internal path match type for a regular expression that matches the start of a path and ignores case, as in
-    /// ingress-nginx. It competes with prefixes by length.
-    /// </summary>
-    public const string RegexPrefix = "RegexPrefix";
-
     /// <summary>The length with which a <see cref="RegexPrefix"/> match competes, or null for its own.</summary>
     public int? PrefixPrecedence { get; init; }
 

@@ -65,7 +65,7 @@ internal sealed class RuleList<T>(TrieDictionary<RankedRule<T>[]> routes) : IRea
 }
 
 /// <summary>A rule with the values that determine its position in a <see cref="RuleList{T}"/>.</summary>
-/// <param name="CreatedAt">The value of <see cref="RoutePart.CreatedAt"/>.</param>
+/// <param name="CreatedAt">The creation time of the route.</param>
 /// <param name="Part">The name of the snapshot part that contains the rule.</param>
 /// <param name="Position">The zero-based position of the rule in that part.</param>
 internal sealed record RankedRule<T>(T Rule, DateTimeOffset? CreatedAt, string Part, int Position);

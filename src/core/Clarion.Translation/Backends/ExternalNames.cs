@@ -33,7 +33,7 @@ public static class ExternalNames
 
     /// <summary>Returns whether one of Clarion's classes has the <see cref="ConditionType"/> condition.</summary>
     public static bool IsRecordedAsEnabled(IEnumerable<GatewayClass> classes) => classes
-        .Where(gatewayClass => gatewayClass.Spec.ControllerName == Translator.ControllerName)
+        .Where(gatewayClass => gatewayClass.Spec.ControllerName == ControllerNames.Gateway)
         .SelectMany(gatewayClass => gatewayClass.Status.Conditions ?? [])
         .Any(condition => condition.Type == ConditionType);
 
@@ -54,7 +54,7 @@ public static class ExternalNames
     /// <returns>The reason why the endpoint cannot be a backend, or null if it can.</returns>
     internal static RoutingError? Validate(ExternalEndpoint endpoint, bool isEnabled, string subject, string field)
     {
-        var source = $"{subject} {RoutingError.Quote(endpoint.Host)}";
+        var source = $"{subject} {UserText.Quote(endpoint.Host)}";
 
         // The author of the name can make the proxies connect to any host that they can reach (CVE-2021-25740).
         if (!isEnabled)

@@ -107,8 +107,8 @@ internal sealed class PolicyState
             return new PolicyStatus(
             [
                 .. ancestors.Keys.Take(MaxAncestors).Select(gateway => new PolicyAncestorStatus(
-                    new ParentReference(gateway.Name, Translator.Group, "Gateway", gateway.Namespace),
-                    Translator.ControllerName,
+                    new ParentReference(gateway.Name, Kinds.GatewayGroup, "Gateway", gateway.Namespace),
+                    ControllerNames.Gateway,
                     [
                         .. conditions,
                         .. StatusConditions.CreateSettingsIgnored(
@@ -131,9 +131,9 @@ internal sealed class PolicyState
 
     /// <summary>Records one more or one less route to a target on a listener that bypasses the policy.</summary>
     /// <param name="difference">1 or -1.</param>
-    public void CountBypass(ListenerState listener, int difference)
+    public void CountBypass(ObjectKey gateway, PortProtocol protocol, int difference)
     {
-        var key = (listener.GatewayKey, listener.Protocol);
+        var key = (gateway, protocol);
         bypasses[key] = bypasses.GetValueOrDefault(key) + difference;
     }
 
@@ -169,7 +169,7 @@ internal sealed class PolicyState
             where option is not { Key: VerifyOption, Value: "none" }
             select new RoutingError(
                 RoutingReason.FieldIgnored,
-                $"Option {RoutingError.Quote(option.Key)} with value {RoutingError.Quote(option.Value)} has no effect.",
+                $"Option {UserText.Quote(option.Key)} with value {UserText.Quote(option.Value)} has no effect.",
                 $"Remove it. The only supported option is {VerifyOption}: none.");
         var targets =
             from target in policy.Spec.TargetRefs

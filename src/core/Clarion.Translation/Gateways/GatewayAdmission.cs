@@ -28,7 +28,7 @@ public sealed class GatewayAdmission
     private GatewayAdmission(GatewayObjects objects)
     {
         this.objects = objects;
-        gateways = Translator.GetManagedGateways(objects).ToDictionary(gateway => gateway.Metadata.Key);
+        gateways = objects.GetManagedGateways().ToDictionary(gateway => gateway.Metadata.Key);
     }
 
     /// <summary>Returns the objects as they are to be translated. A second call changes nothing.</summary>
@@ -42,7 +42,7 @@ public sealed class GatewayAdmission
         {
             GrantsByNamespace = objects.ReferenceGrants.ToLookup(
                 grant => grant.Metadata.Key.Namespace, StringComparer.Ordinal),
-            ListenerSetsByParent = objects.ListenerSets.ToLookup(ListenerSetAttachment.GetParentKey),
+            ListenerSetsByParent = objects.ListenerSets.ToLookup(set => set.GetParentKey()),
         };
         var admission = new GatewayAdmission(objects);
         admission.FindErrors();
@@ -55,7 +55,7 @@ public sealed class GatewayAdmission
         {
             Gateways = [.. objects.Gateways.Select(admission.Reduce)],
             ListenerSets = sets,
-            ListenerSetsByParent = sets.ToLookup(ListenerSetAttachment.GetParentKey),
+            ListenerSetsByParent = sets.ToLookup(set => set.GetParentKey()),
             BudgetErrors = admission.errors,
         };
     }
@@ -101,7 +101,7 @@ public sealed class GatewayAdmission
 
     private ListenerSet Reduce(ListenerSet set)
     {
-        if (ListenerSetAttachment.GetParentKey(set) is not { } parent)
+        if (set.GetParentKey() is not { } parent)
             return set;
         if (errors.ContainsKey(("Gateway", parent)))
             return set with { Spec = set.Spec with { Listeners = [] } };

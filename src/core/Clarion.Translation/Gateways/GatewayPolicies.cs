@@ -112,8 +112,8 @@ internal sealed class GatewayPolicies
             return null;
         var binding = forService.LastOrDefault(entry => entry.Fields.Contains(PolicyField.LoadBalancerClass));
         var subject = binding is null
-            ? $"The default loadBalancerClass {RoutingError.Quote(requested)}"
-            : $"spec.service.loadBalancerClass {RoutingError.Quote(requested)} of TrafficPolicy {binding.Policy.Key}";
+            ? $"The default loadBalancerClass {UserText.Quote(requested)}"
+            : $"spec.service.loadBalancerClass {UserText.Quote(requested)} of TrafficPolicy {binding.Policy.Key}";
         var warning = new RoutingError(
             RoutingReason.FieldIgnored,
             $"{subject} has no effect, because the class of the existing Service {service.Metadata.Key} cannot be "

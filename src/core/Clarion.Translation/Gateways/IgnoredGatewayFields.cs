@@ -41,7 +41,7 @@ internal static class IgnoredGatewayFields
     public static IEnumerable<RoutingError> Find(Listener listener, Gateway gateway)
     {
         foreach (var name in (listener.Tls?.Options?.Keys ?? []).Order(StringComparer.Ordinal))
-            yield return Create($"TLS option {RoutingError.Quote(name)} is not supported.", "Remove tls.options.");
+            yield return Create($"TLS option {UserText.Quote(name)} is not supported.", "Remove tls.options.");
         if (listener.Tls is { Mode: "Passthrough", CertificateRefs.Count: > 0 })
         {
             yield return Create(

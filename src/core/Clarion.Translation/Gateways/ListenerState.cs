@@ -42,9 +42,9 @@ internal sealed class ListenerState
             Namespace: (set?.Metadata ?? gateway.Metadata).Namespace ?? "");
         allowedNamespaces = new NamespaceRule(listener.AllowedRoutes?.Namespaces, owner.Namespace, "Same");
         ImmutableArray<RouteGroupKind> protocolKinds =
-            [.. GetProtocolKinds(listener).Select(kind => new RouteGroupKind(Translator.Group, kind))];
+            [.. GetProtocolKinds(listener).Select(kind => new RouteGroupKind(Kinds.GatewayGroup, kind))];
         var requestedKinds = (listener.AllowedRoutes?.Kinds ?? [])
-            .Select(kind => kind with { Group = kind.Group ?? Translator.Group }).ToList();
+            .Select(kind => kind with { Group = kind.Group ?? Kinds.GatewayGroup }).ToList();
         SupportedKinds = requestedKinds.Count == 0 ? protocolKinds : [.. protocolKinds.Where(requestedKinds.Contains)];
         if (IsTls && !IsPassthrough)
             (Certificates, referenceError) = ListenerCertificate.ResolveAll(owner, listener, objects);

@@ -83,7 +83,7 @@ internal sealed class AnnotationSecrets
 
         // A pending Secret is loaded within moments, so it is not worth an Event.
         if (content != ObjectContent.Pending)
-            Errors.Add(IngressNames.AddDenial(error));
+            Errors.Add(IngressErrors.AddDenial(error));
         return null;
     }
 

@@ -57,7 +57,7 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
             return (server, null);
         return (null, auth.Error ?? new RoutingError(
             RoutingReason.BackendNotFound,
-            $"No Ingress has a separate path for {RoutingError.Quote(target)} of {IngressAuthUrl.Field} on "
+            $"No Ingress has a separate path for {UserText.Quote(target)} of {IngressAuthUrl.Field} on "
                 + $"{host.Description}.",
             $"Create an Ingress for that path, or use a URL such as {ServiceUrl}."));
     }
@@ -77,7 +77,7 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
         var ownerCreated = claims.Owner?.Ingress.Metadata.CreationTimestamp;
         var isClearOwner = claims.IsOfOwner(match.Ingress) && !claims.WithRules.Exists(
             other => !claims.IsOfOwner(other) && other.Ingress.Metadata.CreationTimestamp == ownerCreated);
-        var origin = isClearOwner ? "another namespace" : IngressNames.NamespaceWithoutHost;
+        var origin = isClearOwner ? "another namespace" : IngressErrors.NamespaceWithoutHost;
         return new RoutingError(
             RoutingReason.RefNotPermitted,
             $"The URL in {IngressAuthUrl.Field} is served by Ingress {match.Ingress.Key} in {origin}.",

@@ -44,7 +44,7 @@ internal static class CanaryGuards
                     closedNamespaces.TryAdd(canary.Key.Namespace, CreateClosingError(claims, canary, path));
                 claims.Report(
                     canary, RoutingReason.FieldIgnored,
-                    $"Requests for path {RoutingError.Quote(path.Path)} are rejected for {claims.Description}, because "
+                    $"Requests for path {UserText.Quote(path.Path)} are rejected for {claims.Description}, because "
                         + "the canary may have an access control and the path has no main Ingress.",
                     CanaryRouting.MissingMainRemedy);
             }
@@ -66,7 +66,7 @@ internal static class CanaryGuards
 
     private static RoutingError CreateClosingError(HostClaims claims, IngressState canary, PathClaim path) => new(
         RoutingReason.IngressConflict,
-        $"The Ingress could receive the requests for the protected path {RoutingError.Quote(path.Pattern)} of canary "
+        $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Pattern)} of canary "
             + $"{canary.Key}, which has no main Ingress on {claims.Description}.",
         "Create the main Ingress for that path, or delete the canary.");
 
@@ -85,7 +85,7 @@ internal static class CanaryGuards
         var pattern = RegexPrefixes.IsSimple(path.Pattern) ? path.Pattern : literal;
         return guard with
         {
-            Matches = [new HttpRouteMatch(new HttpPathMatch(HttpRule.RegexPrefix, pattern))],
+            Matches = [new HttpRouteMatch(new HttpPathMatch(MatchTypes.RegexPrefix, pattern))],
             PrefixPrecedence = claims.IsOfOwner(canary) ? path.Pattern.Length : literal.TrimEnd('/').Length,
         };
     }

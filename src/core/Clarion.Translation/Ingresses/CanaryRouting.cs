@@ -88,7 +88,7 @@ internal sealed class CanaryRouting
         {
             claims.Report(
                 canary, RoutingReason.FieldIgnored,
-                $"Canary path {RoutingError.Quote(path.Path)} is not served for {claims.Description}, because no "
+                $"Canary path {UserText.Quote(path.Path)} is not served for {claims.Description}, because no "
                     + $"Ingress in namespace {canary.Key.Namespace} serves the same path with the same type.",
                 MissingMainRemedy);
         }
@@ -112,7 +112,7 @@ internal sealed class CanaryRouting
             {
                 claims.Report(
                     entry.Ingress, RoutingReason.IngressConflict,
-                    $"Canary path {RoutingError.Quote(path.Path)} is not served for {claims.Description}, because the "
+                    $"Canary path {UserText.Quote(path.Path)} is not served for {claims.Description}, because the "
                         + $"older canary {winner.Key} uses it.",
                     "Use one canary for each path.");
             }

@@ -27,7 +27,7 @@ internal sealed record HostClaim(string Host)
 
 /// <summary>A validated path of an Ingress.</summary>
 /// <param name="Index">The zero-based position among all paths of the Ingress. The default backend comes last.</param>
-/// <param name="Match">An <c>Exact</c>, <c>PathPrefix</c> or <see cref="HttpRule.StringPrefix"/> match.</param>
+/// <param name="Match">An <c>Exact</c>, <c>PathPrefix</c> or <see cref="MatchTypes.StringPrefix"/> match.</param>
 /// <param name="Backend">The backend without the annotations' TLS settings, or null if it is invalid.</param>
 /// <param name="RedirectsToSlash">Whether the path without its trailing slash is redirected to the path.</param>
 internal sealed record PathClaim(int Index, HttpPathMatch Match, Backend? Backend, bool RedirectsToSlash = false)

@@ -92,7 +92,7 @@ internal sealed class HostClaims
             return path.Match;
         var canCompile = ingress.Mode == IngressMode.Served && RegexPrefixes.Validate(path.Pattern) is null;
         return new HttpPathMatch(
-            HttpRule.RegexPrefix,
+            MatchTypes.RegexPrefix,
             canCompile || RegexPrefixes.IsSimple(path.Pattern)
                 ? path.Pattern
                 : RegexPrefixes.GetLiteralPrefix(path.Pattern));

@@ -109,7 +109,7 @@ internal sealed class HostRules
                     selected.Add((ingress, path));
                     claims.Report(
                         ingress, RoutingReason.IngressConflict,
-                        $"Path {RoutingError.Quote(path.Path)} receives only those requests for {claims.Description} "
+                        $"Path {UserText.Quote(path.Path)} receives only those requests for {claims.Description} "
                         + $"that the same path of the older Ingress {firstByStem[path.Stem].Key} does not match.",
                         "Use another host or path.");
                     continue;
@@ -121,7 +121,7 @@ internal sealed class HostRules
                 var rival = winner == ingress ? "an earlier path of this Ingress" : $"the older Ingress {winner.Key}";
                 claims.Report(
                     ingress, RoutingReason.IngressConflict,
-                    $"Path {RoutingError.Quote(path.Path)} is not served for {claims.Description}, because {rival} "
+                    $"Path {UserText.Quote(path.Path)} is not served for {claims.Description}, because {rival} "
                         + "uses it.",
                     "Use another host or path.");
             }
@@ -140,7 +140,7 @@ internal sealed class HostRules
             return;
         closedNamespaces.TryAdd(ingress.Key.Namespace, new RoutingError(
             RoutingReason.IngressConflict,
-            $"The Ingress could receive the requests for the protected path {RoutingError.Quote(path.Path)} of Ingress "
+            $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "
                 + $"{ingress.Key}, which conflicts with the older Ingress {winner.Key} on {claims.Description}.",
             "Remove that path from one of the two Ingresses."));
     }
@@ -233,7 +233,7 @@ internal sealed class HostRules
 
     private void Deny(IngressState ingress, RoutingError error)
     {
-        claims.Report(ingress, IngressNames.AddDenial(error));
+        claims.Report(ingress, IngressErrors.AddDenial(error));
         hostPolicies.Add(ingress, IngressNames.DenyAllPolicy);
     }
 
@@ -244,7 +244,7 @@ internal sealed class HostRules
             return Canaries.Split(rule, ingress, path);
 
         // A PathPrefix match would outrank the expressions of the same namespace that have no literal prefix.
-        var match = new HttpRouteMatch(new HttpPathMatch(HttpRule.StringPrefix, "/"));
+        var match = new HttpRouteMatch(new HttpPathMatch(MatchTypes.StringPrefix, "/"));
         return Canaries.Split(rule with { Matches = [match], PrefixPrecedence = 0 }, ingress, path);
     }
 
@@ -256,11 +256,11 @@ internal sealed class HostRules
         var rivals = path.Identity.IsExact ? exactRivals[path.Pattern] : [];
         if (!claims.UsesRegex(ingress) || rivals.Contains(ingress.Key.Namespace))
         {
-            if (path.Match.Type == HttpRule.StringPrefix && path.Path.AsSpan().ContainsAny("*(|[^"))
+            if (path.Match.Type == MatchTypes.StringPrefix && path.Path.AsSpan().ContainsAny("*(|[^"))
             {
                 claims.Report(
                     ingress, RoutingReason.FieldIgnored,
-                    $"Path {RoutingError.Quote(path.Path)} looks like a pattern, but is matched literally.",
+                    $"Path {UserText.Quote(path.Path)} looks like a pattern, but is matched literally.",
                     $"Use pathType Prefix without wildcards, or set {NginxAnnotations.Prefix}use-regex.");
             }
 
@@ -285,7 +285,7 @@ internal sealed class HostRules
         var effect = ingress.ControlsAccess ? "Requests that it could match are rejected" : "It is not served";
         claims.Report(
             ingress, RoutingReason.UnsupportedValue,
-            $"Path {RoutingError.Quote(path.Pattern)} is a regular expression for {claims.Description} and {cause}. "
+            $"Path {UserText.Quote(path.Pattern)} is a regular expression for {claims.Description} and {cause}. "
                 + $"{effect}.",
             "Correct or simplify the expression, using RE2 syntax.");
         return ingress.ControlsAccess ? [rule with { Backends = [], Policies = [IngressNames.DenyAllPolicy] }] : [];

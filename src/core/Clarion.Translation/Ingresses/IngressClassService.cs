@@ -109,7 +109,7 @@ public sealed class IngressClassService
     internal RoutingError CreateAnnotationError(string name, string remedy) => new(
         RoutingReason.AnnotationIgnored,
         $"Annotation {name} of IngressClass {Class.Metadata.Name} is ignored because it has the invalid value "
-            + $"{RoutingError.Quote(FindAnnotation(name) ?? "")}.",
+            + $"{UserText.Quote(FindAnnotation(name) ?? "")}.",
         remedy);
 
     private ObjectMeta AssignToClass(ObjectMeta metadata)

@@ -246,7 +246,7 @@ internal sealed class IngressClassState
             return;
         errors.Add(new RoutingError(
             RoutingReason.FieldIgnored,
-            $"The default loadBalancerClass {RoutingError.Quote(requested)} has no effect, because the class of the "
+            $"The default loadBalancerClass {UserText.Quote(requested)} has no effect, because the class of the "
                 + $"existing Service {service.Key} cannot be changed.",
             $"Delete the Service so that it is created again, which can change the IP of IngressClass {Name}."));
     }

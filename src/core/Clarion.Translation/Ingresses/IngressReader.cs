@@ -84,7 +84,7 @@ internal sealed class IngressReader
             {
                 return Fail(
                     RoutingReason.BackendNotFound,
-                    $"Service {key} has no TCP port named {RoutingError.Quote(portName)}.",
+                    $"Service {key} has no TCP port named {UserText.Quote(portName)}.",
                     $"Use one of the Service's ports in {field}.");
             }
         }
@@ -123,7 +123,7 @@ internal sealed class IngressReader
                 // nginx redirects to every location that ends with a slash. The Ingress specification permits that
                 // only for ImplementationSpecific, so the other path types are redirected only in the class nginx.
                 var redirects = match.Value is [.., not '/', '/']
-                    && (isNginxClass || match.Type == HttpRule.StringPrefix);
+                    && (isNginxClass || match.Type == MatchTypes.StringPrefix);
                 var backend = ResolveBackend(path.Backend, $"{pathField}.backend");
                 Hosts[host].Paths.Add(new PathClaim(pathCount, match, backend, redirects)
                 {
@@ -146,7 +146,7 @@ internal sealed class IngressReader
         {
             Errors.Add(new RoutingError(
                 RoutingReason.UnsupportedValue,
-                $"{field} is not served because path {RoutingError.Quote(value)} is not a normalized absolute path.",
+                $"{field} is not served because path {UserText.Quote(value)} is not a normalized absolute path.",
                 "Start the path with a slash, and remove empty and dot segments."));
             return null;
         }
@@ -155,7 +155,7 @@ internal sealed class IngressReader
             return new HttpPathMatch("Exact", Encode(value));
         if (path.PathType == "Prefix" || value == "/")
             return new HttpPathMatch("PathPrefix", Encode(value));
-        return new HttpPathMatch(HttpRule.StringPrefix, Encode(value));
+        return new HttpPathMatch(MatchTypes.StringPrefix, Encode(value));
     }
 
     private ObjectKey? FindServiceKey(IngressBackend? backend) =>

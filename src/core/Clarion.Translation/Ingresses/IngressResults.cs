@@ -17,7 +17,7 @@ public sealed record IngressResults(
 {
     public static IngressResults Empty { get; } = new([], [], [], new RouteChangeLog());
 
-    /// <inheritdoc cref="TranslationResult.ValidUntil"/>
+    /// <summary>The next time at which a certificate expires or becomes valid, or null if there is none.</summary>
     public DateTimeOffset? ValidUntil { get; init; }
 }
 

@@ -207,7 +207,7 @@ internal sealed class IngressState
     {
         var error = new RoutingError(RoutingReason.UnsupportedValue, problem.Detail, problem.Fix);
         if (problem.FailsClosed)
-            return IngressNames.AddDenial(error);
+            return IngressErrors.AddDenial(error);
         if (problem.IsAcknowledged)
         {
             return new RoutingError(
@@ -249,7 +249,7 @@ internal sealed class IngressState
         if (AuthUrl is { NamesService: true, Error: { } error })
         {
             IsUsable = false;
-            errors.Insert(0, IngressNames.AddDenial(error));
+            errors.Insert(0, IngressErrors.AddDenial(error));
         }
 
         var globalAuth =

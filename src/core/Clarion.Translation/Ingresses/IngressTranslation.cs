@@ -12,7 +12,7 @@ namespace Clarion.Routing.Ingresses;
 
 /// <summary>
 /// Translates Ingresses for a fixed set of IngressClasses. It shares the backends and the budgets of a
-/// <see cref="Translation"/> with the routes.
+/// <c>TranslationState</c> with the routes.
 /// </summary>
 /// <remarks>
 /// <list type="number">

@@ -34,9 +34,9 @@ internal sealed class RegexPrecedences(
         {
             claims.Report(
                 ingress, RoutingReason.IngressConflict,
-                $"Path {RoutingError.Quote(path.Pattern)} ranks below the prefix {RoutingError.Quote(prefix)} of "
+                $"Path {UserText.Quote(path.Pattern)} ranks below the prefix {UserText.Quote(prefix)} of "
                     + $"namespace {claims.Owner!.Key.Namespace}, which owns {claims.Description}, because the literal "
-                    + $"start of the expression {RoutingError.Quote(cause)} is too short.",
+                    + $"start of the expression {UserText.Quote(cause)} is too short.",
                 "Start that expression with a longer literal path, or use another host.");
         }
 

@@ -43,8 +43,8 @@ internal static class ShadowedPaths
                 continue;
             claims.Report(
                 ingress, RoutingReason.IngressConflict,
-                $"Requests for the protected path {RoutingError.Quote(path)} on {claims.Description} go to the regular "
-                    + $"expression {RoutingError.Quote(GetPath(winner))} of Ingress {rival.Key}, which has no access "
+                $"Requests for the protected path {UserText.Quote(path)} on {claims.Description} go to the regular "
+                    + $"expression {UserText.Quote(GetPath(winner))} of Ingress {rival.Key}, which has no access "
                     + "control.",
                 "Make the protected path the longer expression, or change the other path.");
         }
@@ -57,7 +57,7 @@ internal static class ShadowedPaths
 
     private static HttpRule Copy(HttpRule rule) => rule with { };
 
-    private static bool IsRegex(HttpRule rule) => rule.Matches[0].Path!.Type == HttpRule.RegexPrefix;
+    private static bool IsRegex(HttpRule rule) => rule.Matches[0].Path!.Type == MatchTypes.RegexPrefix;
 
     private static string GetPath(HttpRule rule) => rule.Matches[0].Path!.Value!;
 

@@ -149,16 +149,26 @@ public sealed record GatewayObjects
     public Func<ObjectKey, string?> FindCaBundleText { get; init; } = _ => null;
 
     /// <summary>
-    /// The errors of the Gateways and ListenerSets that are over budget. Null before <see cref="GatewayAdmission"/>.
+    /// The errors of the Gateways and ListenerSets that are over budget. Null before <c>GatewayAdmission</c>.
     /// </summary>
     internal IReadOnlyDictionary<(string Kind, ObjectKey Key), RoutingError>? BudgetErrors { get; init; }
 
     /// <summary>
     /// The ReferenceGrants of each namespace, so that one namespace's grants do not slow down the checks for another.
-    /// Null before <see cref="GatewayAdmission"/>.
+    /// Null before <c>GatewayAdmission</c>.
     /// </summary>
     internal ILookup<string, ReferenceGrant>? GrantsByNamespace { get; init; }
 
-    /// <summary>The ListenerSets of each Gateway. Null before <see cref="GatewayAdmission"/>.</summary>
+    /// <summary>The ListenerSets of each Gateway. Null before <c>GatewayAdmission</c>.</summary>
     internal ILookup<ObjectKey?, ListenerSet>? ListenerSetsByParent { get; init; }
+
+    /// <summary>Returns the Gateways whose class Clarion manages.</summary>
+    public IEnumerable<Gateway> GetManagedGateways()
+    {
+        var classNames = GetManagedClasses().Select(entry => entry.Metadata.Name).ToHashSet(StringComparer.Ordinal);
+        return Gateways.Where(gateway => classNames.Contains(gateway.Spec.GatewayClassName));
+    }
+
+    internal ImmutableArray<GatewayClass> GetManagedClasses() =>
+        [.. Classes.Where(entry => entry.Spec.ControllerName == ControllerNames.Gateway)];
 }

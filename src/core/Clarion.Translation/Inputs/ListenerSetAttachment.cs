@@ -25,16 +25,8 @@ public static class ListenerSetAttachment
         var rule = new NamespaceRule(
             gateway.Spec.AllowedListeners?.Namespaces, gateway.Metadata.Namespace ?? "", "None");
         var sets = objects.ListenerSetsByParent?[gateway.Metadata.Key]
-            ?? objects.ListenerSets.Where(set => GetParentKey(set) == gateway.Metadata.Key);
+            ?? objects.ListenerSets.Where(set => set.GetParentKey() == gateway.Metadata.Key);
         return sets.OrderBy(set => set.Metadata.CreationTimestamp).ThenBy(set => set.Metadata.Key)
             .Select(set => (set, rule.Allows(set.Metadata.Namespace ?? "", objects.GetNamespaceLabels)));
-    }
-
-    /// <summary>Returns the key of a ListenerSet's parent Gateway, or null if the parent is not a Gateway.</summary>
-    public static ObjectKey? GetParentKey(ListenerSet set)
-    {
-        ArgumentNullException.ThrowIfNull(set);
-        return set.Spec.ParentRef is { Group: null or Translator.Group, Kind: null or "Gateway" } parent
-            ? new ObjectKey(parent.Namespace ?? set.Metadata.Namespace ?? "", parent.Name) : null;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class PolicyIndex
 
     public PolicyIndex(GatewayObjects objects)
     {
-        classesByPolicy = Translator.GetManagedClasses(objects).OrderBy(entry => entry.Metadata.Key)
+        classesByPolicy = objects.GetManagedClasses().OrderBy(entry => entry.Metadata.Key)
             .ToLookup(FindClassDefault);
         ingressClassesByPolicy = new IngressClassSelector(objects.Ingress.Classes).Managed
             .OrderBy(entry => entry.Metadata.Key).ToLookup(FindClassDefault);

@@ -46,7 +46,7 @@ internal static class ReferenceGrantValidator
         {
             "TrafficPolicy" => Kinds.TrafficPolicy.Group,
             "Ingress" => Kinds.Ingress.Group,
-            _ => Translator.Group,
+            _ => Kinds.GatewayGroup,
         };
         var allowsSource = grant.Spec.From.Any(entry =>
             entry.Group == group && entry.Kind == from.Kind && entry.Namespace == from.Namespace);

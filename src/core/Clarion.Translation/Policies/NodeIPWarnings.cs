@@ -35,7 +35,7 @@ internal sealed class NodeIPWarnings
     /// <summary>Adds the warning for the first affected parent of a route, if there is one.</summary>
     public void AddRoute(IRoute route, TargetPolicies policies)
     {
-        foreach (var parent in route.ParentRefs.Where(entry => entry.Group is null or Translator.Group))
+        foreach (var parent in route.ParentRefs.Where(entry => entry.Group is null or Kinds.GatewayGroup))
         {
             var key = new ObjectKey(parent.Namespace ?? route.Metadata.Key.Namespace, parent.Name);
             if (gatewaysByParent.TryGetValue((parent.Kind ?? "Gateway", key), out var gateway))

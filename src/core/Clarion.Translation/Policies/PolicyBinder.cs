@@ -47,7 +47,7 @@ internal sealed class PolicyBinder
             state.Read(objects, backends, accounts[ns]);
         }
 
-        foreach (var metadata in Translator.GetManagedClasses(objects).Select(entry => entry.Metadata))
+        foreach (var metadata in objects.GetManagedClasses().Select(entry => entry.Metadata))
             classDefaults[metadata.Name] = Bind("GatewayClass", metadata.Key, TargetFeatures.All, _ => null);
         Endpoints = new PolicyEndpoints(
             index.Policies.Where(policy => states[policy.Metadata.Key].HasResolvedReferences), objects);
@@ -108,7 +108,7 @@ internal sealed class PolicyBinder
         };
         var ruleNames = route is StreamRoute stream
             ? stream.Spec.Rules.Take(1).Select(rule => rule.Name)
-            : RuleReader.GetHttpRules(route).Select(rule => rule.Name);
+            : route.GetHttpRules().Select(rule => rule.Name);
         var policies = Bind(kind, route.Metadata.Key, features, name => ruleNames.Contains(name) ? features : null);
         NodeIPWarnings.AddRoute(route, policies);
         return policies;
@@ -148,9 +148,9 @@ internal sealed class PolicyBinder
     {
         if (index.Policies.Count == 0)
             return;
-        foreach (var gatewayClass in Translator.GetManagedClasses(objects))
+        foreach (var gatewayClass in objects.GetManagedClasses())
             servedObjects.Add(("GatewayClass", gatewayClass.Metadata.Key));
-        foreach (var gateway in Translator.GetManagedGateways(objects))
+        foreach (var gateway in objects.GetManagedGateways())
         {
             servedObjects.Add(("Gateway", gateway.Metadata.Key));
             foreach (var (set, _) in ListenerSetAttachment.GetListenerSets(gateway, objects))
@@ -173,7 +173,7 @@ internal sealed class PolicyBinder
     }
 
     private bool HasServedParent(IRoute route) => route.ParentRefs.Any(parent =>
-        parent is { Group: null or Translator.Group, Kind: null or "Gateway" or "ListenerSet" }
+        parent is { Group: null or Kinds.GatewayGroup, Kind: null or "Gateway" or "ListenerSet" }
         && servedObjects.Contains(
             (parent.Kind ?? "Gateway", new ObjectKey(parent.Namespace ?? route.Metadata.Key.Namespace, parent.Name))));
 }

@@ -113,7 +113,7 @@ internal sealed class PolicyBinding
             var sectionKind = target.Kind is "Gateway" or "ListenerSet" ? "listener" : "rule";
             return new RoutingError(
                 RoutingReason.TargetNotFound,
-                $"{target.Kind} {target.Key} has no {sectionKind} named {RoutingError.Quote(target.Section!)}.",
+                $"{target.Kind} {target.Key} has no {sectionKind} named {UserText.Quote(target.Section!)}.",
                 "Correct sectionName in spec.targetRefs.");
         }
 

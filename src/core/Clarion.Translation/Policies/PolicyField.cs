@@ -1,5 +1,5 @@
 using Clarion.Api.Policies;
-using static Clarion.Routing.Policies.TargetFeatures;
+using static Clarion.Translation.Policies.TargetFeatures;
 
 namespace Clarion.Routing.Policies;
 

@@ -6,6 +6,6 @@ namespace Clarion.Routing.Policies;
 /// <param name="Status">The desired status, which has one ancestor for each target.</param>
 public sealed record PolicyReport(PolicyStatus Status)
 {
-    /// <summary>The effects on the targets that exist, for <see cref="PolicyExplainer"/>.</summary>
+    /// <summary>The effects on the targets that exist, for <c>PolicyExplainer</c>.</summary>
     internal IReadOnlyList<PolicyBinding> Bindings { get; init; } = [];
 }

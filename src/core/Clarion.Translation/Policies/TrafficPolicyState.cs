@@ -103,7 +103,7 @@ internal sealed class TrafficPolicyState
         // A policy without targets reports on itself, because conditions exist only for an ancestor.
         var reportedTargets = targets.DefaultIfEmpty(new PolicyTarget(Kinds.TrafficPolicy.Kind, Key));
         var ancestors = reportedTargets.Select(target => new PolicyAncestorStatus(
-            CreateReference(target), Translator.ControllerName,
+            CreateReference(target), ControllerNames.Gateway,
             StatusConditions.Shorten(CreateConditions(target), targets.Count)));
         var bindings = targets.Where(Bindings.ContainsKey).Select(target => Bindings[target]);
         return new PolicyReport(new PolicyStatus([.. ancestors])) { Bindings = [.. bindings] };
@@ -115,7 +115,7 @@ internal sealed class TrafficPolicyState
         {
             "Ingress" or "IngressClass" => "networking.k8s.io",
             "TrafficPolicy" => Kinds.TrafficPolicy.Group,
-            _ => Translator.Group,
+            _ => Kinds.GatewayGroup,
         };
         var ns = target.Key.Namespace.Length > 0 ? target.Key.Namespace : null;
         return new ParentReference(target.Key.Name, group, target.Kind, ns, target.Section);

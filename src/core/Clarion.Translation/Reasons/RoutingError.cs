@@ -12,12 +12,6 @@ internal sealed record RoutingError(RoutingReason Reason, string Detail, string?
     /// </summary>
     private const int MaxCombinedLength = 16 * 1024;
 
-    /// <summary>
-    /// The maximum length of a quoted value in a message. An annotation value alone can exceed the size limit of a
-    /// condition's message.
-    /// </summary>
-    private const int MaxQuotedLength = 200;
-
     /// <summary>The condition's message: the detail, followed by exactly one remedy.</summary>
     public string Message { get; private init; } = $"{Detail} {GetRemedy(Reason, Remedy)}";
 
@@ -46,15 +40,6 @@ internal sealed record RoutingError(RoutingReason Reason, string Detail, string?
         if (shownCount < parts.Count)
             messages = messages.Append($"Errors that are not shown: {parts.Count - shownCount}.");
         return parts[0] with { Message = string.Join(' ', messages), Parts = parts };
-    }
-
-    /// <summary>Quotes a user-supplied value. Truncates a long value and escapes control characters.</summary>
-    public static string Quote(string value)
-    {
-        var shortened = value.Length > MaxQuotedLength ? $"{value[..MaxQuotedLength]}..." : value;
-        var escaped = shortened.Select(character =>
-            char.IsControl(character) ? $"\\x{(int)character:x2}" : $"{character}");
-        return $"\"{string.Concat(escaped)}\"";
     }
 
     /// <summary>Returns a copy whose message ends with a further sentence.</summary>

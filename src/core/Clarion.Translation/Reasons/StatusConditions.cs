@@ -46,24 +46,10 @@ public static class StatusConditions
     public static string? FindComponentNamespace(GatewayClass gatewayClass)
     {
         ArgumentNullException.ThrowIfNull(gatewayClass);
-        if (gatewayClass.Spec.ControllerName != Translator.ControllerName)
+        if (gatewayClass.Spec.ControllerName != ControllerNames.Gateway)
             return null;
         return gatewayClass.Status.Conditions?
             .FirstOrDefault(condition => condition is { Type: ComponentNamespace, Message.Length: > 0 })?.Message;
-    }
-
-    /// <summary>Creates the conditions of one of Clarion's GatewayClasses.</summary>
-    public static IReadOnlyList<Condition> CreateForClass(GatewayClass gatewayClass, TranslationResult translation)
-    {
-        ArgumentNullException.ThrowIfNull(translation);
-        ArgumentNullException.ThrowIfNull(gatewayClass);
-        var metadata = gatewayClass.Metadata;
-        var error = GatewaySettings.ValidateClass(gatewayClass, translation.TrafficPolicies.ContainsKey);
-        return
-        [
-            Create("Accepted", metadata.Generation, error),
-            .. CreateSettingsIgnored(metadata.Generation, IgnoredAnnotations.Find("GatewayClass", metadata)),
-        ];
     }
 
     /// <summary>Creates the <see cref="SettingsIgnored"/> condition, or nothing if there are no warnings.</summary>

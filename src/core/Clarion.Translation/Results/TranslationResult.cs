@@ -66,8 +66,18 @@ public sealed record TranslationResult(
     /// </summary>
     public int? FindProxyPort(ObjectKey gateway, int port) =>
         ProxyPorts.TryGetValue((gateway.ToString(), port), out var proxyPort) ? proxyPort : null;
-}
 
-/// <summary>Identifies a route of any kind.</summary>
-/// <param name="Kind">The route's kind, such as <c>HTTPRoute</c>.</param>
-public readonly record struct RouteId(string Kind, ObjectKey Key);
+    /// <summary>Creates the conditions of one of Clarion's GatewayClasses.</summary>
+    public IReadOnlyList<Condition> CreateClassConditions(GatewayClass gatewayClass)
+    {
+        ArgumentNullException.ThrowIfNull(gatewayClass);
+        var metadata = gatewayClass.Metadata;
+        var error = GatewaySettings.ValidateClass(gatewayClass, TrafficPolicies.ContainsKey);
+        var warnings = IgnoredAnnotations.Find("GatewayClass", metadata);
+        return
+        [
+            StatusConditions.Create("Accepted", metadata.Generation, error),
+            .. StatusConditions.CreateSettingsIgnored(metadata.Generation, warnings),
+        ];
+    }
+}

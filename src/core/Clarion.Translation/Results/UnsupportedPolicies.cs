@@ -33,7 +33,7 @@ public sealed class UnsupportedPolicies(TranslationResult translation, IEnumerab
             .Distinct()
             .OrderBy(parent => new ObjectKey(parent.Namespace!, parent.Name));
         return new PolicyStatus(
-            [.. ancestors.Select(parent => new PolicyAncestorStatus(parent, Translator.ControllerName, conditions))]);
+            [.. ancestors.Select(parent => new PolicyAncestorStatus(parent, ControllerNames.Gateway, conditions))]);
     }
 
     private static IEnumerable<BackendReference> GetBackends(IRoute route) => route switch
@@ -47,7 +47,7 @@ public sealed class UnsupportedPolicies(TranslationResult translation, IEnumerab
     {
         "Service" => ParentsByService[target],
         "Gateway" when translation.Gateways.ContainsKey(target) =>
-            [new ParentReference(target.Name, Translator.Group, kind, target.Namespace)],
+            [new ParentReference(target.Name, Kinds.GatewayGroup, kind, target.Namespace)],
         _ => [],
     };
 }

@@ -27,7 +27,7 @@ internal sealed class RouteCost
     /// <param name="maxRouteBytes">The size above which the route is rejected without a look at its rules.</param>
     public RouteCost(IRoute route, TargetPolicies policies, long maxRouteBytes)
     {
-        var rules = RuleReader.GetHttpRules(route);
+        var rules = route.GetHttpRules();
         var specBytes = MeasureSpec(route);
         var nameBytes = ItemBytes + route.Metadata.Name.Length + route.Hostnames.Sum(hostname => hostname.Length);
         matchCount = rules.Sum(rule => Math.Max(rule.Matches.Count, 1));

@@ -29,7 +29,7 @@ internal static class RouteGuard
 
     public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
     [
-        .. from rule in RuleReader.GetHttpRules(route).Index()
+        .. from rule in route.GetHttpRules().Index()
            where HasRemovedAnnotation(route) || policies.NeedsGuard(rule.Item.Name) || HasAccessFilter(rule.Item)
            let matches = rule.Item.Matches.DefaultIfEmpty(new HttpRouteMatch())
                .Where(match => RuleValidator.Validate(match) is null).Select(Simplify)

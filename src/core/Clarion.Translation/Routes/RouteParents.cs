@@ -29,10 +29,10 @@ internal sealed class RouteParents(IReadOnlyDictionary<ObjectKey, GatewayState> 
     public (ObjectKey Gateway, ImmutableArray<ListenerState> Listeners)? Find(ParentReference parent, IRoute route)
     {
         var key = new ObjectKey(parent.Namespace ?? route.Metadata.Namespace ?? "", parent.Name);
-        return (parent.Group ?? Translator.Group, parent.Kind ?? "Gateway") switch
+        return (parent.Group ?? Kinds.GatewayGroup, parent.Kind ?? "Gateway") switch
         {
-            (Translator.Group, "Gateway") when gateways.TryGetValue(key, out var gateway) => (key, gateway.Listeners),
-            (Translator.Group, "ListenerSet") when sets.TryGetValue(key, out var set) => set,
+            (Kinds.GatewayGroup, "Gateway") when gateways.TryGetValue(key, out var gateway) => (key, gateway.Listeners),
+            (Kinds.GatewayGroup, "ListenerSet") when sets.TryGetValue(key, out var set) => set,
             _ => null,
         };
     }

@@ -27,7 +27,7 @@ internal static class RouteReferences
 
     private static IEnumerable<(BackendReference Reference, string Field)> GetReferences(IRoute route)
     {
-        var httpRules = RuleReader.GetHttpRules(route);
+        var httpRules = route.GetHttpRules();
         var backendRefs = route is StreamRoute stream
             ? stream.Spec.Rules.SelectMany(rule => rule.BackendRefs ?? []).ToList()
             : httpRules.SelectMany(rule => rule.BackendRefs).ToList();

@@ -225,7 +225,7 @@ internal sealed class RouteState
             foreach (var gateway in Gateways)
                 policy.CountAncestor(gateway, difference);
             foreach (var listener in attachedListeners.Where(listener => listener.BypassesBackendTls))
-                policy.CountBypass(listener, difference);
+                policy.CountBypass(listener.GatewayKey, listener.Protocol, difference);
         }
     }
 
@@ -334,8 +334,8 @@ internal sealed class RouteState
         }
 
         return new RouteParentStatus(
-            parent with { Group = parent.Group ?? Translator.Group, Kind = parent.Kind ?? "Gateway" },
-            Translator.ControllerName, StatusConditions.Shorten(conditions, route.ParentRefs.Count));
+            parent with { Group = parent.Group ?? Kinds.GatewayGroup, Kind = parent.Kind ?? "Gateway" },
+            ControllerNames.Gateway, StatusConditions.Shorten(conditions, route.ParentRefs.Count));
     }
 
     private RoutingError CreateAttachmentError(ParentReference parent, RoutingReason reason)

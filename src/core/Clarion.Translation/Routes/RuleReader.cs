@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Backends;
 using Clarion.Routing.Matching;
@@ -17,12 +16,6 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 {
     private static readonly IReadOnlyList<HttpRouteMatch> MatchAll = [new(new HttpPathMatch("PathPrefix", "/"))];
 
-    /// <summary>
-    /// Caches the HTTP form of each gRPC match. Reusing the pattern strings keeps their compiled regular expressions
-    /// cached.
-    /// </summary>
-    private static readonly ConditionalWeakTable<GrpcRouteMatch, HttpRouteMatch> ConvertedGrpcMatches = [];
-
     private readonly RoutingError? annotationError = RemovedAnnotations.Find(kind, route.Metadata);
     private readonly List<RoutingError> ruleErrors = [];
     private readonly List<BackendLookup> lookups = [];
@@ -32,24 +25,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 
     private bool IsGrpc => kind == "GRPCRoute";
 
-    /// <summary>Returns the rules of an HTTPRoute, or those of a GRPCRoute in the same form. Otherwise empty.</summary>
-    public static IReadOnlyList<HttpRouteRule> GetHttpRules(IRoute route) => route switch
-    {
-        HttpRoute http => http.Spec.Rules,
-        GrpcRoute grpc => [.. grpc.Spec.Rules.Select(ToHttpRule)],
-        _ => [],
-    };
-
-    public RouteRules Read() => route is StreamRoute stream ? Read(stream.Spec.Rules) : Read(GetHttpRules(route));
-
-    private static HttpRouteRule ToHttpRule(GrpcRouteRule rule) => new()
-    {
-        Name = rule.Name,
-        Matches = [.. rule.Matches.Select(match => ConvertedGrpcMatches.GetValue(match, ToHttpMatch))],
-        Filters = rule.Filters,
-        BackendRefs = rule.BackendRefs,
-        SessionPersistence = rule.SessionPersistence,
-    };
+    public RouteRules Read() => route is StreamRoute stream ? Read(stream.Spec.Rules) : Read(route.GetHttpRules());
 
     private RouteRules Read(IReadOnlyList<HttpRouteRule> rules)
     {
@@ -126,19 +102,6 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     private static bool HasExternalAuthFilter(HttpRouteRule rule) => rule.Filters
         .Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? []))
         .Any(filter => filter.Type == "ExternalAuth");
-
-    /// <summary>Converts a gRPC match to an HTTP match. A gRPC call is a request to <c>/SERVICE/METHOD</c>.</summary>
-    private static HttpRouteMatch ToHttpMatch(GrpcRouteMatch match) => new(
-        match.Method switch
-        {
-            { Type: StringMatcher.RegularExpression } method => new HttpPathMatch(
-                StringMatcher.RegularExpression, $"/(?:{method.Service ?? "[^/]+"})/(?:{method.Method ?? "[^/]+"})"),
-            { Service: { } service, Method: { } method } => new HttpPathMatch("Exact", $"/{service}/{method}"),
-            { Service: { } service } => new HttpPathMatch("PathPrefix", $"/{service}"),
-            { Method: { } method } => new HttpPathMatch(HttpRule.LastElement, method),
-            _ => new HttpPathMatch("PathPrefix", "/"),
-        },
-        match.Headers);
 
     private RouteRules CreateResult(IReadOnlyList<HttpRule> rules) => new(kind)
     {

@@ -5,9 +5,9 @@ namespace Clarion.Routing.Attachment;
 
 /// <summary>
 /// Finds the TLSRoutes, TCPRoutes and UDPRoutes that are shadowed: another route receives all their traffic for a
-/// hostname of a listener. The precedence is that of <see cref="Matching.RouteTable.FindStream"/>.
+/// hostname of a listener. The precedence is that of <see cref="Routing.Matching.RouteTable.FindStream"/>.
 /// </summary>
-/// <remarks>The number of claims is limited by <see cref="Budgets.RouteCost"/>, which charges for each one.</remarks>
+/// <remarks>The number of claims is limited by <see cref="RouteCost"/>, which charges for each one.</remarks>
 internal sealed class StreamClaims
 {
     private static readonly Comparer<Claim> ByPrecedence = Comparer<Claim>.Create((left, right) =>

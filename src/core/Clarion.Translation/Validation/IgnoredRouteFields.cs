@@ -61,7 +61,7 @@ internal static class IgnoredRouteFields
             if (GoDuration.TryParse(text, out var duration) && duration.ToTimeSpan() > RuleValidator.MaxTimeout)
             {
                 yield return new RuleViolation(
-                    $"has duration {RoutingError.Quote(text)} in {field}, which is too long to be enforced",
+                    $"has duration {UserText.Quote(text)} in {field}, which is too long to be enforced",
                     "Use at most 720h (30 days).");
             }
         }
@@ -95,7 +95,7 @@ internal static class IgnoredRouteFields
         foreach (var headers in sameNames.Where(headers => headers.Count() > 1))
         {
             yield return new RuleViolation(
-                $"sets header {RoutingError.Quote(headers.Key)} several times, but only one value is used",
+                $"sets header {UserText.Quote(headers.Key)} several times, but only one value is used",
                 "Set the header once, and append further values with add.");
         }
 

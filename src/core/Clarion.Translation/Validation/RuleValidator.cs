@@ -116,7 +116,7 @@ internal static class RuleValidator
         if (GoDuration.TryParse(text, out _))
             return null;
 
-        var prefix = $"has duration {RoutingError.Quote(text)} in {field}";
+        var prefix = $"has duration {UserText.Quote(text)} in {field}";
         return HasDurationSyntax(text)
             ? new RuleViolation($"{prefix}, which is too long", "Use at most 720h (30 days).")
             : new RuleViolation($"{prefix}, which is invalid", "Use a duration such as 500ms, 30s or 1h30m.");
@@ -135,7 +135,7 @@ internal static class RuleValidator
 
     private static RuleViolation? ValidateValueMatch(HttpValueMatch match)
     {
-        if (match.Type is null or "Exact" or "PathPrefix" or HttpRule.LastElement)
+        if (match.Type is null or "Exact" or "PathPrefix" or MatchTypes.LastElement)
             return null;
 
         if (match.Type != StringMatcher.RegularExpression)
@@ -148,7 +148,7 @@ internal static class RuleValidator
         if (StringMatcher.ValidatePattern(match.Value) is not { } cause)
             return null;
         return new RuleViolation(
-            $"has regular expression {RoutingError.Quote(match.Value)}, which {cause}",
+            $"has regular expression {UserText.Quote(match.Value)}, which {cause}",
             "Correct or simplify the expression, using RE2 syntax.");
     }
 
@@ -190,12 +190,12 @@ internal static class RuleValidator
         {
             var policyField = filter.UrlRewrite is null ? "regexRedirect" : "regexRewrite";
             return new RuleViolation(
-                $"has replacement path {RoutingError.Quote(invalidPath)}, but the filter cannot set a query with \"?\"",
+                $"has replacement path {UserText.Quote(invalidPath)}, but the filter cannot set a query with \"?\"",
                 $"Replace the filter with spec.{policyField} in a TrafficPolicy for the rule, which can set a query.");
         }
 
         return new RuleViolation(
-            $"has a filter with invalid path {RoutingError.Quote(invalidPath)}",
+            $"has a filter with invalid path {UserText.Quote(invalidPath)}",
             "Percent-encode the characters that are not allowed in a URL path.");
     }
 

@@ -32,14 +32,14 @@ internal static class SessionReader
         if (!session.Name.All(IsTokenCharacter))
         {
             return new RuleViolation(
-                $"has invalid name {RoutingError.Quote(session.Name)} in sessionPersistence",
+                $"has invalid name {UserText.Quote(session.Name)} in sessionPersistence",
                 "Use an HTTP token, such as a name of letters, digits and hyphens.");
         }
 
         if (session.CookiePath is { } path && path.Any(character => character is < ' ' or > '~' or ';'))
         {
             return new RuleViolation(
-                $"has invalid cookie path {RoutingError.Quote(path)} in sessionPersistence",
+                $"has invalid cookie path {UserText.Quote(path)} in sessionPersistence",
                 "Use only printable ASCII characters other than the semicolon.");
         }
 

@@ -140,7 +140,7 @@ internal sealed class ExampleCluster(JsonObject objects)
         return
         [
             .. Format(
-                "GatewayClass", result.Classes.SelectMany(entry => StatusConditions.CreateForClass(entry, result))),
+                "GatewayClass", result.Classes.SelectMany(entry => result.CreateClassConditions(entry))),
             .. Format("Gateway", result.Gateways.Values.SelectMany(status => status.Conditions!)),
             .. Format("ListenerSet", result.ListenerSets.Values.SelectMany(status => status.Conditions!)),
             .. Format("Listener", listeners.SelectMany(status => status.Conditions)),

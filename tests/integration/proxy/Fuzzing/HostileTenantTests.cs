@@ -211,7 +211,7 @@ public sealed class HostileTenantTests
         var gatewayClass = new GatewayClass
         {
             Metadata = new ObjectMeta { Name = "clarion" },
-            Spec = new GatewayClassSpec(Translator.ControllerName),
+            Spec = new GatewayClassSpec(ControllerNames.Gateway),
         };
         return GatewayObjects.Empty with
         {

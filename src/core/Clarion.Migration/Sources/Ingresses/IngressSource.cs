@@ -110,7 +110,7 @@ internal sealed class IngressSource : IMigrationSource
             var requirements = withDefaults.Ingresses.Served[candidate.Key].Problems.Except(served.Problems);
             foreach (var message in requirements.Select(problem => problem.Message))
             {
-                if (message.Contains(IngressNames.NamespaceWithoutHost, StringComparison.Ordinal))
+                if (message.Contains(IngressErrors.NamespaceWithoutHost, StringComparison.Ordinal))
                     candidate.Report.Lose("", message, "", LossImpact.AccessControl);
                 else
                     candidate.Report.Notes.Add($"With default values: {message}");

@@ -15,9 +15,6 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     /// <summary>The limit on the entries of a list, which the proxy may scan for each request.</summary>
     public const int MaxListLength = 256;
 
-    /// <summary>The limit on the length of a value that is not a list, in characters.</summary>
-    private const int MaxValueLength = 2_048;
-
     private readonly HashSet<string> readNames = [];
 
     private readonly HashSet<string> acknowledgedNames =
@@ -49,7 +46,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     {
         if (Take(name) is not { } value)
             return null;
-        if (value.Length is > 0 and <= MaxValueLength && isValid(value))
+        if (value.Length is > 0 and <= AnnotationSyntax.MaxValueLength && isValid(value))
             return value;
         ReportInvalid(name, fix);
         return null;
@@ -90,7 +87,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
             return [];
         }
 
-        var byValidity = entries.ToLookup(entry => entry.Length <= MaxValueLength && isValid(entry));
+        var byValidity = entries.ToLookup(entry => entry.Length <= AnnotationSyntax.MaxValueLength && isValid(entry));
         if (entries.Count == 0 || byValidity.Contains(false))
             ReportInvalid(name, fix, byValidity[false].FirstOrDefault());
         return [.. byValidity[true]];
@@ -132,7 +129,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     public void ReportInvalid(string name, string fix, string? entry = null)
     {
         var value = GetValue(name) ?? "";
-        var detail = $"Invalid value {RoutingError.Quote(entry ?? value)} "
+        var detail = $"Invalid value {UserText.Quote(entry ?? value)} "
             + $"in annotation {NginxAnnotations.Prefix}{name}.";
         Report(AnnotationProblemKind.InvalidValue, name, detail, fix);
     }
@@ -142,7 +139,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     public void ReportUnsupported(string name, string reason, string fix) => Report(
         AnnotationProblemKind.Unsupported,
         name,
-        $"Value {RoutingError.Quote(GetValue(name) ?? "")} in annotation {NginxAnnotations.Prefix}{name} "
+        $"Value {UserText.Quote(GetValue(name) ?? "")} in annotation {NginxAnnotations.Prefix}{name} "
             + $"is not supported, because {reason}.",
         fix);
 

@@ -96,15 +96,7 @@ internal static class AuthAnnotations
     {
         if (ReadUrl(reader, "auth-url") is not { } url)
             return null;
-        var host = url.HasRequestHost ? null : url.Host.ToLowerInvariant().TrimEnd('.').Trim('[', ']');
-        ObjectKey? service = host?.Split('.') switch
-        {
-            [var name, var @namespace, "svc"] => new ObjectKey(@namespace, name),
-            [var name, var @namespace, "svc", "cluster", "local"] => new ObjectKey(@namespace, name),
-            _ => null,
-        };
-        var target = url.Rest.Split('#')[0];
-        if (AuthUrlVariables.FindUnsupportedUse($"{url.Scheme}{host}", target, service is not null) is { } reason)
+        if (AuthUrlVariables.FindUnsupportedUse(url) is { } reason)
         {
             reader.ReportUnsupported("auth-url", reason, UrlFix);
             return null;
@@ -112,7 +104,8 @@ internal static class AuthAnnotations
 
         var usesTls = url.Scheme == "https";
         var port = url.Port ?? (usesTls ? 443 : 80);
-        return new NginxAuthUrl(usesTls, host, port, target.StartsWith('/') ? target : $"/{target}", service);
+        var target = url.Target.StartsWith('/') ? url.Target : $"/{url.Target}";
+        return new NginxAuthUrl(usesTls, url.FixedHost, port, target, url.Service);
     }
 
     /// <summary>

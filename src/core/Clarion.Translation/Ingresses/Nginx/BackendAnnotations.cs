@@ -98,7 +98,7 @@ internal static class BackendAnnotations
         var names = Split(text);
         if (Array.Find(names, name => OpenSslCiphers.FindSuite(name) is null) is not { } unknownName)
             return string.Join(':', names.Distinct().Select(OpenSslCiphers.FindSuite));
-        reader.ReportUnsupported(Name, $"{RoutingError.Quote(unknownName)} is not a supported cipher suite", Fix);
+        reader.ReportUnsupported(Name, $"{UserText.Quote(unknownName)} is not a supported cipher suite", Fix);
         return null;
     }
 

@@ -5,7 +5,7 @@ namespace Clarion.Routing.Ingresses.Nginx;
 /// <summary>Parses the annotations of ingress-nginx, and reports those of other ingress controllers.</summary>
 public static class NginxAnnotations
 {
-    public const string Prefix = "nginx.ingress.kubernetes.io/";
+    public const string Prefix = AnnotationSyntax.Prefix;
 
     /// <summary>The limit on reported problems. It exceeds the number of annotations that ingress-nginx has.</summary>
     internal const int MaxProblems = 200;

@@ -31,12 +31,12 @@ internal sealed class ForeignPolicyBinder
     public ForeignPolicyBinder(GatewayObjects objects)
     {
         index = new ForeignPolicyIndex(objects.ForeignPolicies);
-        var managed = Translator.GetManagedGateways(objects).Select(gateway => gateway.Metadata.Key).ToHashSet();
+        var managed = objects.GetManagedGateways().Select(gateway => gateway.Metadata.Key).ToHashSet();
         var parents = objects.Gateways.Where(gateway => !managed.Contains(gateway.Metadata.Key))
             .Select(gateway => (Kind: "Gateway", gateway.Metadata)).ToList();
         foreach (var set in objects.ListenerSets)
         {
-            if (ListenerSetAttachment.GetParentKey(set) is not { } key || managed.Contains(key))
+            if (set.GetParentKey() is not { } key || managed.Contains(key))
                 continue;
             parents.Add(("ListenerSet", set.Metadata));
             otherSetGateways[new PolicyTarget("ListenerSet", set.Metadata.Key)] = new PolicyTarget("Gateway", key);
@@ -64,8 +64,8 @@ internal sealed class ForeignPolicyBinder
             return own;
         var ruleNames = route is StreamRoute stream
             ? stream.Spec.Rules.Take(1).Select(rule => rule.Name)
-            : RuleReader.GetHttpRules(route).Select(rule => rule.Name);
-        var bypassed = route.ParentRefs.Where(parent => parent.Group is null or Translator.Group)
+            : route.GetHttpRules().Select(rule => rule.Name);
+        var bypassed = route.ParentRefs.Where(parent => parent.Group is null or Kinds.GatewayGroup)
             .SelectMany(parent => FindOtherControls(parent, route.Metadata.Key.Namespace)).Distinct();
         return Bind(kind, route.Metadata, ruleNames, [.. bypassed], own);
     }

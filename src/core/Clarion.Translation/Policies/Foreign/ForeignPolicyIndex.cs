@@ -34,7 +34,7 @@ internal sealed class ForeignPolicyIndex
             orderby entry.Policy.Metadata.Key, entry.Kind.Resource.Kind
             let controls = entry.Kind.FindAccessControls(entry.Policy.Spec).ToList()
             from target in entry.Policy.Spec.Targets
-            where target is { Group: null or "" or Translator.Group, Kind: not null }
+            where target is { Group: null or "" or Kinds.GatewayGroup, Kind: not null }
             select new ForeignAttachment(entry.Kind, entry.Policy.Metadata.Key, controls, target)).ToList();
         IsEmpty = attachments.Count == 0;
         byName = attachments.Where(entry => entry.Target.Name is not null)

@@ -101,7 +101,7 @@ internal sealed class ContentReader(PolicyContext context)
         if (!ValueReader.IsPrintableAscii(header.Value))
         {
             context.Reject(
-                field, $"has an invalid character in the value of header {RoutingError.Quote(header.Name)}",
+                field, $"has an invalid character in the value of header {UserText.Quote(header.Name)}",
                 "Use only printable ASCII characters.");
         }
 

@@ -9,7 +9,7 @@ using Clarion.Routing.Reasons;
 namespace Clarion.Routing.Policies.Reading;
 
 /// <summary>
-/// Resolves the references of one object that is translated into a <see cref="Snapshots.ProxyPolicy"/>, and collects
+/// Resolves the references of one object that is translated into a <see cref="ProxyPolicy"/>, and collects
 /// its errors and backends. A method that fails records the error, so a caller checks <see cref="Error"/> only once.
 /// </summary>
 /// <remarks>
@@ -43,7 +43,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
         new RoutingError(RoutingReason.Invalid, $"In {kind} {metadata.Key}, {field} {predicate}.", remedy));
 
     public void RejectValue(string field, string value, string remedy) =>
-        Reject(field, $"has the invalid value {RoutingError.Quote(value)}", remedy);
+        Reject(field, $"has the invalid value {UserText.Quote(value)}", remedy);
 
     /// <summary>Records that a referenced Secret or ConfigMap is unusable.</summary>
     public void RejectReference(string detail, string remedy) =>
@@ -139,7 +139,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
         {
             if (Array.Find(entryKeys, entries.ContainsKey) is { } entryKey)
                 return entries[entryKey];
-            var keys = string.Join(" or ", entryKeys.Select(RoutingError.Quote));
+            var keys = string.Join(" or ", entryKeys.Select(UserText.Quote));
             RejectReference($"{subject} has no key {keys}.", $"Add the key or correct {field}.");
         }
         else if (content.Error is { } error)

@@ -1,0 +1,21 @@
+namespace Clarion.Primitives;
+
+/// <summary>Formats user-supplied text for messages.</summary>
+public static class UserText
+{
+    /// <summary>
+    /// The maximum length of a quoted value in a message. An annotation value alone can exceed the size limit of a
+    /// condition's message.
+    /// </summary>
+    private const int MaxQuotedLength = 200;
+
+    /// <summary>Quotes a user-supplied value. Truncates a long value and escapes control characters.</summary>
+    public static string Quote(string value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        var shortened = value.Length > MaxQuotedLength ? $"{value[..MaxQuotedLength]}..." : value;
+        var escaped = shortened.Select(character =>
+            char.IsControl(character) ? $"\\x{(int)character:x2}" : $"{character}");
+        return $"\"{string.Concat(escaped)}\"";
+    }
+}

@@ -1,0 +1,7 @@
+using Clarion.Api.Meta;
+
+namespace Clarion.Translation.Inputs;
+
+/// <summary>Identifies a route of any kind.</summary>
+/// <param name="Kind">The route's kind, such as <c>HTTPRoute</c>.</param>
+public readonly record struct RouteId(string Kind, ObjectKey Key);
