@@ -26,7 +26,7 @@ internal sealed class TranslationState
     private readonly RouteParents parents;
     private readonly IngressTranslation ingresses;
     private readonly HealthCheckCounter healthChecks;
-    private readonly StreamClaims streamClaims = new();
+    private readonly ShadowedStreams shadowedStreams = new();
     private readonly Dictionary<RouteId, RouteState> routes = [];
     private readonly ImmutableDictionary<RouteId, ImmutableArray<RouteParentStatus>>.Builder routeStatuses =
         ImmutableDictionary.CreateBuilder<RouteId, ImmutableArray<RouteParentStatus>>();
@@ -132,7 +132,7 @@ internal sealed class TranslationState
         UpdateResult([.. changedRoutes]);
     }
 
-    /// <summary>Finds a route's listeners and files its claim. A route without a Clarion parent is skipped.</summary>
+    /// <summary>Finds a route's listeners and files its demand. A route without a Clarion parent is skipped.</summary>
     /// <param name="cached">The route's state in the previous translation, or null.</param>
     private void AddRoute(string kind, IRoute route, GatewayObjects objects, RouteState? cached)
     {
@@ -149,7 +149,7 @@ internal sealed class TranslationState
     private void Attach(RouteState state)
     {
         state.Attach(ledger.FindRejection(state.Id));
-        streamClaims.Add(state);
+        shadowedStreams.Add(state);
         healthChecks.Add(state);
         if (state.Part is { } part)
             changedParts[part.Key] = part;
@@ -164,7 +164,7 @@ internal sealed class TranslationState
     private void Detach(RouteState state)
     {
         state.Detach();
-        streamClaims.Remove(state);
+        shadowedStreams.Remove(state);
         healthChecks.Remove(state.Id);
         routeStatuses.Remove(state.Id);
         if (state.Part is { } part)
@@ -181,14 +181,14 @@ internal sealed class TranslationState
     /// <param name="changedRoutes">The changed routes. Other routes whose warnings have changed are added.</param>
     private void UpdateStatuses(HashSet<RouteId> changedRoutes)
     {
-        changedRoutes.UnionWith(streamClaims.TakeAffectedRoutes());
+        changedRoutes.UnionWith(shadowedStreams.TakeAffectedRoutes());
         var byIsIngress = healthChecks.TakeAffectedRoutes().ToLookup(id => id.Kind == IngressNames.Kind);
         ingresses.UpdateResult(byIsIngress[true].Select(id => id.Key), healthChecks);
         changedRoutes.UnionWith(byIsIngress[false]);
         foreach (var id in changedRoutes.Where(routes.ContainsKey))
         {
             RoutingError?[] policyWarnings = [AuthenticationConflicts.Find(routes[id]), healthChecks.FindWarning(id)];
-            routeStatuses[id] = routes[id].GetStatuses(parents, streamClaims, RoutingError.Combine(policyWarnings));
+            routeStatuses[id] = routes[id].GetStatuses(parents, shadowedStreams, RoutingError.Combine(policyWarnings));
         }
     }
 

@@ -210,11 +210,11 @@ public sealed class BudgetTests
         var ledger = new RouteLedger(NamespaceBudgets.Default);
         var open = new RouteId("HTTPRoute", new ObjectKey("a", "open"));
         var neighbor = new RouteId("HTTPRoute", new ObjectKey("b", "open"));
-        ledger.Set(open, metadata, new BudgetClaim([]));
-        ledger.Set(neighbor, metadata, new BudgetClaim([]));
+        ledger.Set(open, metadata, new BudgetDemand([]));
+        ledger.Set(neighbor, metadata, new BudgetDemand([]));
         ledger.Set(
             open with { Kind = "GRPCRoute" }, metadata,
-            new BudgetClaim([new Charge(Budget.ConfigBytes, int.MaxValue)], GuardBytes: int.MaxValue));
+            new BudgetDemand([new Charge(Budget.ConfigBytes, int.MaxValue)], GuardBytes: int.MaxValue));
 
         Assert.Contains(open, ledger.UpdateVerdicts());
         Assert.NotNull(ledger.FindRejection(open));

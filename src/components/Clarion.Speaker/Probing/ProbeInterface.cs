@@ -19,7 +19,7 @@ internal sealed record ProbeInterface(
         if (links?.Links.FirstOrDefault(candidate => candidate.Name == name) is not { Mac: { } mac } link)
             return null;
         // Without the routes, a probe through a gateway is rejected with a message that names the gateway.
-        var routes = RouteTable.Read(out var table) == Linux.Interop.Errno.None ? table : [];
+        var routes = KernelRoutes.Read(out var table) == Linux.Interop.Errno.None ? table : [];
         var gateways = routes.Where(route => route.Interface == link.Index).OrderBy(route => route.Destination.Length)
             .Select(route => route.Gateway).OfType<IpAddress>().Distinct();
         var ownAddresses = addresses.Where(entry => entry.Interface == name).Select(entry => entry.Address);

@@ -5,11 +5,11 @@ namespace Clarion.Routing.Budgets;
 
 /// <summary>
 /// Decides which routes fit into the budgets of their namespaces. Routes are admitted oldest first, and a route that
-/// does not fit uses nothing. The verdicts depend only on the current claims, so all replicas agree.
+/// does not fit uses nothing. The verdicts depend only on the current demands, so all replicas agree.
 /// </summary>
 /// <remarks>
 /// While a namespace is within its budgets, a change takes constant time. Otherwise <see cref="UpdateVerdicts"/> goes
-/// through the claims of that namespace.
+/// through the demands of that namespace.
 /// </remarks>
 internal sealed class RouteLedger(NamespaceBudgets budgets)
 {
@@ -19,13 +19,13 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
     private readonly Dictionary<string, NamespaceEntry> namespaces = new(StringComparer.Ordinal);
     private readonly HashSet<string> changedNamespaces = new(StringComparer.Ordinal);
 
-    /// <summary>The endpoint counts that have changed since claims were filed, by backend name.</summary>
+    /// <summary>The endpoint counts that have changed since demands were filed, by backend name.</summary>
     private readonly Dictionary<string, long> endpointCounts = new(StringComparer.Ordinal);
 
     public NamespaceBudgets Budgets => budgets;
 
-    /// <summary>Adds or replaces the claim of a route.</summary>
-    public void Set(RouteId id, ObjectMeta metadata, BudgetClaim claim)
+    /// <summary>Adds or replaces the demand of a route.</summary>
+    public void Set(RouteId id, ObjectMeta metadata, BudgetDemand demand)
     {
         Remove(id);
         var ns = id.Key.Namespace;
@@ -35,21 +35,21 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
             namespaces.Add(ns, entry);
         }
 
-        entry.Claims.Add(id, (metadata.CreationTimestamp, claim));
-        entry.Requested.Add(claim.Charges);
+        entry.Demands.Add(id, (metadata.CreationTimestamp, demand));
+        entry.Requested.Add(demand.Charges);
         changedNamespaces.Add(ns);
     }
 
-    /// <summary>Removes the claim of a route, if it has one.</summary>
+    /// <summary>Removes the demand of a route, if it has one.</summary>
     public void Remove(RouteId id)
     {
-        if (!namespaces.TryGetValue(id.Key.Namespace, out var entry) || !entry.Claims.Remove(id, out var removed))
+        if (!namespaces.TryGetValue(id.Key.Namespace, out var entry) || !entry.Demands.Remove(id, out var removed))
             return;
-        entry.Requested.Remove(GetCurrentCharges(removed.Claim));
+        entry.Requested.Remove(GetCurrentCharges(removed.Demand));
         changedNamespaces.Add(id.Key.Namespace);
     }
 
-    /// <summary>Changes the endpoint charge of a backend in all claims, without visiting the claims.</summary>
+    /// <summary>Changes the endpoint charge of a backend in all demands, without visiting the demands.</summary>
     public void SetEndpointCount(string backend, long before, long after)
     {
         if (before == after)
@@ -62,7 +62,7 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
         }
     }
 
-    /// <summary>Updates the verdicts after claims have changed.</summary>
+    /// <summary>Updates the verdicts after demands have changed.</summary>
     /// <returns>The routes for which the result of <see cref="FindRejection"/> has changed.</returns>
     public IReadOnlyCollection<RouteId> UpdateVerdicts()
     {
@@ -75,7 +75,7 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
             changedRoutes.UnionWith(before.Keys.Concat(after.Keys)
                 .Where(id => before.GetValueOrDefault(id) != after.GetValueOrDefault(id)));
             entry.Rejections = after;
-            if (entry.Claims.Count == 0)
+            if (entry.Demands.Count == 0)
                 namespaces.Remove(ns);
         }
 
@@ -87,9 +87,9 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
     public BudgetRejection? FindRejection(RouteId id) =>
         namespaces.GetValueOrDefault(id.Key.Namespace)?.Rejections.GetValueOrDefault(id);
 
-    private List<Charge> GetCurrentCharges(BudgetClaim claim) =>
+    private List<Charge> GetCurrentCharges(BudgetDemand demand) =>
     [
-        .. claim.Charges.Select(charge =>
+        .. demand.Charges.Select(charge =>
             charge.Budget == Budget.Endpoints && endpointCounts.TryGetValue(charge.SharedName!, out var count)
                 ? charge with { Amount = count }
                 : charge),
@@ -101,24 +101,24 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
         var rejections = new Dictionary<RouteId, BudgetRejection>();
         var guardBytes = 0L;
         RouteId? unguarded = null;
-        foreach (var (id, (_, claim)) in entry.Claims.OrderBy(route => route.Value.Created)
+        foreach (var (id, (_, demand)) in entry.Demands.OrderBy(route => route.Value.Created)
             .ThenBy(route => route.Key.Key).ThenBy(route => route.Key.Kind, StringComparer.Ordinal))
         {
-            if (account.TryAdd(id.Kind, GetCurrentCharges(claim)) is not { } error)
+            if (account.TryAdd(id.Kind, GetCurrentCharges(demand)) is not { } error)
                 continue;
-            var hasRoom = guardBytes + claim.GuardBytes <= MaxGuardBytes;
+            var hasRoom = guardBytes + demand.GuardBytes <= MaxGuardBytes;
             if (hasRoom)
-                guardBytes += claim.GuardBytes;
+                guardBytes += demand.GuardBytes;
             else
                 unguarded ??= id;
-            rejections.Add(id, new BudgetRejection(error, HasGuard: hasRoom && claim.GuardBytes > 0));
+            rejections.Add(id, new BudgetRejection(error, HasGuard: hasRoom && demand.GuardBytes > 0));
         }
 
         // Fail closed: without a guard, protected requests could reach the same backends through another route.
         if (unguarded is { } cause)
         {
             var suspension = new BudgetRejection(CreateSuspensionError(ns, cause), HasGuard: false);
-            foreach (var id in entry.Claims.Keys)
+            foreach (var id in entry.Demands.Keys)
                 rejections.TryAdd(id, suspension);
         }
 
@@ -131,10 +131,10 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
             + $"to enforce, starting with {cause.Kind} {cause.Key}.",
         "Delete the routes that are over budget.");
 
-    /// <param name="Requested">The sum of all claims, including the rejected ones.</param>
+    /// <param name="Requested">The sum of all demands, including the rejected ones.</param>
     private sealed record NamespaceEntry(BudgetAccount Requested)
     {
-        public Dictionary<RouteId, (DateTimeOffset? Created, BudgetClaim Claim)> Claims { get; } = [];
+        public Dictionary<RouteId, (DateTimeOffset? Created, BudgetDemand Demand)> Demands { get; } = [];
 
         public Dictionary<RouteId, BudgetRejection> Rejections { get; set; } = [];
     }

@@ -23,7 +23,7 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
 
     /// <summary>
     /// The annotation with the controller's signature over the Gateway's UID and proxy ports. Without it, any user who
-    /// can write EndpointSlices could claim another Gateway's ports and receive that Gateway's traffic.
+    /// can write EndpointSlices could list another Gateway's ports and receive that Gateway's traffic.
     /// </summary>
     private const string SignatureAnnotation = "clarion-lb.dev/proof";
 

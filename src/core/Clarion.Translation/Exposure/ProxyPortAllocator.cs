@@ -38,7 +38,7 @@ public sealed class ProxyPortAllocator
                 || ports.ContainsKey((gateway, gatewayPort)))
                 continue;
             lastAllocated = lastAllocated == RangeEnd - 1 ? proxyPort : Math.Max(lastAllocated, proxyPort);
-            // If two Gateways claim the same port, one of them has a stale slice. Neither keeps the port, so that
+            // If two Gateways list the same port, one of them has a stale slice. Neither keeps the port, so that
             // neither receives the other's traffic.
             if (usedPorts.Add(proxyPort))
                 ports.Add((gateway, gatewayPort), proxyPort);

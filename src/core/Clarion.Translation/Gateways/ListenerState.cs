@@ -161,7 +161,7 @@ internal sealed class ListenerState
     };
 
     /// <summary>
-    /// Creates a listener that claims the hostname and serves nothing. It has no certificate, and no route refers to
+    /// Creates a listener that holds the hostname and serves nothing. It has no certificate, and no route refers to
     /// its name.
     /// </summary>
     public GatewayListener ToGuard() => new($"{Id.Name} (guard)", Hostname, []) { IsGuard = true };

@@ -3,7 +3,7 @@ using Clarion.Routing.Reasons;
 namespace Clarion.Routing.Ingresses;
 
 /// <summary>
-/// Selects the claims on a host that its server aliases copy. The limit admits whole namespaces, starting with the
+/// Selects the Ingresses of a host that its server aliases copy. The limit admits whole namespaces, starting with the
 /// owner, because the access controls of one Ingress can protect a part of another Ingress in its namespace.
 /// </summary>
 internal static class AliasSource
@@ -11,27 +11,27 @@ internal static class AliasSource
     /// <summary>The limit on the configuration that one alias copies, about 300 paths.</summary>
     public const int MaxBytes = 128 * 1024;
 
-    /// <summary>Selects the claims, and reports the Ingresses of other namespaces that do not fit.</summary>
+    /// <summary>Selects the Ingresses, and reports those of other namespaces that do not fit.</summary>
     /// <returns>
-    /// The same instance if all claims fit. Null if the host has no server alias or the owner's claims do not fit.
+    /// The same instance if all fit. Null if the host has no server alias or the owner's Ingresses do not fit.
     /// </returns>
-    public static HostClaims? SelectClaims(HostClaims claims)
+    public static SharedHost? Select(SharedHost shared)
     {
-        var hasAlias = claims.WithRules.Exists(state => state.Mode == IngressMode.Served && claims.IsOfOwner(state)
-            && state.Aliases.Any(alias => !alias.IsRedirect && alias.Source == claims.Host));
+        var hasAlias = shared.WithRules.Exists(state => state.Mode == IngressMode.Served && shared.IsOfOwner(state)
+            && state.Aliases.Any(alias => !alias.IsRedirect && alias.Source == shared.Host));
         if (!hasAlias)
             return null;
-        var namespaces = claims.All.Concat(claims.Canaries).GroupBy(entry => entry.Ingress.Key.Namespace)
-            .OrderByDescending(entries => entries.Key == claims.Owner!.Key.Namespace);
+        var namespaces = shared.All.Concat(shared.Canaries).GroupBy(entry => entry.Ingress.Key.Namespace)
+            .OrderByDescending(entries => entries.Key == shared.Owner!.Key.Namespace);
         var selected = new List<IngressState>();
 
         // A host that validates clients has a separate listener for TLS, which holds the CAs.
-        var validation = claims.ClientValidator?.ClientValidation;
+        var validation = shared.ClientValidator?.ClientValidation;
         var listenerCount = validation is null ? 1 : 2;
         long remainingBytes = MaxBytes - (validation?.CaCertificates.Length ?? 0);
         foreach (var entries in namespaces)
         {
-            var bytes = listenerCount * entries.Sum(entry => IngressCost.MeasureCopy(entry.Ingress, entry.Claim));
+            var bytes = listenerCount * entries.Sum(entry => IngressCost.MeasureCopy(entry.Ingress, entry.Spec));
             if (bytes <= remainingBytes)
             {
                 remainingBytes -= bytes;
@@ -39,19 +39,19 @@ internal static class AliasSource
                 continue;
             }
 
-            if (entries.Key == claims.Owner!.Key.Namespace)
+            if (entries.Key == shared.Owner!.Key.Namespace)
                 return null;
             foreach (var (ingress, _) in entries)
-                ReportOmission(claims, ingress);
+                ReportOmission(shared, ingress);
         }
 
-        var isComplete = selected.Count == claims.All.Count + claims.Canaries.Count;
-        return isComplete ? claims : new HostClaims(claims.Host, selected);
+        var isComplete = selected.Count == shared.All.Count + shared.Canaries.Count;
+        return isComplete ? shared : new SharedHost(shared.Host, selected);
     }
 
-    private static void ReportOmission(HostClaims claims, IngressState ingress) => claims.Report(
+    private static void ReportOmission(SharedHost shared, IngressState ingress) => shared.Report(
         ingress, RoutingReason.IngressConflict,
-        $"The Ingress is not served for the aliases of {claims.Description}, because the rules of namespace "
+        $"The Ingress is not served for the aliases of {shared.Description}, because the rules of namespace "
             + $"{ingress.Key.Namespace} do not fit into the {MaxBytes} bytes that an alias can copy.",
         "Use fewer paths on the host, or add rules for the aliases to all of its Ingresses.");
 }

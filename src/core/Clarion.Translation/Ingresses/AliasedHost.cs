@@ -15,7 +15,7 @@ internal sealed class AliasedHost
     private readonly Func<string, IngressHost?> findHost;
 
     /// <param name="ingresses">The Ingresses that have the hostname as an alias.</param>
-    /// <param name="findHost">Returns a merged host of the class, or null if no Ingress claims it.</param>
+    /// <param name="findHost">Returns a merged host of the class, or null if no Ingress names it.</param>
     public AliasedHost(string name, IEnumerable<IngressState> ingresses, Func<string, IngressHost?> findHost)
     {
         this.name = name;
@@ -46,7 +46,7 @@ internal sealed class AliasedHost
         }
 
         Part = host?.Part;
-        foreach (var (key, errors) in host?.Claims.Errors ?? [])
+        foreach (var (key, errors) in host?.Shared.Errors ?? [])
             Errors[key] = [.. errors, .. Errors.GetValueOrDefault(key) ?? []];
     }
 
@@ -57,8 +57,8 @@ internal sealed class AliasedHost
 
     /// <summary>Returns the Ingresses with a rule for a host, including canaries.</summary>
     private static IEnumerable<IngressState> FindRules(IngressHost? host) =>
-        from entry in host?.Claims.All.Concat(host.Claims.Canaries) ?? []
-        where entry.Claim.HasRule
+        from entry in host?.Shared.All.Concat(host.Shared.Canaries) ?? []
+        where entry.Spec.HasRule
         select entry.Ingress;
 
     private void Report(IngressState ingress, string detail)
@@ -70,13 +70,13 @@ internal sealed class AliasedHost
     /// <returns>A clause with the reason why an alias cannot take effect, or null.</returns>
     private string? FindObstacle(IngressState ingress, HostAlias alias)
     {
-        var source = findHost(alias.Source)!.Claims;
+        var source = findHost(alias.Source)!.Shared;
         if (!source.IsOfOwner(ingress))
             return $"the older Ingress {source.Owner!.Key} in another namespace owns host {alias.Source}";
 
         // As in nginx, a rule takes precedence, but a newer namespace cannot take the hostname away.
         var host = findHost(name);
-        if (host?.Claims.Owner is { } owner && owner.IsOlderThan(ingress))
+        if (host?.Shared.Owner is { } owner && owner.IsOlderThan(ingress))
             return $"Ingress {owner.Key} has a rule for it";
 
         // The alias would serve the paths of such a rule without their access controls.
@@ -84,7 +84,7 @@ internal sealed class AliasedHost
             && (!other.IsCanary || (other.ControlsAccess && !alias.IsRedirect)));
         if (sibling is not null)
             return $"Ingress {sibling.Key} has a rule for it";
-        if (findHost(IngressTlsReader.GetWildcard(name))?.Claims is { Owner: { } wildcardOwner } wildcard
+        if (findHost(IngressTlsReader.GetWildcard(name))?.Shared is { Owner: { } wildcardOwner } wildcard
             && !wildcard.IsOfOwner(ingress) && wildcardOwner.IsOlderThan(ingress))
             return $"the older Ingress {wildcardOwner.Key} has a wildcard rule for it";
         return !alias.IsRedirect && findHost(alias.Source)!.AliasPart is null
@@ -93,15 +93,15 @@ internal sealed class AliasedHost
             : null;
     }
 
-    /// <param name="host">The claims on the alias itself, which can supply certificates, or null.</param>
+    /// <param name="host">The Ingresses of the alias itself, which can supply certificates, or null.</param>
     private HostPart CreatePart(IngressState ingress, HostAlias alias, IngressHost? host)
     {
         var sourceHost = findHost(alias.Source)!;
         var source = alias.IsRedirect ? sourceHost.Part! : sourceHost.AliasPart!;
         var ownCertificates =
-            from entry in host?.Claims.All ?? []
+            from entry in host?.Shared.All ?? []
             where entry.Ingress.Key.Namespace == ingress.Key.Namespace
-            from secret in entry.Claim.Secrets
+            from secret in entry.Spec.Secrets
             where entry.Ingress.Certificates.ContainsKey(secret)
             select IngressNames.GetName(secret);
         List<string> certificates =

@@ -8,12 +8,12 @@ namespace Clarion.Routing.Ingresses;
 /// <summary>
 /// Finds the Ingress path that serves an <c>auth-url</c>, so that the proxy can query its backend directly. Only a path
 /// in the same namespace or with a Service that the class lists is used. Any other namespace could otherwise allow
-/// every request by claiming the URL. For the same reason, DNS is not used for a host that another namespace serves,
+/// every request by serving the URL. For the same reason, DNS is not used for a host that another namespace serves,
 /// because the name can resolve to the IP of the class.
 /// </summary>
-/// <param name="host">The claims on the protected host.</param>
-/// <param name="findClaims">Returns the claims on another host of the class.</param>
-internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> findClaims)
+/// <param name="host">The protected host.</param>
+/// <param name="findHost">Returns another host of the class.</param>
+internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> findHost)
 {
     /// <summary>The limit for matching and rewriting the URL with one path.</summary>
     private const int MaxSteps = 10_000;
@@ -34,16 +34,16 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
     {
         var auth = ingress.AuthUrl!;
         var target = auth.Url.PathAndQuery;
-        List<HostClaims> hosts = auth.Url.Host is null ? [host] : [.. GetHosts(ingress).Distinct().Select(findClaims)];
+        List<SharedHost> hosts = auth.Url.Host is null ? [host] : [.. GetHosts(ingress).Distinct().Select(findHost)];
         var isServedPort = auth.Url.Port is 80 or 443;
         var matches = isServedPort
-            ? hosts.SelectMany(claims => FindMatches(claims, target.Split('?')[0])).ToList()
+            ? hosts.SelectMany(shared => FindMatches(shared, target.Split('?')[0])).ToList()
             : [];
         var index = matches.FindIndex(match => IsTrusted(ingress, match));
         if (index >= 0 && IsIntended(ingress, matches[index], isBest: index == 0))
             return CreateServer(auth, matches[index]);
         if (matches is [{ Path.Service: { } service } best, ..] && !IsTrusted(ingress, best))
-            return (null, CreateTrustError(best, service, hosts.First(claims => claims.Host == best.Host)));
+            return (null, CreateTrustError(best, service, hosts.First(shared => shared.Host == best.Host)));
         if (isServedPort && auth.Url.Host is not null && FindOtherReceiver(ingress, hosts) is { } receiver)
         {
             return (null, new RoutingError(
@@ -66,17 +66,17 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
     /// Returns an Ingress through which another namespace could receive requests for the hosts, or null. The paths are
     /// not compared, because the search for a path is limited. An alias serves the paths of every namespace.
     /// </summary>
-    private static IngressState? FindOtherReceiver(IngressState ingress, List<HostClaims> hosts) => hosts
-        .SelectMany(claims => claims.WithRules.Where(other => other.Key.Namespace != ingress.Key.Namespace)
-            .Concat(claims.WithAliases))
+    private static IngressState? FindOtherReceiver(IngressState ingress, List<SharedHost> hosts) => hosts
+        .SelectMany(shared => shared.WithRules.Where(other => other.Key.Namespace != ingress.Key.Namespace)
+            .Concat(shared.WithAliases))
         .MinBy(other => other.Key);
 
-    private static RoutingError CreateTrustError(Match match, ObjectKey service, HostClaims claims)
+    private static RoutingError CreateTrustError(Match match, ObjectKey service, SharedHost shared)
     {
         // Manifests have no creation time, so only the names would determine their owner.
-        var ownerCreated = claims.Owner?.Ingress.Metadata.CreationTimestamp;
-        var isClearOwner = claims.IsOfOwner(match.Ingress) && !claims.WithRules.Exists(
-            other => !claims.IsOfOwner(other) && other.Ingress.Metadata.CreationTimestamp == ownerCreated);
+        var ownerCreated = shared.Owner?.Ingress.Metadata.CreationTimestamp;
+        var isClearOwner = shared.IsOfOwner(match.Ingress) && !shared.WithRules.Exists(
+            other => !shared.IsOfOwner(other) && other.Ingress.Metadata.CreationTimestamp == ownerCreated);
         var origin = isClearOwner ? "another namespace" : IngressErrors.NamespaceWithoutHost;
         return new RoutingError(
             RoutingReason.RefNotPermitted,
@@ -86,16 +86,16 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
     }
 
     /// <summary>Returns the paths that match, from the highest precedence to the lowest.</summary>
-    private static IEnumerable<Match> FindMatches(HostClaims claims, string requestPath) =>
-        from entry in claims.All.SelectMany(entry => entry.Claim.Paths, (entry, path) => (entry.Ingress, Path: path))
+    private static IEnumerable<Match> FindMatches(SharedHost shared, string requestPath) =>
+        from entry in shared.All.SelectMany(entry => entry.Spec.Paths, (entry, path) => (entry.Ingress, Path: path))
             .Take(MaxPaths)
         let path = entry.Path
-        let match = claims.GetMatch(entry.Ingress, path)
+        let match = shared.GetMatch(entry.Ingress, path)
         where match.Type == "PathPrefix"
             ? $"{requestPath}/".StartsWith($"{path.Stem}/", StringComparison.Ordinal)
             : new StringMatcher(match.Type, match.Value!).Matches(requestPath, new MatchMeter(MaxSteps))
         orderby match.Type == "Exact" descending, path.Path.Length descending
-        select new Match(claims.Host, entry.Ingress, path);
+        select new Match(shared.Host, entry.Ingress, path);
 
     private static bool IsListed(IngressState ingress, Match match) =>
         match.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
@@ -113,12 +113,12 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
             return true;
         if (RegexPrefixes.GetLiteralPrefix(match.Path.Pattern).TrimEnd('/').Length > 0)
         {
-            var protectedPaths = ingress.Claims.SelectMany(claim => claim.Paths);
+            var protectedPaths = ingress.Hosts.SelectMany(spec => spec.Paths);
             return isBest || !protectedPaths.Any(path => path.Backend?.Name == match.Path.Backend?.Name);
         }
 
         return isBest && !match.Host.StartsWith('*')
-            && !ingress.Claims.Any(claim => claim.HasRule && claim.Host == match.Host);
+            && !ingress.Hosts.Any(spec => spec.HasRule && spec.Host == match.Host);
     }
 
     private static (AuthServer? Server, RoutingError? Error) CreateServer(IngressAuthUrl auth, Match match)
@@ -149,5 +149,5 @@ internal sealed class AuthPathFinder(HostClaims host, Func<string, HostClaims> f
         return (auth.CreateServer(owner.CreateBackend(path), target, owner.Settings.Backend.Host), null);
     }
 
-    private sealed record Match(string Host, IngressState Ingress, PathClaim Path);
+    private sealed record Match(string Host, IngressState Ingress, PathSpec Path);
 }

@@ -16,46 +16,46 @@ internal static class CanaryGuards
     /// <param name="servedPaths">The paths of the main Ingresses, with distinct identities.</param>
     /// <param name="closedNamespaces">Receives an error for each namespace whose paths could outrank a guard.</param>
     public static List<HttpRule> Create(
-        HostClaims claims,
-        List<(IngressState Ingress, PathClaim Path)> servedPaths,
+        SharedHost shared,
+        List<(IngressState Ingress, PathSpec Path)> servedPaths,
         Dictionary<string, RoutingError> closedNamespaces)
     {
-        if (claims.Canaries.Count == 0)
+        if (shared.Canaries.Count == 0)
             return [];
         var receivers = servedPaths.ToDictionary(entry => entry.Path.Identity, entry => entry.Ingress);
         var guards = new List<HttpRule>();
-        foreach (var (canary, claim) in claims.Canaries.Where(entry => entry.Ingress.ControlsAccess))
+        foreach (var (canary, spec) in shared.Canaries.Where(entry => entry.Ingress.ControlsAccess))
         {
-            foreach (var path in claim.Paths)
+            foreach (var path in spec.Paths)
             {
                 var receiver = path.CoveringIdentities.Select(receivers.GetValueOrDefault)
                     .FirstOrDefault(state => state is not null);
 
                 // With regular expressions, the same path of another namespace may not receive all of the requests.
-                var isRegex = canary.Settings.UsesRegex || claims.UsesRegex(canary)
-                    || (receiver is not null && claims.UsesRegex(receiver));
+                var isRegex = canary.Settings.UsesRegex || shared.UsesRegex(canary)
+                    || (receiver is not null && shared.UsesRegex(receiver));
                 if (receiver is not null && (receiver.Key.Namespace == canary.Key.Namespace || !isRegex))
                     continue;
-                var guard = CreateGuard(claims, canary, path, isRegex);
+                var guard = CreateGuard(shared, canary, path, isRegex);
                 guards.Add(guard);
 
                 // A higher precedence would let the guard block the paths of the host's owner.
                 if (guard.PrefixPrecedence < path.Pattern.Length)
-                    closedNamespaces.TryAdd(canary.Key.Namespace, CreateClosingError(claims, canary, path));
-                claims.Report(
+                    closedNamespaces.TryAdd(canary.Key.Namespace, CreateClosingError(shared, canary, path));
+                shared.Report(
                     canary, RoutingReason.FieldIgnored,
-                    $"Requests for path {UserText.Quote(path.Path)} are rejected for {claims.Description}, because "
+                    $"Requests for path {UserText.Quote(path.Path)} are rejected for {shared.Description}, because "
                         + "the canary may have an access control and the path has no main Ingress.",
                     CanaryRouting.MissingMainRemedy);
             }
 
             // The requests for a host with an owner never reach a wildcard host.
-            if (claim.HasRule && claims is { Owner: null, Host.Length: > 0 } && canary.DefaultBackend is { } fallback)
+            if (spec.HasRule && shared is { Owner: null, Host.Length: > 0 } && canary.DefaultBackend is { } fallback)
             {
-                guards.Add(CreateGuard(claims, canary, fallback, isRegex: false));
-                claims.Report(
+                guards.Add(CreateGuard(shared, canary, fallback, isRegex: false));
+                shared.Report(
                     canary, RoutingReason.FieldIgnored,
-                    $"Requests for spec.defaultBackend are rejected for {claims.Description}, because the canary may "
+                    $"Requests for spec.defaultBackend are rejected for {shared.Description}, because the canary may "
                         + "have an access control and the host has no main Ingress.",
                     CanaryRouting.MissingMainRemedy);
             }
@@ -64,13 +64,13 @@ internal static class CanaryGuards
         return guards;
     }
 
-    private static RoutingError CreateClosingError(HostClaims claims, IngressState canary, PathClaim path) => new(
+    private static RoutingError CreateClosingError(SharedHost shared, IngressState canary, PathSpec path) => new(
         RoutingReason.IngressConflict,
         $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Pattern)} of canary "
-            + $"{canary.Key}, which has no main Ingress on {claims.Description}.",
+            + $"{canary.Key}, which has no main Ingress on {shared.Description}.",
         "Create the main Ingress for that path, or delete the canary.");
 
-    private static HttpRule CreateGuard(HostClaims claims, IngressState canary, PathClaim path, bool isRegex)
+    private static HttpRule CreateGuard(SharedHost shared, IngressState canary, PathSpec path, bool isRegex)
     {
         var guard = new HttpRule(canary.Name, [""], [new HttpRouteMatch(path.Match)], [], [])
         {
@@ -86,7 +86,7 @@ internal static class CanaryGuards
         return guard with
         {
             Matches = [new HttpRouteMatch(new HttpPathMatch(MatchTypes.RegexPrefix, pattern))],
-            PrefixPrecedence = claims.IsOfOwner(canary) ? path.Pattern.Length : literal.TrimEnd('/').Length,
+            PrefixPrecedence = shared.IsOfOwner(canary) ? path.Pattern.Length : literal.TrimEnd('/').Length,
         };
     }
 }

@@ -15,17 +15,17 @@ internal sealed class CanaryRouting
 {
     public const string MissingMainRemedy = "Create the main Ingress, or remove the canary annotations.";
 
-    private readonly HostClaims claims;
-    private readonly ILookup<PathId, (IngressState Ingress, PathClaim Path)> canaries;
+    private readonly SharedHost shared;
+    private readonly ILookup<PathId, (IngressState Ingress, PathSpec Path)> canaries;
     private readonly HashSet<PathId> usedPaths = [];
 
-    public CanaryRouting(HostClaims claims)
+    public CanaryRouting(SharedHost shared)
     {
-        this.claims = claims;
+        this.shared = shared;
         var paths =
-            from entry in claims.Canaries
-            where entry.Ingress.IsUsable && entry.Claim.HasRule
-            from path in entry.Claim.Paths.Append(entry.Ingress.DefaultBackend).OfType<PathClaim>()
+            from entry in shared.Canaries
+            where entry.Ingress.IsUsable && entry.Spec.HasRule
+            from path in entry.Spec.Paths.Append(entry.Ingress.DefaultBackend).OfType<PathSpec>()
             select (entry.Ingress, Path: path);
         canaries = paths.ToLookup(entry => GetId(entry.Ingress, entry.Path));
     }
@@ -55,7 +55,7 @@ internal sealed class CanaryRouting
     }
 
     /// <summary>Returns the rules that replace the rule of a path, or only that rule if it has no canary.</summary>
-    public IEnumerable<HttpRule> Split(HttpRule rule, IngressState main, PathClaim path)
+    public IEnumerable<HttpRule> Split(HttpRule rule, IngressState main, PathSpec path)
     {
         if (Select(main, path) is not var (canary, canaryPath) || rule.Backends.Count == 0)
             return [rule];
@@ -86,33 +86,33 @@ internal sealed class CanaryRouting
     {
         foreach (var (canary, path) in canaries.Where(paths => !usedPaths.Contains(paths.Key)).SelectMany(all => all))
         {
-            claims.Report(
+            shared.Report(
                 canary, RoutingReason.FieldIgnored,
-                $"Canary path {UserText.Quote(path.Path)} is not served for {claims.Description}, because no "
+                $"Canary path {UserText.Quote(path.Path)} is not served for {shared.Description}, because no "
                     + $"Ingress in namespace {canary.Key.Namespace} serves the same path with the same type.",
                 MissingMainRemedy);
         }
     }
 
-    private static PathId GetId(IngressState ingress, PathClaim path) =>
+    private static PathId GetId(IngressState ingress, PathSpec path) =>
         new(ingress.Key.Namespace, path == ingress.DefaultBackend ? default : path.Identity);
 
     private static HttpValueMatch MatchCookie(string name, string value) =>
         new("Cookie", $@"(?:.*[;,] *)?\Q{name}\E={value}(?:[;,].*)?", StringMatcher.RegularExpression);
 
     /// <summary>Returns the oldest canary of a path that can receive requests, or null.</summary>
-    private (IngressState Ingress, PathClaim Path)? Select(IngressState main, PathClaim path)
+    private (IngressState Ingress, PathSpec Path)? Select(IngressState main, PathSpec path)
     {
         var id = GetId(main, path);
         usedPaths.Add(id);
-        (IngressState Ingress, PathClaim Path)? selected = null;
+        (IngressState Ingress, PathSpec Path)? selected = null;
         foreach (var entry in canaries[id].Where(entry => entry.Ingress.Settings.Canary is not null))
         {
             if (selected is { Ingress: var winner })
             {
-                claims.Report(
+                shared.Report(
                     entry.Ingress, RoutingReason.IngressConflict,
-                    $"Canary path {UserText.Quote(path.Path)} is not served for {claims.Description}, because the "
+                    $"Canary path {UserText.Quote(path.Path)} is not served for {shared.Description}, because the "
                         + $"older canary {winner.Key} uses it.",
                     "Use one canary for each path.");
             }
@@ -146,7 +146,7 @@ internal sealed class CanaryRouting
                 .Select(policy => $"TrafficPolicy {policy.Key}"));
         if (ownControls.FirstOrDefault() is { } control)
         {
-            claims.Report(
+            shared.Report(
                 canary, RoutingReason.UnsupportedValue,
                 $"The canary receives no requests, because {control} cannot apply to a canary.",
                 $"Apply the same setting to Ingress {main.Key}, or remove it.");
@@ -155,7 +155,7 @@ internal sealed class CanaryRouting
 
         if (ownAnnotations.Count > 0)
         {
-            claims.Report(
+            shared.Report(
                 canary, RoutingReason.AnnotationIgnored,
                 $"The canary uses the settings of Ingress {main.Key}, so these annotations have no effect: "
                     + $"{string.Join(", ", ownAnnotations.Select(info => info.Name))}.",
@@ -165,6 +165,6 @@ internal sealed class CanaryRouting
         return true;
     }
 
-    /// <param name="Path">The <see cref="PathClaim.Identity"/>, or the default value for a default backend.</param>
+    /// <param name="Path">The <see cref="PathSpec.Identity"/>, or the default value for a default backend.</param>
     private readonly record struct PathId(string Namespace, (bool IsExact, string Path) Path);
 }

@@ -13,8 +13,8 @@ internal sealed class HostRules
 {
     private const int SessionKeyBytes = 16;
 
-    private readonly HostClaims claims;
-    private readonly Func<string, HostClaims> findClaims;
+    private readonly SharedHost shared;
+    private readonly Func<string, SharedHost> findHost;
     private readonly RegexPrecedences precedences;
 
     /// <summary>The further policy that an Ingress needs on this host.</summary>
@@ -25,17 +25,17 @@ internal sealed class HostRules
     /// </summary>
     private readonly Dictionary<string, RoutingError> closedNamespaces = new(StringComparer.Ordinal);
 
-    /// <param name="findClaims">Returns all claims on a host of the class.</param>
-    public HostRules(HostClaims claims, Func<string, HostClaims> findClaims)
+    /// <param name="findHost">Returns a host of the class with all its Ingresses.</param>
+    public HostRules(SharedHost shared, Func<string, SharedHost> findHost)
     {
-        this.claims = claims;
-        this.findClaims = findClaims;
-        Canaries = new CanaryRouting(claims);
-        RedirectsToHttps = claims.All.Exists(entry => entry.Claim.RequiresTls && claims.IsOfOwner(entry.Ingress));
+        this.shared = shared;
+        this.findHost = findHost;
+        Canaries = new CanaryRouting(shared);
+        RedirectsToHttps = shared.All.Exists(entry => entry.Spec.RequiresTls && shared.IsOfOwner(entry.Ingress));
         var paths = SelectPaths();
         var defaultBackend = SelectDefaultBackend(paths);
-        var canaryGuards = CanaryGuards.Create(claims, paths, closedNamespaces);
-        precedences = new RegexPrecedences(claims, paths.Concat(defaultBackend));
+        var canaryGuards = CanaryGuards.Create(shared, paths, closedNamespaces);
+        precedences = new RegexPrecedences(shared, paths.Concat(defaultBackend));
         foreach (var ingress in paths.Concat(defaultBackend).Select(entry => entry.Ingress).Distinct())
             CheckAccessControls(ingress);
 
@@ -45,9 +45,9 @@ internal sealed class HostRules
         // nginx tries longer expressions first, and those of the same length in descending order.
         var ordered =
             from entry in paths
-            let pattern = claims.UsesRegex(entry.Ingress) ? entry.Path.Pattern : ""
+            let pattern = shared.UsesRegex(entry.Ingress) ? entry.Path.Pattern : ""
             select (entry.Ingress, entry.Path, Pattern: pattern);
-        ordered = ordered.OrderByDescending(entry => claims.IsOfOwner(entry.Ingress))
+        ordered = ordered.OrderByDescending(entry => shared.IsOfOwner(entry.Ingress))
             .ThenByDescending(entry => entry.Pattern.Length)
             .ThenByDescending(entry => entry.Pattern, StringComparer.Ordinal);
         Rules =
@@ -82,14 +82,14 @@ internal sealed class HostRules
     }
 
     /// <summary>Returns the paths that no older path conflicts with.</summary>
-    private List<(IngressState Ingress, PathClaim Path)> SelectPaths()
+    private List<(IngressState Ingress, PathSpec Path)> SelectPaths()
     {
-        var selected = new List<(IngressState, PathClaim)>();
+        var selected = new List<(IngressState, PathSpec)>();
         var firstByStem = new Dictionary<string, IngressState>(StringComparer.Ordinal);
         var firstByIdentity = new Dictionary<(bool, string), IngressState>();
-        foreach (var (ingress, claim) in claims.All)
+        foreach (var (ingress, spec) in shared.All)
         {
-            foreach (var path in claim.Paths)
+            foreach (var path in spec.Paths)
             {
                 // Another path type must not let one namespace outrank the same path of another namespace.
                 firstByStem.TryAdd(path.Stem, ingress);
@@ -107,9 +107,9 @@ internal sealed class HostRules
                 if (!isTaken && firstByIdentity.TryAdd(path.Identity, ingress))
                 {
                     selected.Add((ingress, path));
-                    claims.Report(
+                    shared.Report(
                         ingress, RoutingReason.IngressConflict,
-                        $"Path {UserText.Quote(path.Path)} receives only those requests for {claims.Description} "
+                        $"Path {UserText.Quote(path.Path)} receives only those requests for {shared.Description} "
                         + $"that the same path of the older Ingress {firstByStem[path.Stem].Key} does not match.",
                         "Use another host or path.");
                     continue;
@@ -119,9 +119,9 @@ internal sealed class HostRules
                     CheckLostPath(ingress, path, receiver!);
                 var winner = isStemFree ? firstByIdentity[path.Identity] : firstByStem[path.Stem];
                 var rival = winner == ingress ? "an earlier path of this Ingress" : $"the older Ingress {winner.Key}";
-                claims.Report(
+                shared.Report(
                     ingress, RoutingReason.IngressConflict,
-                    $"Path {UserText.Quote(path.Path)} is not served for {claims.Description}, because {rival} "
+                    $"Path {UserText.Quote(path.Path)} is not served for {shared.Description}, because {rival} "
                         + "uses it.",
                     "Use another host or path.");
             }
@@ -134,45 +134,45 @@ internal sealed class HostRules
     /// Closes a namespace that loses a protected path. With regular expressions, equal paths can differ in their
     /// requests or precedence, so some requests could reach another path of the namespace without the access controls.
     /// </summary>
-    private void CheckLostPath(IngressState ingress, PathClaim path, IngressState winner)
+    private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner)
     {
-        if (!ingress.ControlsAccess || !(claims.UsesRegex(ingress) || claims.UsesRegex(winner)))
+        if (!ingress.ControlsAccess || !(shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
             return;
         closedNamespaces.TryAdd(ingress.Key.Namespace, new RoutingError(
             RoutingReason.IngressConflict,
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "
-                + $"{ingress.Key}, which conflicts with the older Ingress {winner.Key} on {claims.Description}.",
+                + $"{ingress.Key}, which conflicts with the older Ingress {winner.Key} on {shared.Description}.",
             "Remove that path from one of the two Ingresses."));
     }
 
     /// <returns>At most one default backend.</returns>
-    private List<(IngressState Ingress, PathClaim Path)> SelectDefaultBackend(
-        List<(IngressState Ingress, PathClaim Path)> paths)
+    private List<(IngressState Ingress, PathSpec Path)> SelectDefaultBackend(
+        List<(IngressState Ingress, PathSpec Path)> paths)
     {
         // For unknown hosts, an Ingress that consists of a default backend precedes those that also have rules.
-        var candidates = claims.All
+        var candidates = shared.All
             .Where(entry => entry.Ingress.DefaultBackend is not null)
-            .Where(entry => entry.Claim.HasRule || claims.Host.Length == 0)
-            .OrderByDescending(entry => entry.Claim.HasRule);
+            .Where(entry => entry.Spec.HasRule || shared.Host.Length == 0)
+            .OrderByDescending(entry => entry.Spec.HasRule);
         var winner = paths.Where(entry => entry.Path.Identity == (false, "/"))
             .Select(entry => entry.Ingress).FirstOrDefault();
-        var selected = new List<(IngressState, PathClaim)>();
-        foreach (var (ingress, claim) in candidates)
+        var selected = new List<(IngressState, PathSpec)>();
+        foreach (var (ingress, spec) in candidates)
         {
-            if (claims.Host.Length > 0 && !claims.IsOfOwner(ingress))
+            if (shared.Host.Length > 0 && !shared.IsOfOwner(ingress))
             {
-                claims.ReportOtherOwner(ingress, "spec.defaultBackend");
+                shared.ReportOtherOwner(ingress, "spec.defaultBackend");
             }
-            else if (winner is null && (claim.HasRule || !IsBehindHostControls(ingress)))
+            else if (winner is null && (spec.HasRule || !IsBehindHostControls(ingress)))
             {
                 winner = ingress;
                 selected.Add((ingress, ingress.DefaultBackend!));
             }
-            else if (claim.HasRule && winner != ingress)
+            else if (spec.HasRule && winner != ingress)
             {
-                claims.Report(
+                shared.Report(
                     ingress, RoutingReason.IngressConflict,
-                    $"spec.defaultBackend is not used for {claims.Description}, because Ingress {winner!.Key} receives "
+                    $"spec.defaultBackend is not used for {shared.Description}, because Ingress {winner!.Key} receives "
                         + "all requests that match no other path.",
                     "Remove spec.defaultBackend, or use another host.");
             }
@@ -185,7 +185,7 @@ internal sealed class HostRules
     /// Returns whether the hosts of an Ingress have access controls that requests for an unknown host would bypass.
     /// </summary>
     private bool IsBehindHostControls(IngressState ingress) => ingress.ValidatesClients
-        || ingress.Claims.Where(claim => claim.HasRule).Select(claim => findClaims(claim.Host))
+        || ingress.Hosts.Where(spec => spec.HasRule).Select(spec => findHost(spec.Host))
             .Any(host => host.ClientValidator is not null || host.FindProtectedSibling(ingress) is not null);
 
     /// <summary>Resolves the access controls of an Ingress that depend on other Ingresses.</summary>
@@ -193,31 +193,31 @@ internal sealed class HostRules
     {
         if (!ingress.IsUsable)
             return;
-        var isSolver = claims.IsSolver(ingress);
+        var isSolver = shared.IsSolver(ingress);
         if (!isSolver && closedNamespaces.TryGetValue(ingress.Key.Namespace, out var conflict))
         {
             Deny(ingress, conflict);
         }
         else if ((ingress.ValidatesClients || !isSolver) && LacksClientValidation(ingress))
         {
-            var rival = claims.ClientValidator ?? claims.Owner!;
+            var rival = shared.ClientValidator ?? shared.Owner!;
             Deny(ingress, new RoutingError(
                 RoutingReason.IngressConflict,
-                $"The auth-tls annotations cannot apply to {claims.Description}, because the older Ingress {rival.Key} "
+                $"The auth-tls annotations cannot apply to {shared.Description}, because the older Ingress {rival.Key} "
                     + "has other settings for client certificates.",
                 "Use the same auth-tls annotations on all Ingresses of the host, or use another host."));
         }
         else if (ingress.AuthUrl is { NamesService: false })
         {
             // An alias uses the server of its source, even if it does not copy that server's path.
-            var (server, error) = new AuthPathFinder(findClaims(claims.Host), findClaims).Find(ingress);
+            var (server, error) = new AuthPathFinder(findHost(shared.Host), findHost).Find(ingress);
             if (error is not null)
             {
                 Deny(ingress, error);
                 return;
             }
 
-            var key = new PartKey(PartKind.Policy, $"{ingress.Name}/auth-url {ingress.Class.Name} {claims.Host}");
+            var key = new PartKey(PartKind.Policy, $"{ingress.Name}/auth-url {ingress.Class.Name} {shared.Host}");
             Parts.Add(new SnapshotPart(key, Policy: new ProxyPolicy { ExternalAuth = server }));
             hostPolicies.Add(ingress, key.Name);
         }
@@ -226,21 +226,21 @@ internal sealed class HostRules
     /// <summary>An Ingress without auth-tls annotations relies on those of its namespace on the same host.</summary>
     private bool LacksClientValidation(IngressState ingress)
     {
-        var validator = ingress.ValidatesClients ? ingress : claims.FindClientValidator(ingress.Key.Namespace);
+        var validator = ingress.ValidatesClients ? ingress : shared.FindClientValidator(ingress.Key.Namespace);
         return validator is not null
-            && (claims.ClientValidator is not { } active || validator.ClientValidation != active.ClientValidation);
+            && (shared.ClientValidator is not { } active || validator.ClientValidation != active.ClientValidation);
     }
 
     private void Deny(IngressState ingress, RoutingError error)
     {
-        claims.Report(ingress, IngressErrors.AddDenial(error));
+        shared.Report(ingress, IngressErrors.AddDenial(error));
         hostPolicies.Add(ingress, IngressNames.DenyAllPolicy);
     }
 
-    private IEnumerable<HttpRule> CreateDefaultRules(IngressState ingress, PathClaim path)
+    private IEnumerable<HttpRule> CreateDefaultRules(IngressState ingress, PathSpec path)
     {
         var rule = CreateRule(ingress, path);
-        if (claims.IsOfOwner(ingress) || !claims.UsesRegex(ingress))
+        if (shared.IsOfOwner(ingress) || !shared.UsesRegex(ingress))
             return Canaries.Split(rule, ingress, path);
 
         // A PathPrefix match would outrank the expressions of the same namespace that have no literal prefix.
@@ -250,15 +250,15 @@ internal sealed class HostRules
 
     /// <param name="exactRivals">The namespaces of all paths that are not exact, by pattern.</param>
     private IEnumerable<HttpRule> CreatePathRules(
-        IngressState ingress, PathClaim path, ILookup<string, string> exactRivals)
+        IngressState ingress, PathSpec path, ILookup<string, string> exactRivals)
     {
         var rule = CreateRule(ingress, path);
         var rivals = path.Identity.IsExact ? exactRivals[path.Pattern] : [];
-        if (!claims.UsesRegex(ingress) || rivals.Contains(ingress.Key.Namespace))
+        if (!shared.UsesRegex(ingress) || rivals.Contains(ingress.Key.Namespace))
         {
             if (path.Match.Type == MatchTypes.StringPrefix && path.Path.AsSpan().ContainsAny("*(|[^"))
             {
-                claims.Report(
+                shared.Report(
                     ingress, RoutingReason.FieldIgnored,
                     $"Path {UserText.Quote(path.Path)} looks like a pattern, but is matched literally.",
                     $"Use pathType Prefix without wildcards, or set {NginxAnnotations.Prefix}use-regex.");
@@ -272,31 +272,31 @@ internal sealed class HostRules
         return [.. exactRules, .. CreateRegexRules(rule, ingress, path)];
     }
 
-    private IEnumerable<HttpRule> CreateRegexRules(HttpRule rule, IngressState ingress, PathClaim path)
+    private IEnumerable<HttpRule> CreateRegexRules(HttpRule rule, IngressState ingress, PathSpec path)
     {
         rule = rule with
         {
-            Matches = [new HttpRouteMatch(claims.GetMatch(ingress, path))],
+            Matches = [new HttpRouteMatch(shared.GetMatch(ingress, path))],
             PrefixPrecedence = precedences.Assign(ingress, path),
         };
         if (ingress.Mode != IngressMode.Served || RegexPrefixes.Validate(path.Pattern) is not { } cause)
             return Canaries.Split(rule, ingress, path);
 
         var effect = ingress.ControlsAccess ? "Requests that it could match are rejected" : "It is not served";
-        claims.Report(
+        shared.Report(
             ingress, RoutingReason.UnsupportedValue,
-            $"Path {UserText.Quote(path.Pattern)} is a regular expression for {claims.Description} and {cause}. "
+            $"Path {UserText.Quote(path.Pattern)} is a regular expression for {shared.Description} and {cause}. "
                 + $"{effect}.",
             "Correct or simplify the expression, using RE2 syntax.");
         return ingress.ControlsAccess ? [rule with { Backends = [], Policies = [IngressNames.DenyAllPolicy] }] : [];
     }
 
     /// <summary>Redirects <c>/</c> before any login, as nginx does, unless another namespace serves it.</summary>
-    private List<HttpRule> CreateAppRootRule(List<(IngressState Ingress, PathClaim Path)> paths)
+    private List<HttpRule> CreateAppRootRule(List<(IngressState Ingress, PathSpec Path)> paths)
     {
-        var rootOwner = paths.Find(entry => entry.Path.Stem.Length == 0).Ingress ?? claims.Owner;
+        var rootOwner = paths.Find(entry => entry.Path.Stem.Length == 0).Ingress ?? shared.Owner;
         IngressState? winner = null;
-        foreach (var ingress in claims.WithRules.Where(state => state.Policies!.AppRoot is not null))
+        foreach (var ingress in shared.WithRules.Where(state => state.Policies!.AppRoot is not null))
         {
             if (winner is null && ingress.Key.Namespace == rootOwner!.Key.Namespace)
             {
@@ -304,9 +304,9 @@ internal sealed class HostRules
             }
             else if (ingress.Settings.Redirects.AppRoot != winner?.Settings.Redirects.AppRoot)
             {
-                claims.Report(
+                shared.Report(
                     ingress, RoutingReason.IngressConflict,
-                    $"Annotation {NginxAnnotations.Prefix}app-root is not used for {claims.Description}, because "
+                    $"Annotation {NginxAnnotations.Prefix}app-root is not used for {shared.Description}, because "
                         + $"Ingress {(winner ?? rootOwner)!.Key} determines the response for \"/\".",
                     "Remove the annotation, or use another host.");
             }
@@ -320,12 +320,12 @@ internal sealed class HostRules
     }
 
     /// <summary>Redirects <c>/path</c> to <c>/path/</c> if only the latter exists, as nginx does.</summary>
-    private IEnumerable<HttpRule> CreateSlashRedirects(List<(IngressState Ingress, PathClaim Path)> paths)
+    private IEnumerable<HttpRule> CreateSlashRedirects(List<(IngressState Ingress, PathSpec Path)> paths)
     {
         var existing = paths.Select(entry => entry.Path.Path).ToHashSet(StringComparer.Ordinal);
         foreach (var (ingress, path) in paths)
         {
-            if (!path.RedirectsToSlash || claims.UsesRegex(ingress) || !existing.Add(path.Stem))
+            if (!path.RedirectsToSlash || shared.UsesRegex(ingress) || !existing.Add(path.Stem))
                 continue;
             var redirect = new HttpRequestRedirect(
                 Path: new HttpPathModifier("ReplaceFullPath", path.Path), StatusCode: 301);
@@ -341,12 +341,12 @@ internal sealed class HostRules
     /// <summary>An Ingress's own TLS section counts even if the owner of the host has none.</summary>
     private IEnumerable<string> GetHttpsPolicy(IngressState ingress)
     {
-        if (ingress.Settings.Redirects.RedirectsToHttps(RedirectsToHttps || ingress.GetClaim(claims.Host).RequiresTls))
+        if (ingress.Settings.Redirects.RedirectsToHttps(RedirectsToHttps || ingress.GetSpec(shared.Host).RequiresTls))
             return [IngressNames.HttpsRedirectPolicy];
         return RedirectsToHttps ? [IngressNames.CleartextPolicy] : [];
     }
 
-    private HttpRule CreateRule(IngressState ingress, PathClaim path)
+    private HttpRule CreateRule(IngressState ingress, PathSpec path)
     {
         List<string> policies = [.. GetHttpsPolicy(ingress), .. ingress.Policies!.GetNames(path)];
         var skipsLogin = ingress.Policies.SkipsLogin(path);
@@ -374,11 +374,11 @@ internal sealed class HostRules
         };
     }
 
-    private SessionRule CreateSession(IngressState ingress, PathClaim path, NginxAffinity affinity)
+    private SessionRule CreateSession(IngressState ingress, PathSpec path, NginxAffinity affinity)
     {
         // A browser never sends a cookie whose path is a regular expression.
         var rulePath = path.Match.Type == "PathPrefix" ? path.Stem : path.Path;
-        var isLiteral = !claims.UsesRegex(ingress) || RegexPrefixes.IsSimple(path.Pattern);
+        var isLiteral = !shared.UsesRegex(ingress) || RegexPrefixes.IsSimple(path.Pattern);
         var isValid = isLiteral && rulePath.Length > 0 && !rulePath.Contains(';', StringComparison.Ordinal);
 
         // The UID is random, stable, unknown outside the cluster and the same for all proxies.

@@ -97,7 +97,7 @@ internal sealed class IngressClassState
         yield return CreatePolicy(IngressNames.CleartextPolicy, new ProxyPolicy { RedirectsToHttps = false });
         yield return CreatePolicy(IngressNames.DenyAllPolicy, ProxyPolicy.DenyAll);
 
-        // This listener responds with 404 to the hosts that no Ingress claims.
+        // This listener responds with 404 to the hosts that no Ingress names.
         var listener = new GatewayListener("default", "", [], DefaultCertificates) { Tls = Tls };
         var clientIP = FindPortSettings(PolicyField.ClientIP);
         var ports = proxyPorts.OrderBy(port => port.Key).Select(port => new GatewayPort(

@@ -29,7 +29,7 @@ internal static class IngressCost
 
     /// <param name="usedBackends">The backends that the Ingress adds to the snapshot.</param>
     /// <param name="needsGuard">Whether the Ingress may have access controls.</param>
-    public static BudgetClaim CreateClaim(
+    public static BudgetDemand CreateDemand(
         IngressState state, IEnumerable<Backend> usedBackends, bool needsGuard, GatewayObjects references,
         BackendResolver backends)
     {
@@ -37,9 +37,9 @@ internal static class IngressCost
         var objectBytes = ConfigSize.Measure(ingress.Spec, ApiJson.Default.IngressSpec)
             + (ingress.Metadata.Annotations?.Sum(entry => entry.Key.Length + entry.Value.Length) ?? 0);
         var repeatedBytes = MeasureRepeatedSettings(state);
-        var hostBytes = state.Claims.Sum(claim => MeasureClaim(state, claim, repeatedBytes));
+        var hostBytes = state.Hosts.Sum(spec => MeasureHost(state, spec, repeatedBytes));
         var secretCopies = AnnotationSecrets.Count(state.Settings) + CountExtraBackendCas(state)
-            + (state.Settings.ClientValidation is null ? 0 : Math.Max(state.Claims.Count() - 1, 0));
+            + (state.Settings.ClientValidation is null ? 0 : Math.Max(state.Hosts.Count() - 1, 0));
         var owner = (IngressNames.Kind, state.Key.Namespace);
         List<Charge> charges =
         [
@@ -49,20 +49,20 @@ internal static class IngressCost
             .. usedBackends.SelectMany(backends.GetCharges),
             .. state.Secrets.SelectMany(
                 secret => CertificateCharges.ForSecret(owner, new SecretObjectReference(secret.Name), references)),
-            .. state.Claims.SelectMany(claim => GetRegexCharges(state.Settings, claim)),
+            .. state.Hosts.SelectMany(spec => GetRegexCharges(state.Settings, spec)),
         ];
-        return new BudgetClaim(charges, needsGuard ? state.Claims.Sum(claim => MeasureClaim(state, claim, 0)) : 0);
+        return new BudgetDemand(charges, needsGuard ? state.Hosts.Sum(spec => MeasureHost(state, spec, 0)) : 0);
     }
 
     /// <summary>
     /// Returns the bytes that an Ingress adds to an alias of a host. They include the regular expressions, because a
     /// proxy compiles those again for each alias.
     /// </summary>
-    public static long MeasureCopy(IngressState state, HostClaim claim)
+    public static long MeasureCopy(IngressState state, HostSpec spec)
     {
-        var charges = state.Mode == IngressMode.Served ? GetRegexCharges(state.Settings, claim) : [];
+        var charges = state.Mode == IngressMode.Served ? GetRegexCharges(state.Settings, spec) : [];
         var compileCost = charges.FirstOrDefault(charge => charge.Budget == Budget.RegexCompileCost).Amount;
-        return MeasureClaim(state, claim, MeasureRepeatedSettings(state)) + (compileCost * BytesPerCompileCost);
+        return MeasureHost(state, spec, MeasureRepeatedSettings(state)) + (compileCost * BytesPerCompileCost);
     }
 
     /// <summary>
@@ -82,17 +82,17 @@ internal static class IngressCost
         if (state.IsCanary || state.Settings.Backend.Tls is not { IsVerified: true })
             return 0;
         var defaultBackends = state.Ingress.Spec.DefaultBackend is null ? 0 : 1;
-        var paths = state.Claims.Sum(claim => claim.Paths.Count + defaultBackends);
+        var paths = state.Hosts.Sum(spec => spec.Paths.Count + defaultBackends);
         return Math.Max((2 * paths) - 1, 0);
     }
 
-    private static long MeasureClaim(IngressState state, HostClaim claim, long repeatedBytes)
+    private static long MeasureHost(IngressState state, HostSpec spec, long repeatedBytes)
     {
         var itemBytes = ItemBytes + (2L * state.Name.Length);
         var ruleBytes = itemBytes + repeatedBytes;
-        var pathBytes = claim.Paths.Sum(path => (ruleBytes + path.Path.Length) * (path.RedirectsToSlash ? 2 : 1));
-        return ruleBytes + claim.Host.Length + (pathBytes * (state.IsCanary ? CanaryRules : 1))
-            + claim.Secrets.Sum(secret => secret.Name.Length + itemBytes);
+        var pathBytes = spec.Paths.Sum(path => (ruleBytes + path.Path.Length) * (path.RedirectsToSlash ? 2 : 1));
+        return ruleBytes + spec.Host.Length + (pathBytes * (state.IsCanary ? CanaryRules : 1))
+            + spec.Secrets.Sum(secret => secret.Name.Length + itemBytes);
     }
 
     private static long MeasureRepeatedSettings(IngressState state)
@@ -108,13 +108,13 @@ internal static class IngressCost
     /// A path with operators is charged even without <c>use-regex</c>, because another Ingress can set that annotation
     /// for the host.
     /// </summary>
-    private static IEnumerable<Charge> GetRegexCharges(NginxSettings settings, HostClaim claim)
+    private static IEnumerable<Charge> GetRegexCharges(NginxSettings settings, HostSpec spec)
     {
-        var patterns = claim.Paths.Select(path => path.Pattern).Where(pattern => !RegexPrefixes.IsSimple(pattern))
+        var patterns = spec.Paths.Select(path => path.Pattern).Where(pattern => !RegexPrefixes.IsSimple(pattern))
             .Select(RegexPrefixes.ToWholePathPattern);
         var (compileCost, matchCost) = Measure(patterns);
         if (settings.Rewrite is not null)
-            compileCost += Measure(claim.Paths.Select(path => $"(?i){path.Pattern}")).CompileCost;
+            compileCost += Measure(spec.Paths.Select(path => $"(?i){path.Pattern}")).CompileCost;
         if (settings.ExternalAuth is { Url.Service: null })
             compileCost += AuthSearchCost;
         if (settings.Canary is { } canary)
@@ -122,13 +122,13 @@ internal static class IngressCost
             // Each path has a copy of the conditions, and so has the default backend.
             var conditions = Measure(CanaryRouting.GetConditions(canary).Select(condition => condition.Match)
                 .Where(match => match.Type == StringMatcher.RegularExpression).Select(match => match.Value));
-            compileCost += conditions.CompileCost * (claim.Paths.Count + 1);
-            matchCost += conditions.MatchCost * (claim.Paths.Count + 1);
+            compileCost += conditions.CompileCost * (spec.Paths.Count + 1);
+            matchCost += conditions.MatchCost * (spec.Paths.Count + 1);
         }
 
         if (compileCost == 0)
             return [];
-        var scope = claim.Host is "" or ['*', ..] ? "wildcard hostnames" : $"hostname {claim.Host}";
+        var scope = spec.Host is "" or ['*', ..] ? "wildcard hostnames" : $"hostname {spec.Host}";
         return
         [
             new Charge(Budget.RegexCompileCost, compileCost),

@@ -9,7 +9,7 @@ internal static class IngressHealthChecks
     public static IEnumerable<(RouteId Id, List<HealthCheckTarget> Targets)> Find(IngressHost host)
     {
         ILookup<string, BackendUse>? usesByRoute = null;
-        foreach (var (ingress, _) in host.Claims.All)
+        foreach (var (ingress, _) in host.Hosts.All)
         {
             var check = ingress.Class.Policies.ForObject.Select(binding => binding.Part!).Concat(ingress.PolicyParts)
                 .Select(part => part.Policy.Upstream?.HealthCheck).OfType<HealthCheckRule>().LastOrDefault();

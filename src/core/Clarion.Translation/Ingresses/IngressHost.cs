@@ -7,7 +7,7 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Routing.Ingresses;
 
 /// <summary>
-/// Merges the claims of all Ingresses on one host of one class into listeners. <see cref="HostRules"/> creates the
+/// Merges the specs of all Ingresses on one host of one class into listeners. <see cref="HostRules"/> creates the
 /// rules, and this class decides the settings of connections.
 /// </summary>
 internal sealed class IngressHost
@@ -19,20 +19,20 @@ internal sealed class IngressHost
 
     private readonly IngressClassState ingressClass;
 
-    /// <param name="findClaims">Returns all claims on a host of the class.</param>
-    public IngressHost(IngressClassState ingressClass, HostClaims claims, Func<string, HostClaims> findClaims)
+    /// <param name="findHost">Returns a host of the class with all its Ingresses.</param>
+    public IngressHost(IngressClassState ingressClass, SharedHost shared, Func<string, SharedHost> findHost)
     {
         this.ingressClass = ingressClass;
-        Claims = claims;
+        Shared = shared;
         var stream = SelectPassthrough();
         var certificates = SelectCertificates(needsCertificate: stream is null);
-        var rules = new HostRules(claims, findClaims);
-        ShadowedPaths.Report(claims, rules.Rules);
+        var rules = new HostRules(shared, findHost);
+        ShadowedPaths.Report(shared, rules.Rules);
         Backends = rules.Canaries.Backends;
         Policies = rules.Parts;
 
         // A TLS entry alone creates no listener, because the listener would take the host away from a wildcard.
-        if (claims.Owner is null && Host.Length > 0 && rules.Rules.Count == 0)
+        if (shared.Owner is null && Host.Length > 0 && rules.Rules.Count == 0)
             return;
         var listener = new GatewayListener(Host, Host, rules.Rules, certificates)
         {
@@ -48,22 +48,22 @@ internal sealed class IngressHost
             };
         }
 
-        var aliasClaims = AliasSource.SelectClaims(claims);
-        if (aliasClaims == claims)
+        var aliasSource = AliasSource.Select(shared);
+        if (aliasSource == shared)
         {
             AliasPart = Part;
         }
-        else if (aliasClaims is not null)
+        else if (aliasSource is not null)
         {
             // Merely removing rules would expose a protected path that has lost a conflict with one of them.
-            var reduced = new IngressHost(ingressClass, aliasClaims, findClaims);
+            var reduced = new IngressHost(ingressClass, aliasSource, findHost);
             AliasPart = reduced.Part;
             Backends = [.. Backends, .. reduced.Backends];
             Policies = [.. Policies.UnionBy(reduced.Policies, part => part.Key)];
         }
     }
 
-    public HostClaims Claims { get; }
+    public SharedHost Shared { get; }
 
     /// <summary>The listeners, or null if the host has neither an owner nor the guard of a canary.</summary>
     public HostPart? Part { get; }
@@ -77,25 +77,25 @@ internal sealed class IngressHost
     /// <inheritdoc cref="CanaryRouting.Backends"/>
     public IReadOnlyList<Backend> Backends { get; }
 
-    private string Host => Claims.Host;
+    private string Host => Shared.Host;
 
-    private static PathClaim? FindRootPath(IngressState ingress, string host) =>
-        ingress.GetClaim(host).Paths.Find(path => path.Stem.Length == 0) ?? ingress.DefaultBackend;
+    private static PathSpec? FindRootPath(IngressState ingress, string host) =>
+        ingress.GetSpec(host).Paths.Find(path => path.Stem.Length == 0) ?? ingress.DefaultBackend;
 
-    private static bool IsAcmeRule(HttpRule rule) => PathClaim.IsAcmePath(rule.Matches[0].Path!.Value!);
+    private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
 
     private HostPart AddClientValidation(GatewayListener listener)
     {
-        if (Claims.ClientValidator is not { } validator)
+        if (Shared.ClientValidator is not { } validator)
             return new HostPart(ingressClass.Gateway, listener);
         if (validator.ClientValidation is not { } validation)
         {
             // The other Ingresses of the host rely on the validation too.
-            foreach (var other in Claims.WithRules.Where(state => !state.ValidatesClients))
+            foreach (var other in Shared.WithRules.Where(state => !state.ValidatesClients))
             {
-                Claims.Report(
+                Shared.Report(
                     other, RoutingReason.IngressConflict,
-                    $"All requests for {Claims.Description} are rejected while the auth-tls annotations of Ingress "
+                    $"All requests for {Shared.Description} are rejected while the auth-tls annotations of Ingress "
                         + $"{validator.Key} cannot be enforced.",
                     "Resolve the problems of that Ingress.");
             }
@@ -124,16 +124,16 @@ internal sealed class IngressHost
     private StreamRule? SelectPassthrough()
     {
         IngressState? winner = null;
-        foreach (var ingress in Claims.WithRules.Where(state => state.Settings.IsPassthrough))
+        foreach (var ingress in Shared.WithRules.Where(state => state.Settings.IsPassthrough))
         {
-            if (!Claims.IsOfOwner(ingress))
+            if (!Shared.IsOfOwner(ingress))
             {
-                Claims.ReportOtherOwner(ingress, Passthrough);
+                Shared.ReportOtherOwner(ingress, Passthrough);
             }
             else if (Host.Length == 0 || FindRootPath(ingress, Host) is null)
             {
-                Claims.Report(
-                    ingress, RoutingReason.AnnotationIgnored, $"{Passthrough} is not used for {Claims.Description}.",
+                Shared.Report(
+                    ingress, RoutingReason.AnnotationIgnored, $"{Passthrough} is not used for {Shared.Description}.",
                     "Add a rule with a host and the path \"/\".");
             }
             else
@@ -147,13 +147,13 @@ internal sealed class IngressHost
 
     private StreamRule CreateStream(IngressState ingress)
     {
-        var others = Claims.WithRules.Concat(Claims.Canaries.Select(entry => entry.Ingress))
-            .Where(other => other != ingress && !Claims.IsSolver(other));
+        var others = Shared.WithRules.Concat(Shared.Canaries.Select(entry => entry.Ingress))
+            .Where(other => other != ingress && !Shared.IsSolver(other));
         foreach (var other in others)
         {
-            Claims.Report(
+            Shared.Report(
                 other, RoutingReason.IngressConflict,
-                $"The Ingress receives no HTTPS requests for {Claims.Description}, because Ingress {ingress.Key} uses "
+                $"The Ingress receives no HTTPS requests for {Shared.Description}, because Ingress {ingress.Key} uses "
                     + "ssl-passthrough.",
                 "Use another host.");
         }
@@ -161,9 +161,9 @@ internal sealed class IngressHost
         var control = FindUnenforceableControl(ingress);
         if (control is not null)
         {
-            Claims.Report(
+            Shared.Report(
                 ingress, RoutingReason.UnsupportedValue,
-                $"TLS connections for {Claims.Description} are closed, because {control} cannot be enforced with "
+                $"TLS connections for {Shared.Description} are closed, because {control} cannot be enforced with "
                     + "ssl-passthrough.",
                 "Remove ssl-passthrough or the access control.");
         }
@@ -180,7 +180,7 @@ internal sealed class IngressHost
     /// <summary>The parser has already reported the annotations of the Ingress itself.</summary>
     private string? FindUnenforceableControl(IngressState ingress)
     {
-        if (Claims.FindProtectedSibling(ingress) is { } sibling)
+        if (Shared.FindProtectedSibling(ingress) is { } sibling)
             return $"an access control of Ingress {sibling.Key}";
         var ownControls =
             from binding in ingress.TrafficPolicies.ForObject
@@ -198,34 +198,34 @@ internal sealed class IngressHost
     private IReadOnlyList<string>? SelectCertificates(bool needsCertificate)
     {
         var names = new List<string>();
-        var tlsClaims = Claims.All.Where(entry =>
-            entry.Ingress.Mode == IngressMode.Served && (entry.Claim.RequiresTls || entry.Claim.Secrets.Count > 0));
+        var tlsSpecs = Shared.All.Where(entry =>
+            entry.Ingress.Mode == IngressMode.Served && (entry.Spec.RequiresTls || entry.Spec.Secrets.Count > 0));
         var ownerHasSecret =
-            Claims.All.Exists(entry => Claims.IsOfOwner(entry.Ingress) && entry.Claim.Secrets.Count > 0);
-        foreach (var (ingress, claim) in tlsClaims)
+            Shared.All.Exists(entry => Shared.IsOfOwner(entry.Ingress) && entry.Spec.Secrets.Count > 0);
+        foreach (var (ingress, spec) in tlsSpecs)
         {
-            if (Claims.Owner is null)
+            if (Shared.Owner is null)
             {
-                Claims.Report(
+                Shared.Report(
                     ingress, RoutingReason.FieldIgnored,
-                    $"spec.tls lists {Claims.Description}, for which there is no rule.",
+                    $"spec.tls lists {Shared.Description}, for which there is no rule.",
                     "Add a rule for the host, or remove the host from spec.tls.");
             }
-            else if (Claims.IsOfOwner(ingress))
+            else if (Shared.IsOfOwner(ingress))
             {
-                AddCertificates(ingress, claim, names);
+                AddCertificates(ingress, spec, names);
             }
-            else if (claim.Secrets.Count > 0 || !ownerHasSecret)
+            else if (spec.Secrets.Count > 0 || !ownerHasSecret)
             {
-                Claims.ReportOtherOwner(ingress, "spec.tls");
+                Shared.ReportOtherOwner(ingress, "spec.tls");
             }
 
             var lacksCertificate = needsCertificate && !ownerHasSecret && ingressClass.DefaultCertificate is null;
-            if (Claims.IsOfOwner(ingress) && lacksCertificate)
+            if (Shared.IsOfOwner(ingress) && lacksCertificate)
             {
-                Claims.Report(
+                Shared.Report(
                     ingress, RoutingReason.InvalidCertificateRef,
-                    $"spec.tls names no Secret for {Claims.Description}, and IngressClass {ingressClass.Name} has no "
+                    $"spec.tls names no Secret for {Shared.Description}, and IngressClass {ingressClass.Name} has no "
                         + "default certificate.",
                     "Set secretName.");
             }
@@ -237,17 +237,17 @@ internal sealed class IngressHost
         return names.Count > 0 ? names : ingressClass.DefaultCertificates;
     }
 
-    private void AddCertificates(IngressState ingress, HostClaim claim, List<string> names)
+    private void AddCertificates(IngressState ingress, HostSpec spec, List<string> names)
     {
-        foreach (var name in claim.Secrets.Where(ingress.Certificates.ContainsKey).Select(IngressNames.GetName))
+        foreach (var name in spec.Secrets.Where(ingress.Certificates.ContainsKey).Select(IngressNames.GetName))
         {
             if (names.Contains(name))
                 continue;
             if (names.Count == MaxCertificates)
             {
-                Claims.Report(
+                Shared.Report(
                     ingress, RoutingReason.FieldIgnored,
-                    $"Only the first {MaxCertificates} certificates in spec.tls are used for {Claims.Description}.",
+                    $"Only the first {MaxCertificates} certificates in spec.tls are used for {Shared.Description}.",
                     "Use fewer Secrets, or add a separate rule for each host.");
                 return;
             }

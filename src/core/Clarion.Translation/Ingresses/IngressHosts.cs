@@ -7,16 +7,16 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Routing.Ingresses;
 
 /// <summary>
-/// Keeps the hosts in the snapshot up to date. <see cref="Merge"/> first merges the claims on each affected host
+/// Keeps the hosts in the snapshot up to date. <see cref="Merge"/> first merges the specs for each affected host
 /// (<see cref="IngressHost"/>), and then resolves the aliases, which copy those results (<see cref="AliasedHost"/>).
 /// </summary>
 /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
 internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey, SnapshotPart?> changedParts)
 {
-    private readonly IngressIndex<HostId> claimants = new();
-    private readonly IngressIndex<HostId> aliasClaimants = new();
+    private readonly IngressIndex<HostId> byHost = new();
+    private readonly IngressIndex<HostId> byAlias = new();
 
-    /// <summary>The Ingresses whose rules depend on the claims on a host, such as that of an <c>auth-url</c>.</summary>
+    /// <summary>The Ingresses whose rules depend on the specs for a host, such as that of an <c>auth-url</c>.</summary>
     private readonly IngressIndex<HostId> ruleDependents = new();
 
     /// <summary>The Ingresses whose aliases depend on a host.</summary>
@@ -32,7 +32,7 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
 
     public void Remove(IngressState state) => Update(state, (index, keys) => index.Remove(keys, state));
 
-    /// <summary>Returns the errors of an Ingress that result from the hosts that it claims.</summary>
+    /// <summary>Returns the errors of an Ingress that result from the hosts that it names.</summary>
     public IEnumerable<RoutingError> GetErrors(IngressState state) => GetHosts(state).Union(GetAliases(state))
         .SelectMany(host => errors.GetValueOrDefault(host)?.GetValueOrDefault(state.Key) ?? []);
 
@@ -44,10 +44,10 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
         changedHosts.UnionWith(dependents.SelectMany(GetHosts));
         foreach (var id in changedHosts)
             RemoveHost(id, healthChecks);
-        var claimsByHost = new Dictionary<HostId, HostClaims>();
-        foreach (var id in changedHosts.Where(id => claimants[id].Count > 0))
+        var sharedHosts = new Dictionary<HostId, SharedHost>();
+        foreach (var id in changedHosts.Where(id => byHost[id].Count > 0))
         {
-            var host = new IngressHost(id.Class, GetClaims(id), name => GetClaims(id with { Host = name }));
+            var host = new IngressHost(id.Class, GetSharedHost(id), name => GetSharedHost(id with { Host = name }));
             AddHost(id, host, healthChecks);
         }
 
@@ -59,14 +59,14 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
         changedAliases = [];
         return affectedIngresses;
 
-        HostClaims GetClaims(HostId id)
+        SharedHost GetSharedHost(HostId id)
         {
-            if (claimsByHost.TryGetValue(id, out var claims))
-                return claims;
-            var withAliases = aliasClaimants[id]
+            if (sharedHosts.TryGetValue(id, out var shared))
+                return shared;
+            var withAliases = byAlias[id]
                 .Where(state => state.Aliases.Any(alias => alias.Host == id.Host && !alias.IsRedirect));
-            claimsByHost.Add(id, new HostClaims(id.Host, claimants[id]) { WithAliases = [.. withAliases] });
-            return claimsByHost[id];
+            sharedHosts.Add(id, new SharedHost(id.Host, byHost[id]) { WithAliases = [.. withAliases] });
+            return sharedHosts[id];
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
         state.Mode == IngressMode.Omitted ? [] : names.Distinct().Select(name => new HostId(state.Class, name));
 
     private static IEnumerable<HostId> GetHosts(IngressState state) =>
-        ToIds(state, state.Claims.Select(claim => claim.Host));
+        ToIds(state, state.Hosts.Select(spec => spec.Host));
 
     private static IEnumerable<HostId> GetAliases(IngressState state) =>
         state.Mode == IngressMode.Served ? ToIds(state, state.Aliases.Select(alias => alias.Host)) : [];
@@ -84,11 +84,11 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
         // Whether a default backend serves unknown hosts depends on the client validation of the other hosts.
         var defaultBackendHosts = state.DefaultBackend is null
             ? []
-            : state.Claims.Select(claim => claim.Host).Where(host => host.Length > 0);
+            : state.Hosts.Select(spec => spec.Host).Where(host => host.Length > 0);
         var aliasSources = state.Aliases.SelectMany(
             alias => new[] { alias.Source, IngressTlsReader.GetWildcard(alias.Host) });
-        update(claimants, GetHosts(state));
-        update(aliasClaimants, GetAliases(state));
+        update(byHost, GetHosts(state));
+        update(byAlias, GetAliases(state));
         update(ruleDependents, ToIds(state, AuthPathFinder.GetHosts(state).Concat(defaultBackendHosts)));
         update(aliasDependents, ToIds(state, aliasSources));
         changedHosts.UnionWith(GetHosts(state));
@@ -114,14 +114,14 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
             usedBackends.RemoveUser(backend);
         foreach (var part in host.Policies)
             changedParts[part.Key] = null;
-        foreach (var (ingress, _) in host.Claims.All)
+        foreach (var (ingress, _) in host.Shared.All)
             healthChecks.Remove(ingress.Id, id.Host);
     }
 
     private void Publish(HostId id, HashSet<ObjectKey> affectedIngresses)
     {
         var host = new AliasedHost(
-            id.Host, aliasClaimants[id], name => hosts.GetValueOrDefault(id with { Host = name }));
+            id.Host, byAlias[id], name => hosts.GetValueOrDefault(id with { Host = name }));
         var key = new PartKey(PartKind.Host, $"{id.Class.Gateway} {id.Host}");
         changedParts[key] = host.Part is null ? null : new SnapshotPart(key) { Host = host.Part };
         if (errors.Remove(id, out var previousErrors))

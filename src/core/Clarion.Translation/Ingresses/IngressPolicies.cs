@@ -38,9 +38,9 @@ internal sealed class IngressPolicies
             RequestHeaders = CreateRequestHeaders(settings),
         });
         hasLogin = settings.BasicAuth is not null || settings.ExternalAuth is not null;
-        if (ingress.Claims.Any(claim => claim.Paths.Exists(SkipsLogin)))
+        if (ingress.Hosts.Any(spec => spec.Paths.Exists(SkipsLogin)))
             Add(ChallengeName, "permanent-redirect or temporal-redirect", settings.Policy);
-        foreach (var path in ingress.Claims.SelectMany(claim => claim.Paths))
+        foreach (var path in ingress.Hosts.SelectMany(spec => spec.Paths))
             AddRewrite(settings.Rewrite, path);
 
         // The final question mark drops the request's query.
@@ -69,17 +69,17 @@ internal sealed class IngressPolicies
     /// Returns whether a path is exempt from the login that the annotations require. ingress-nginx exempts all
     /// challenge paths (<c>no-auth-locations</c>), even those that lead to the protected application.
     /// </summary>
-    public bool SkipsLogin(PathClaim path) => hasLogin && path.LeadsToSolver;
+    public bool SkipsLogin(PathSpec path) => hasLogin && path.LeadsToSolver;
 
     /// <summary>Returns the name of the policy that redirects to one of the Ingress's hosts.</summary>
     public string GetHostRedirectName(string host) => $"{ingress.Name}/redirect to {host}";
 
     /// <summary>Returns the names of the policies of a path, from the lowest precedence to the highest.</summary>
-    public IEnumerable<string> GetNames(PathClaim path) =>
+    public IEnumerable<string> GetNames(PathSpec path) =>
         new[] { SkipsLogin(path) ? ChallengeName : ingress.Name, GetRewriteName(path) }.Where(byName.ContainsKey);
 
     /// <summary>Returns the policy for <c>rewrite-target</c>, or null if the path is not rewritten.</summary>
-    public ProxyPolicy? FindRewrite(PathClaim path) => byName.GetValueOrDefault(GetRewriteName(path));
+    public ProxyPolicy? FindRewrite(PathSpec path) => byName.GetValueOrDefault(GetRewriteName(path));
 
     /// <summary>
     /// Keeps the password for Basic authentication from the backend, as ingress-nginx does. An authorization server
@@ -95,7 +95,7 @@ internal sealed class IngressPolicies
             : (headers ?? new HttpHeaderFilter()) with { Remove = [Name] };
     }
 
-    private string GetRewriteName(PathClaim path) => $"{ingress.Name}/path {path.Index}";
+    private string GetRewriteName(PathSpec path) => $"{ingress.Name}/path {path.Index}";
 
     private List<ErrorPageRule>? CreateErrorPages()
     {
@@ -110,7 +110,7 @@ internal sealed class IngressPolicies
         return hasClassPages ? null : [new ErrorPageRule(codes, new ResponseContent(""))];
     }
 
-    private void AddRewrite(NginxRewrite? rewrite, PathClaim path)
+    private void AddRewrite(NginxRewrite? rewrite, PathSpec path)
     {
         if (rewrite is null || path.Pattern == rewrite.Target || RegexPrefixes.Validate(path.Pattern) is not null)
             return;

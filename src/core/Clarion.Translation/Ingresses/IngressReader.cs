@@ -8,7 +8,7 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Routing.Ingresses;
 
 /// <summary>
-/// Converts the spec of one Ingress into claims on hosts, and resolves its backends. It parses no certificates and
+/// Converts the spec of one Ingress into a spec per host, and resolves its backends. It parses no certificates and
 /// reads no endpoints, because the Ingress may be over budget.
 /// </summary>
 internal sealed class IngressReader
@@ -37,18 +37,18 @@ internal sealed class IngressReader
             ReadRule(rule, $"spec.rules[{index}]");
         if (ingress.Spec.DefaultBackend is { } backend)
         {
-            DefaultBackend = new PathClaim(
+            DefaultBackend = new PathSpec(
                 pathCount, new HttpPathMatch("PathPrefix", "/"), ResolveBackend(backend, "spec.defaultBackend"));
-            Hosts.TryAdd("", new HostClaim("") { HasRule = ingress.Spec.Rules.Count == 0 });
+            Hosts.TryAdd("", new HostSpec("") { HasRule = ingress.Spec.Rules.Count == 0 });
         }
 
         IngressTlsReader.AddTo(Hosts, ingress);
     }
 
-    public Dictionary<string, HostClaim> Hosts { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, HostSpec> Hosts { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The default backend as a path that matches every request, or null.</summary>
-    public PathClaim? DefaultBackend { get; }
+    public PathSpec? DefaultBackend { get; }
 
     /// <summary>The referenced Services, including those that do not exist.</summary>
     public HashSet<ObjectKey> Services { get; } = [];
@@ -114,7 +114,7 @@ internal sealed class IngressReader
     private void ReadRule(IngressRule rule, string field)
     {
         var host = rule.Host?.ToLowerInvariant() ?? "";
-        Hosts.TryAdd(host, new HostClaim(host) { HasRule = true });
+        Hosts.TryAdd(host, new HostSpec(host) { HasRule = true });
         foreach (var (index, path) in (rule.Http?.Paths ?? []).Index())
         {
             var pathField = $"{field}.http.paths[{index}]";
@@ -125,7 +125,7 @@ internal sealed class IngressReader
                 var redirects = match.Value is [.., not '/', '/']
                     && (isNginxClass || match.Type == MatchTypes.StringPrefix);
                 var backend = ResolveBackend(path.Backend, $"{pathField}.backend");
-                Hosts[host].Paths.Add(new PathClaim(pathCount, match, backend, redirects)
+                Hosts[host].Paths.Add(new PathSpec(pathCount, match, backend, redirects)
                 {
                     Pattern = string.IsNullOrEmpty(path.Path) ? "/" : Encode(path.Path, isPattern: true),
                     Service = FindServiceKey(path.Backend),

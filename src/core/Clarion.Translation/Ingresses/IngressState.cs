@@ -14,7 +14,7 @@ namespace Clarion.Routing.Ingresses;
 
 /// <summary>
 /// Holds one version of a served Ingress. As with routes, there are two phases: the constructor reads the spec and
-/// computes the budget claim, and <see cref="ApplyVerdict"/> does the work that depends on the ledger's verdict.
+/// computes the budget demand, and <see cref="ApplyVerdict"/> does the work that depends on the ledger's verdict.
 /// </summary>
 internal sealed class IngressState
 {
@@ -59,10 +59,10 @@ internal sealed class IngressState
         var references = objects.Ingress.References ?? objects;
         spec = new IngressReader(
             ingress, requestedClass == IngressClassSelector.NginxClassName, Settings.UsesRegex, references, backends);
-        Secrets = [.. Claims.SelectMany(claim => claim.Secrets).Distinct()];
+        Secrets = [.. Hosts.SelectMany(host => host.Secrets).Distinct()];
         if (!IsCanary)
         {
-            Aliases = HostAlias.CreateAll(Settings, Claims);
+            Aliases = HostAlias.CreateAll(Settings, Hosts);
             if (Settings.DefaultBackend is { } service)
                 Fallback = spec.ResolveFirstPort(service, $"annotation {NginxAnnotations.Prefix}default-backend");
             if (Settings.ExternalAuth is { } auth)
@@ -72,7 +72,7 @@ internal sealed class IngressState
         needsGuard = Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
             || (ingress.Metadata.Annotations?.Keys ?? []).Any(
                 name => GuardedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
-        BudgetClaim = IngressCost.CreateClaim(this, FindBackends(), needsGuard, references, backends);
+        BudgetDemand = IngressCost.CreateDemand(this, FindBackends(), needsGuard, references, backends);
     }
 
     public Ingress Ingress { get; }
@@ -86,21 +86,21 @@ internal sealed class IngressState
 
     public IngressClassState Class { get; }
 
-    public BudgetClaim BudgetClaim { get; }
+    public BudgetDemand BudgetDemand { get; }
 
     public NginxSettings Settings { get; }
 
-    /// <summary>Whether the Ingress only receives requests of another Ingress, and claims nothing itself.</summary>
+    /// <summary>Whether the Ingress only receives requests of another Ingress, and owns no host itself.</summary>
     public bool IsCanary { get; }
 
     public TargetPolicies TrafficPolicies { get; }
 
-    public IEnumerable<HostClaim> Claims => spec.Hosts.Values;
+    public IEnumerable<HostSpec> Hosts => spec.Hosts.Values;
 
     public IReadOnlyList<HostAlias> Aliases { get; } = [];
 
     /// <inheritdoc cref="IngressReader.DefaultBackend"/>
-    public PathClaim? DefaultBackend => spec.DefaultBackend;
+    public PathSpec? DefaultBackend => spec.DefaultBackend;
 
     /// <summary>The backend of the annotation <c>default-backend</c>, or null.</summary>
     public Backend? Fallback { get; }
@@ -154,7 +154,7 @@ internal sealed class IngressState
         || Settings is { BasicAuth: not null } or { ExternalAuth: not null } or { ClientValidation: not null }
         || Settings.Policy is { SourceRanges: not null } or { RateLimits: not null } or { ConnectionLimit: not null };
 
-    public HostClaim GetClaim(string host) => spec.Hosts[host];
+    public HostSpec GetSpec(string host) => spec.Hosts[host];
 
     /// <summary>Returns whether the Ingress wins conflicts with another Ingress.</summary>
     public bool IsOlderThan(IngressState other) =>
@@ -165,7 +165,7 @@ internal sealed class IngressState
         IngressBackendTls.Apply(backend, Key, Settings.Backend, annotationSecrets?.BackendTls, backends);
 
     /// <summary>Returns the backend of a path of this Ingress or its canary, with this Ingress's protocol.</summary>
-    public WeightedBackend CreateBackend(PathClaim path, int weight = 1) => path.Backend is { } backend
+    public WeightedBackend CreateBackend(PathSpec path, int weight = 1) => path.Backend is { } backend
         ? new WeightedBackend(ApplyTls(backend).Name, weight, [], backend.UsesH2c || Settings.Backend.UsesHttp2)
         : new WeightedBackend(null, weight, []);
 
@@ -264,7 +264,7 @@ internal sealed class IngressState
                 "Use another IngressClass."));
         }
 
-        var hasNamedHost = Claims.Any(claim => claim is { HasRule: true, Host.Length: > 0 });
+        var hasNamedHost = Hosts.Any(host => host is { HasRule: true, Host.Length: > 0 });
         if (!hasNamedHost && (Settings.ServerAliases.Count > 0 || Settings.Redirects.RedirectsWww))
         {
             errors.Add(new RoutingError(
@@ -305,7 +305,7 @@ internal sealed class IngressState
 /// <summary>The ways in which an Ingress takes part in the snapshot.</summary>
 internal enum IngressMode
 {
-    /// <summary>The Ingress is rejected and claims nothing.</summary>
+    /// <summary>The Ingress is rejected and owns no host.</summary>
     Omitted,
 
     /// <summary>

@@ -3,14 +3,14 @@ using Clarion.Api.Networking;
 
 namespace Clarion.Routing.Ingresses;
 
-/// <summary>Assigns the entries of an Ingress's <c>spec.tls</c> to its claims.</summary>
+/// <summary>Assigns the entries of an Ingress's <c>spec.tls</c> to its hosts.</summary>
 internal static class IngressTlsReader
 {
-    /// <param name="hosts">The claims of the rules. A claim is added for each TLS host that no rule covers.</param>
-    public static void AddTo(Dictionary<string, HostClaim> hosts, Ingress ingress)
+    /// <param name="hosts">The hosts of the rules. An entry is added for each TLS host that no rule covers.</param>
+    public static void AddTo(Dictionary<string, HostSpec> hosts, Ingress ingress)
     {
-        var ruleClaims = hosts.Values.Where(claim => claim.HasRule).ToList();
-        var claimsByWildcard = ruleClaims.ToLookup(claim => GetWildcard(claim.Host), StringComparer.Ordinal);
+        var ruleSpecs = hosts.Values.Where(spec => spec.HasRule).ToList();
+        var specsByWildcard = ruleSpecs.ToLookup(spec => GetWildcard(spec.Host), StringComparer.Ordinal);
         var secretsByHost =
             from entry in ingress.Spec.Tls
             from host in (entry.Hosts ?? []).DefaultIfEmpty("")
@@ -23,34 +23,34 @@ internal static class IngressTlsReader
             var secrets = entries.Where(name => !string.IsNullOrEmpty(name)).Distinct()
                 .Take(IngressHost.MaxCertificates + 1)
                 .Select(name => new ObjectKey(ingress.Metadata.Key.Namespace, name!)).ToList();
-            List<HostClaim> covered = host switch
+            List<HostSpec> covered = host switch
             {
-                "" => ruleClaims,
-                ['*', ..] => [.. claimsByWildcard[host]],
-                _ => FindRuleClaim(host) is { } exact ? [exact] : [],
+                "" => ruleSpecs,
+                ['*', ..] => [.. specsByWildcard[host]],
+                _ => FindRuleSpec(host) is { } exact ? [exact] : [],
             };
             if (covered.Count == 0 && host.Length > 0)
             {
                 // The proxy selects among the certificates of a wider rule by SNI.
-                if ((FindRuleClaim(GetWildcard(host)) ?? FindRuleClaim("")) is { } wider)
+                if ((FindRuleSpec(GetWildcard(host)) ?? FindRuleSpec("")) is { } wider)
                 {
                     wider.Secrets.AddRange(secrets);
                     continue;
                 }
 
                 // Another Ingress in the same namespace may have a rule for the host.
-                hosts.Add(host, new HostClaim(host));
+                hosts.Add(host, new HostSpec(host));
                 covered = [hosts[host]];
             }
 
-            foreach (var claim in covered)
+            foreach (var spec in covered)
             {
-                claim.RequiresTls = true;
-                claim.Secrets.AddRange(secrets);
+                spec.RequiresTls = true;
+                spec.Secrets.AddRange(secrets);
             }
         }
 
-        HostClaim? FindRuleClaim(string host) =>
+        HostSpec? FindRuleSpec(string host) =>
             hosts.GetValueOrDefault(host) is { HasRule: true } found ? found : null;
     }
 

@@ -17,7 +17,7 @@ namespace Clarion.Routing.Ingresses;
 /// <remarks>
 /// <list type="number">
 /// <item>The constructor or <see cref="Read"/> reads the changed Ingresses (<see cref="IngressState"/>) and files their
-/// budget claims.</item>
+/// budget demands.</item>
 /// <item>The caller updates the ledger's verdicts.</item>
 /// <item><see cref="Attach"/> adds the backends, certificates and policies of those Ingresses to the snapshot, and
 /// merges each affected host again (<see cref="IngressHosts"/>).</item>
@@ -100,7 +100,7 @@ internal sealed class IngressTranslation
         foreach (var state in dependents)
             versions.TryAdd(state.Key, state.Ingress);
 
-        // A shared Secret can have only one size in the ledger, so all old claims are removed first.
+        // A shared Secret can have only one size in the ledger, so all old demands are removed first.
         foreach (var key in versions.Keys)
             Remove(key);
         foreach (var ingress in versions.Values.OfType<Ingress>())
@@ -165,7 +165,7 @@ internal sealed class IngressTranslation
         changedIngresses.Add(state.Key);
         serviceUsers.Add(state.Services, state);
         secretUsers.Add(state.Secrets, state);
-        ledger.Set(state.Id, ingress.Metadata, state.BudgetClaim);
+        ledger.Set(state.Id, ingress.Metadata, state.BudgetDemand);
     }
 
     private void Remove(ObjectKey key)

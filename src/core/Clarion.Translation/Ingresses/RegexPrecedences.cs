@@ -9,7 +9,7 @@ namespace Clarion.Routing.Ingresses;
 /// </summary>
 /// <param name="servedPaths">The paths and the default backend that the host serves.</param>
 internal sealed class RegexPrecedences(
-    HostClaims claims, IEnumerable<(IngressState Ingress, PathClaim Path)> servedPaths)
+    SharedHost shared, IEnumerable<(IngressState Ingress, PathSpec Path)> servedPaths)
 {
     /// <summary>The expression with the shortest literal prefix so far, for each namespace but the owner's.</summary>
     private readonly Dictionary<string, (int Precedence, string Pattern)> lowest = new(StringComparer.Ordinal);
@@ -20,9 +20,9 @@ internal sealed class RegexPrecedences(
     /// Returns the precedence of a path, and reports the path if the owner receives its requests. The calls for one
     /// namespace must be in nginx's order, which the results preserve.
     /// </summary>
-    public int Assign(IngressState ingress, PathClaim path)
+    public int Assign(IngressState ingress, PathSpec path)
     {
-        if (claims.IsOfOwner(ingress))
+        if (shared.IsOfOwner(ingress))
             return path.Pattern.Length;
         var ns = ingress.Key.Namespace;
         var literal = RegexPrefixes.GetLiteralPrefix(path.Pattern);
@@ -32,10 +32,10 @@ internal sealed class RegexPrecedences(
         var (precedence, cause) = lowest[ns];
         if (FindOwnerPrefix(literal.Length == 0 ? "/" : literal, precedence) is { } prefix)
         {
-            claims.Report(
+            shared.Report(
                 ingress, RoutingReason.IngressConflict,
                 $"Path {UserText.Quote(path.Pattern)} ranks below the prefix {UserText.Quote(prefix)} of "
-                    + $"namespace {claims.Owner!.Key.Namespace}, which owns {claims.Description}, because the literal "
+                    + $"namespace {shared.Owner!.Key.Namespace}, which owns {shared.Description}, because the literal "
                     + $"start of the expression {UserText.Quote(cause)} is too short.",
                 "Start that expression with a longer literal path, or use another host.");
         }
@@ -48,7 +48,7 @@ internal sealed class RegexPrecedences(
     {
         ownerStems ??=
         [
-            .. servedPaths.Where(entry => claims.IsOfOwner(entry.Ingress) && !entry.Path.Identity.IsExact)
+            .. servedPaths.Where(entry => shared.IsOfOwner(entry.Ingress) && !entry.Path.Identity.IsExact)
                 .Select(entry => entry.Path.Stem),
         ];
 

@@ -16,13 +16,13 @@ internal static class ShadowedPaths
     /// <summary>The limit for matching all protected paths of one host.</summary>
     private const int MaxSteps = 1_000_000;
 
-    public static void Report(HostClaims claims, List<HttpRule> rules)
+    public static void Report(SharedHost shared, List<HttpRule> rules)
     {
         if (rules.Count > MaxRules || !rules.Exists(IsRegex))
             return;
-        var protectedIngresses = claims.WithRules.Where(state => RestrictsClients(state) && !claims.IsSolver(state))
+        var protectedIngresses = shared.WithRules.Where(state => RestrictsClients(state) && !shared.IsSolver(state))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
-        var openIngresses = claims.WithRules.Where(state => !state.ControlsAccess)
+        var openIngresses = shared.WithRules.Where(state => !state.ControlsAccess)
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
         if (protectedIngresses.Count == 0 || openIngresses.Count == 0)
             return;
@@ -41,9 +41,9 @@ internal static class ShadowedPaths
             if (table.Find(request, meter) is not { Backends.Count: > 0 } winner || !IsRegex(winner)
                 || !openIngresses.TryGetValue(winner.Route, out var rival))
                 continue;
-            claims.Report(
+            shared.Report(
                 ingress, RoutingReason.IngressConflict,
-                $"Requests for the protected path {UserText.Quote(path)} on {claims.Description} go to the regular "
+                $"Requests for the protected path {UserText.Quote(path)} on {shared.Description} go to the regular "
                     + $"expression {UserText.Quote(GetPath(winner))} of Ingress {rival.Key}, which has no access "
                     + "control.",
                 "Make the protected path the longer expression, or change the other path.");

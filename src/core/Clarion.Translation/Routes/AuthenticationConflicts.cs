@@ -9,7 +9,7 @@ internal static class AuthenticationConflicts
     /// <summary>Returns the warning for an attached route, or null.</summary>
     public static RoutingError? Find(RouteState route)
     {
-        foreach (var rule in ServedRule.FindWithPolicies(route))
+        foreach (var rule in AttachedRule.FindWithPolicies(route))
         {
             if (rule.Policies.FirstOrDefault(part => part.Policy.BasicAuth is not null) is { } basicAuth
                 && rule.Policies.FirstOrDefault(part => part.Policy.Jwt is not null) is { } jwt)

@@ -20,7 +20,7 @@ internal sealed class HealthCheckCounter(IReadOnlyDictionary<ObjectKey, GatewayS
     {
         var ns = route.Id.Key.Namespace;
         var targets = (
-            from rule in ServedRule.FindWithPolicies(route)
+            from rule in AttachedRule.FindWithPolicies(route)
             let check = rule.Policies.Select(part => part.Policy.Upstream?.HealthCheck).OfType<HealthCheckRule>()
                 .LastOrDefault()
             where check is not null && rule.Listener.Protocol != PortProtocol.Udp

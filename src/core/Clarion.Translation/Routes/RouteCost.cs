@@ -49,10 +49,10 @@ internal sealed class RouteCost
 
     /// <param name="tableCount">The number of pairs of a listener and a hostname to which the route attaches.</param>
     /// <param name="backendCharges">The charges for the backends that the route references.</param>
-    public BudgetClaim CreateClaim(int tableCount, IEnumerable<Charge> backendCharges)
+    public BudgetDemand CreateDemand(int tableCount, IEnumerable<Charge> backendCharges)
     {
         var tableBytes = (long)tableCount * (ItemBytes + (matchCount * TableEntryBytes));
-        return new BudgetClaim(
+        return new BudgetDemand(
             [.. fixedCharges, new Charge(Budget.ConfigBytes, tableBytes), .. backendCharges],
             guardBytes == 0 ? 0 : guardBytes + tableBytes);
     }

@@ -11,13 +11,13 @@ namespace Clarion.Routing.Rules;
 internal static class RouteReferences
 {
     /// <returns>A result that has the lookups and their errors, but no rules.</returns>
-    public static RouteRules Read(string kind, IRoute route, BackendResolver backends)
+    public static TranslatedRules Read(string kind, IRoute route, BackendResolver backends)
     {
         var lookups = GetReferences(route)
             .Select(entry => new BackendLookup(
                 entry.Reference, entry.Field, backends.Resolve(kind, route.Metadata, entry.Reference, entry.Field)))
             .ToList();
-        return new RouteRules(kind)
+        return new TranslatedRules(kind)
         {
             BackendLookups = lookups,
             ReferenceError = RoutingError.Combine(

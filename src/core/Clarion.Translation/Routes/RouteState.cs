@@ -16,7 +16,7 @@ namespace Clarion.Routing.Attachment;
 /// </summary>
 /// <remarks>
 /// The work has two phases, so that nothing expensive is done for a route that may not attach or is over budget.
-/// <see cref="FindListeners"/> files the route's claim. After the ledger has updated its verdicts,
+/// <see cref="FindListeners"/> files the route's demand. After the ledger has updated its verdicts,
 /// <see cref="Attach"/> reads the rules.
 /// </remarks>
 internal sealed class RouteState
@@ -25,7 +25,7 @@ internal sealed class RouteState
     private readonly IReadOnlyList<string> hostnames;
 
     /// <summary>The backend references, which are checked for every route.</summary>
-    private readonly RouteRules references;
+    private readonly TranslatedRules references;
 
     /// <summary>The listeners of the last attachment. A listener that several parentRefs select appears once.</summary>
     private readonly HashSet<ListenerState> attachedListeners = [];
@@ -47,7 +47,7 @@ internal sealed class RouteState
     private RouteCost? cost;
 
     /// <summary>The rules that are served. Without any, this is <see cref="references"/>.</summary>
-    private RouteRules rules;
+    private TranslatedRules rules;
 
     /// <summary>The verdict for which <see cref="rules"/> was read.</summary>
     private (bool IsAttached, BudgetRejection? Rejection) verdict;
@@ -114,7 +114,7 @@ internal sealed class RouteState
         return true;
     }
 
-    /// <summary>Finds the listeners that allow the route, and files the route's claim in the ledger.</summary>
+    /// <summary>Finds the listeners that allow the route, and files the route's demand in the ledger.</summary>
     public void FindListeners(RouteParents parents, GatewayObjects objects, RouteLedger ledger)
     {
         attachedListeners.Clear();
@@ -133,7 +133,7 @@ internal sealed class RouteState
 
         cost ??= new RouteCost(route, trafficPolicies, ledger.Budgets.GetLimit(Id.Key.Namespace, Budget.RouteBytes));
         var backendCharges = GetBackends(references).Distinct().SelectMany(backends.GetCharges);
-        ledger.Set(Id, route.Metadata, cost.CreateClaim(tableCount, backendCharges));
+        ledger.Set(Id, route.Metadata, cost.CreateDemand(tableCount, backendCharges));
     }
 
     /// <summary>Attaches the route to the listeners that were found.</summary>
@@ -157,9 +157,9 @@ internal sealed class RouteState
     /// before if no result changed.
     /// </summary>
     public ImmutableArray<RouteParentStatus> GetStatuses(
-        RouteParents parents, StreamClaims streamClaims, RoutingError? currentPolicyWarning)
+        RouteParents parents, ShadowedStreams shadowedStreams, RoutingError? currentPolicyWarning)
     {
-        var currentWarnings = route is StreamRoute ? FindShadowWarnings(parents, streamClaims) : [];
+        var currentWarnings = route is StreamRoute ? FindShadowWarnings(parents, shadowedStreams) : [];
         if (!currentWarnings.SequenceEqual(shadowWarnings) || currentPolicyWarning?.Message != policyWarning?.Message)
             statuses = default;
         shadowWarnings = currentWarnings;
@@ -182,16 +182,16 @@ internal sealed class RouteState
     /// <summary>Undoes the effect of <see cref="Attach"/> on the listeners and policies.</summary>
     public void Detach() => CountUses(-1);
 
-    private static IEnumerable<Backend> GetBackends(RouteRules source) =>
+    private static IEnumerable<Backend> GetBackends(TranslatedRules source) =>
         source.BackendLookups.Select(lookup => lookup.Resolution.Backend).OfType<Backend>();
 
     private static bool Selects(ParentReference parent, ListenerState listener) =>
         (parent.SectionName ?? listener.Name) == listener.Name && (parent.Port ?? listener.Port) == listener.Port;
 
     /// <summary>Returns, for each parentRef, the warning for the first listener that shadows the route.</summary>
-    private RoutingError?[] FindShadowWarnings(RouteParents parents, StreamClaims streamClaims)
+    private RoutingError?[] FindShadowWarnings(RouteParents parents, ShadowedStreams shadowedStreams)
     {
-        var warnings = streamClaims.FindWarnings(this);
+        var warnings = shadowedStreams.FindWarnings(this);
         if (warnings.Count == 0)
             return [];
         return

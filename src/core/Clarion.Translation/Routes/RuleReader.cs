@@ -25,9 +25,9 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 
     private bool IsGrpc => kind == "GRPCRoute";
 
-    public RouteRules Read() => route is StreamRoute stream ? Read(stream.Spec.Rules) : Read(route.GetHttpRules());
+    public TranslatedRules Read() => route is StreamRoute stream ? Read(stream.Spec.Rules) : Read(route.GetHttpRules());
 
-    private RouteRules Read(IReadOnlyList<HttpRouteRule> rules)
+    private TranslatedRules Read(IReadOnlyList<HttpRouteRule> rules)
     {
         var translated = new List<HttpRule>();
         var hasUnsupportedAuthMatch = false;
@@ -81,7 +81,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     };
 
     /// <summary>Reads the first rule of a TLSRoute, TCPRoute or UDPRoute. Further rules are only reported.</summary>
-    private RouteRules Read(IReadOnlyList<StreamRouteRule> rules)
+    private TranslatedRules Read(IReadOnlyList<StreamRouteRule> rules)
     {
         var error = annotationError ?? trafficPolicies.Denial;
         if (error is not null)
@@ -103,7 +103,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         .Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? []))
         .Any(filter => filter.Type == "ExternalAuth");
 
-    private RouteRules CreateResult(IReadOnlyList<HttpRule> rules) => new(kind)
+    private TranslatedRules CreateResult(IReadOnlyList<HttpRule> rules) => new(kind)
     {
         Http = rules,
         DroppedRulesError = RoutingError.Combine(ruleErrors),

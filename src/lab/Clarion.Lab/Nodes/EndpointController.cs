@@ -116,6 +116,6 @@ internal sealed class EndpointController(
             """;
     }
 
-    private static int GetTargetPort(ExposedPort port) => port.TargetPort.ValueKind == JsonValueKind.Number
+    private static int GetTargetPort(ExposedServicePort port) => port.TargetPort.ValueKind == JsonValueKind.Number
         ? port.TargetPort.GetInt32() : WebServer.Port;
 }

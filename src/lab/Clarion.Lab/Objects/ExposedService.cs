@@ -33,13 +33,13 @@ internal sealed record ExposedServiceSpec
     /// <summary>Either <c>None</c> or <c>ClientIP</c>.</summary>
     public string? SessionAffinity { get; init; }
 
-    public IReadOnlyList<ExposedPort>? Ports { get; init; }
+    public IReadOnlyList<ExposedServicePort>? Ports { get; init; }
 
     public IReadOnlyDictionary<string, string>? Selector { get; init; }
 }
 
 /// <summary>An entry in <c>spec.ports</c> of a core/v1 Service.</summary>
-internal sealed record ExposedPort
+internal sealed record ExposedServicePort
 {
     public string? Name { get; init; }
 

@@ -10,7 +10,7 @@ namespace Clarion.Lab.Proxying;
 /// </param>
 /// <param name="Protocol">One of <c>tcp</c>, <c>udp</c> and <c>sctp</c>.</param>
 internal sealed record ProxyFrontend(
-    IpAddress? Address, string Protocol, int Port, IReadOnlyList<ProxyBackend> Backends, ProxyPolicy Policy);
+    IpAddress? Address, string Protocol, int Port, IReadOnlyList<ProxyBackend> Backends, ForwardingPolicy Policy);
 
 /// <summary>How connections to a frontend are forwarded.</summary>
 /// <param name="Masquerades">Whether the source is rewritten (SNAT) so that responses return through this node.</param>
@@ -18,7 +18,7 @@ internal sealed record ProxyFrontend(
 /// <param name="RejectsWithoutBackend">
 /// Whether connections are rejected, rather than dropped, when there is no backend.
 /// </param>
-internal readonly record struct ProxyPolicy(bool Masquerades, bool HasSessionAffinity, bool RejectsWithoutBackend);
+internal readonly record struct ForwardingPolicy(bool Masquerades, bool HasSessionAffinity, bool RejectsWithoutBackend);
 
 /// <summary>The pod IP and port of a backend.</summary>
 internal readonly record struct ProxyBackend(IpAddress Address, int Port) : IComparable<ProxyBackend>

@@ -58,11 +58,11 @@ internal sealed class ProxyLoop : IDisposable
 
     /// <summary>Returns the frontends of one Service port: its load balancer IPs, cluster IPs and node port.</summary>
     private static IEnumerable<ProxyFrontend> GetFrontends(
-        ExposedService service, ExposedPort port, IReadOnlyCollection<BackendSlice> backends, string node)
+        ExposedService service, ExposedServicePort port, IReadOnlyCollection<BackendSlice> backends, string node)
     {
         var isLocal = service.Spec.ExternalTrafficPolicy == "Local";
         var hasSessionAffinity = service.Spec.SessionAffinity == "ClientIP";
-        var externalPolicy = new ProxyPolicy(!isLocal, hasSessionAffinity, RejectsWithoutBackend: !isLocal);
+        var externalPolicy = new ForwardingPolicy(!isLocal, hasSessionAffinity, RejectsWithoutBackend: !isLocal);
         var protocol = (port.Protocol ?? "TCP").ToLowerInvariant();
         foreach (var address in ParseAddresses(service.LoadBalancerAddresses))
             yield return new ProxyFrontend(
@@ -71,7 +71,7 @@ internal sealed class ProxyLoop : IDisposable
         foreach (var address in ParseAddresses(service.Spec.ClusterIPs ?? []))
             yield return new ProxyFrontend(
                 address, protocol, port.Port, GetBackends(backends, port, address.Family, null),
-                new ProxyPolicy(false, hasSessionAffinity, true));
+                new ForwardingPolicy(false, hasSessionAffinity, true));
         if (port.NodePort != 0)
             yield return new ProxyFrontend(
                 null, protocol, port.NodePort, GetBackends(backends, port, IpFamily.IPv4, isLocal ? node : null),
@@ -83,7 +83,7 @@ internal sealed class ProxyLoop : IDisposable
 
     /// <summary>Returns all ready endpoints, or only those on <c>onlyNode</c> if it is not <c>null</c>.</summary>
     private static List<ProxyBackend> GetBackends(
-        IEnumerable<BackendSlice> slices, ExposedPort port, IpFamily family, string? onlyNode)
+        IEnumerable<BackendSlice> slices, ExposedServicePort port, IpFamily family, string? onlyNode)
     {
         var targets =
             from slice in slices

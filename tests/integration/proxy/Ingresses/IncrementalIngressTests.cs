@@ -165,6 +165,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         cluster.PutIngress("a/site", $"defaultBackend: {Backend("any")}, rules: [{Rule("shop", "Prefix / web")}]");
         cluster.PutIngress("a/notes", "", Nginx("default-backend=errors", "auth-url=http://auth.a.svc/"));
         cluster.PutIngress("a/foreign", "", Nginx("auth-url=http://auth.b.svc/"));
+        cluster.PutIngress("a/invalid", "", Nginx("default-backend=Errors", "auth-url=http://other.a.svc/$unknown"));
         cluster.PutIngress("b/site", $"ingressClassName: other, defaultBackend: {Backend("any")}");
         var informers = cluster.Informers.Ingress;
 

@@ -21,7 +21,7 @@ public sealed class ProxyTests
     public async Task Connections_are_distributed_across_endpoints()
     {
         await using var setup = await TestNetwork.CreateAsync();
-        await setup.Proxy.ApplyAsync([CreateFrontend(Backends, new ProxyPolicy(true, false, true))]);
+        await setup.Proxy.ApplyAsync([CreateFrontend(Backends, new ForwardingPolicy(true, false, true))]);
 
         Assert.Equal(["8081", "8082"], (await setup.SendRequestsAsync(40)).Distinct().Order());
     }
@@ -30,7 +30,7 @@ public sealed class ProxyTests
     public async Task Session_affinity_keeps_the_endpoint_when_the_rules_change()
     {
         await using var setup = await TestNetwork.CreateAsync();
-        var frontend = CreateFrontend(Backends, new ProxyPolicy(true, HasSessionAffinity: true, true));
+        var frontend = CreateFrontend(Backends, new ForwardingPolicy(true, HasSessionAffinity: true, true));
         await setup.Proxy.ApplyAsync([frontend]);
         var backend = Assert.Single((await setup.SendRequestsAsync(20)).Distinct());
 
@@ -43,9 +43,9 @@ public sealed class ProxyTests
     public async Task Removed_endpoint_receives_no_new_connections()
     {
         await using var setup = await TestNetwork.CreateAsync();
-        await setup.Proxy.ApplyAsync([CreateFrontend(Backends, new ProxyPolicy(true, true, true))]);
+        await setup.Proxy.ApplyAsync([CreateFrontend(Backends, new ForwardingPolicy(true, true, true))]);
 
-        await setup.Proxy.ApplyAsync([CreateFrontend(Backends[1..], new ProxyPolicy(true, true, true))]);
+        await setup.Proxy.ApplyAsync([CreateFrontend(Backends[1..], new ForwardingPolicy(true, true, true))]);
 
         Assert.Equal(["8082"], (await setup.SendRequestsAsync(20)).Distinct());
     }
@@ -58,13 +58,13 @@ public sealed class ProxyTests
     {
         await using var setup = await TestNetwork.CreateAsync();
 
-        await setup.Proxy.ApplyAsync([CreateFrontend([], new ProxyPolicy(true, false, rejectsConnections))]);
+        await setup.Proxy.ApplyAsync([CreateFrontend([], new ForwardingPolicy(true, false, rejectsConnections))]);
 
         var timeout = TimeSpan.FromSeconds(expected == SocketError.TimedOut ? 2 : 20);
         Assert.Equal(expected, await setup.GetConnectResultAsync(timeout));
     }
 
-    private static ProxyFrontend CreateFrontend(IReadOnlyList<ProxyBackend> backends, ProxyPolicy policy) =>
+    private static ProxyFrontend CreateFrontend(IReadOnlyList<ProxyBackend> backends, ForwardingPolicy policy) =>
         new ProxyFrontend(IpAddress.ParseOrThrow(ServiceIp), "tcp", 80, backends, policy);
 
     private static ProxyBackend CreateBackend(string address, int port) => new(IpAddress.ParseOrThrow(address), port);

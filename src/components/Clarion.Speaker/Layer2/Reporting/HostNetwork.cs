@@ -30,7 +30,7 @@ public sealed class HostNetwork
     public static HostNetwork? Read(LinkSnapshot links, out Errno routeError)
     {
         var addresses = AddressTable.Read();
-        routeError = RouteTable.Read(out var routes);
+        routeError = KernelRoutes.Read(out var routes);
         return addresses.IsEmpty ? null : new HostNetwork(links.Links, addresses, routes);
     }
 

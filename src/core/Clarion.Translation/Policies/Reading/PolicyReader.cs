@@ -16,7 +16,7 @@ internal static class PolicyReader
     public static ProxyPolicy Read(TrafficPolicySpec spec, PolicyContext context)
     {
         var access = new AccessReader(context);
-        var content = new ContentReader(context);
+        var content = new TransformReader(context);
         if (spec is { BasicAuth: not null, Jwt: not null })
         {
             context.Reject(

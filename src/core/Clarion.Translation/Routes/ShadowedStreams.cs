@@ -7,57 +7,57 @@ namespace Clarion.Routing.Attachment;
 /// Finds the TLSRoutes, TCPRoutes and UDPRoutes that are shadowed: another route receives all their traffic for a
 /// hostname of a listener. The precedence is that of <see cref="Routing.Matching.RouteTable.FindStream"/>.
 /// </summary>
-/// <remarks>The number of claims is limited by <see cref="RouteCost"/>, which charges for each one.</remarks>
-internal sealed class StreamClaims
+/// <remarks>The number of candidates is limited by <see cref="RouteCost"/>, which charges for each one.</remarks>
+internal sealed class ShadowedStreams
 {
-    private static readonly Comparer<Claim> ByPrecedence = Comparer<Claim>.Create((left, right) =>
+    private static readonly Comparer<Candidate> ByPrecedence = Comparer<Candidate>.Create((left, right) =>
     {
         var order = right.Specificity.CompareTo(left.Specificity);
         return order != 0 ? order : CompareAge(left.Route.Part!, right.Route.Part!);
     });
 
-    private readonly Dictionary<Target, SortedSet<Claim>> claimsByTarget = [];
+    private readonly Dictionary<Target, SortedSet<Candidate>> byTarget = [];
 
     /// <summary>The former winner of each target that has changed since <see cref="TakeAffectedRoutes"/>.</summary>
     private Dictionary<Target, RouteId?> previousWinners = [];
 
-    /// <summary>Adds the claims of a route after it was attached.</summary>
+    /// <summary>Adds the candidates of a route after it was attached.</summary>
     public void Add(RouteState route)
     {
-        foreach (var (target, claim) in GetClaims(route))
+        foreach (var (target, candidate) in GetCandidates(route))
         {
-            if (!claimsByTarget.TryGetValue(target, out var claims))
+            if (!byTarget.TryGetValue(target, out var candidates))
             {
-                claims = new SortedSet<Claim>(ByPrecedence);
-                claimsByTarget.Add(target, claims);
+                candidates = new SortedSet<Candidate>(ByPrecedence);
+                byTarget.Add(target, candidates);
             }
 
-            previousWinners.TryAdd(target, claims.Min?.Route.Id);
-            claims.Add(claim);
+            previousWinners.TryAdd(target, candidates.Min?.Route.Id);
+            candidates.Add(candidate);
         }
     }
 
-    /// <summary>Removes the claims of a route. The route must not have changed since <see cref="Add"/>.</summary>
+    /// <summary>Removes the candidates of a route, which must not have changed since <see cref="Add"/>.</summary>
     public void Remove(RouteState route)
     {
-        foreach (var (target, claim) in GetClaims(route))
+        foreach (var (target, candidate) in GetCandidates(route))
         {
-            var claims = claimsByTarget[target];
-            previousWinners.TryAdd(target, claims.Min!.Route.Id);
-            claims.Remove(claim);
-            if (claims.Count == 0)
-                claimsByTarget.Remove(target);
+            var candidates = byTarget[target];
+            previousWinners.TryAdd(target, candidates.Min!.Route.Id);
+            candidates.Remove(candidate);
+            if (candidates.Count == 0)
+                byTarget.Remove(target);
         }
     }
 
-    /// <summary>Returns the routes that claim a target whose winner has changed since the last call.</summary>
+    /// <summary>Returns the routes that compete for a target whose winner has changed since the last call.</summary>
     public HashSet<RouteId> TakeAffectedRoutes()
     {
         var affectedRoutes = new HashSet<RouteId>();
         foreach (var (target, previousWinner) in previousWinners)
         {
-            if (claimsByTarget.TryGetValue(target, out var claims) && claims.Min!.Route.Id != previousWinner)
-                affectedRoutes.UnionWith(claims.Select(claim => claim.Route.Id));
+            if (byTarget.TryGetValue(target, out var candidates) && candidates.Min!.Route.Id != previousWinner)
+                affectedRoutes.UnionWith(candidates.Select(candidate => candidate.Route.Id));
         }
 
         previousWinners = [];
@@ -65,9 +65,9 @@ internal sealed class StreamClaims
     }
 
     /// <summary>Returns a warning for each listener on which a route is shadowed.</summary>
-    public Dictionary<ListenerState, RoutingError> FindWarnings(RouteState route) => GetClaims(route)
+    public Dictionary<ListenerState, RoutingError> FindWarnings(RouteState route) => GetCandidates(route)
         .Select(entry => entry.Target)
-        .Where(target => claimsByTarget[target].Min!.Route != route)
+        .Where(target => byTarget[target].Min!.Route != route)
         .GroupBy(target => target.Listener)
         .ToDictionary(targets => targets.Key, targets => CreateWarning(targets.First(), targets.Count() - 1));
 
@@ -78,7 +78,7 @@ internal sealed class StreamClaims
         return order != 0 ? order : string.CompareOrdinal(left.Key.Name, right.Key.Name);
     }
 
-    private static IEnumerable<(Target Target, Claim Claim)> GetClaims(RouteState route)
+    private static IEnumerable<(Target Target, Candidate Candidate)> GetCandidates(RouteState route)
     {
         if (route.Part?.Route!.Streams is not [var rule, ..])
             return [];
@@ -87,7 +87,7 @@ internal sealed class StreamClaims
             from hostname in rule.Hostnames
             where HostnameMatcher.Intersects(listener.Hostname, hostname)
             group hostname by new Target(listener, HostnameMatcher.GetNarrower(listener.Hostname, hostname)) into names
-            select (names.Key, new Claim(route, names.Max(GetSpecificity)));
+            select (names.Key, new Candidate(route, names.Max(GetSpecificity)));
     }
 
     /// <summary>Ranks hostnames that match the same host: an exact name first, then the longest wildcard.</summary>
@@ -96,7 +96,7 @@ internal sealed class StreamClaims
 
     private RoutingError CreateWarning(Target target, int otherHostnameCount)
     {
-        var winner = claimsByTarget[target].Min!.Route.Id;
+        var winner = byTarget[target].Min!.Route.Id;
         var hostname = target.Hostname.Length == 0 ? "" : $" for hostname {target.Hostname}";
         var others = otherHostnameCount == 0 ? "" : $" Further shadowed hostnames: {otherHostnameCount}.";
         return new RoutingError(
@@ -109,5 +109,5 @@ internal sealed class StreamClaims
     /// <param name="Hostname">The intersection of the listener's and a route's hostname. Empty for all hosts.</param>
     private readonly record struct Target(ListenerState Listener, string Hostname);
 
-    private sealed record Claim(RouteState Route, int Specificity);
+    private sealed record Candidate(RouteState Route, int Specificity);
 }

@@ -14,7 +14,7 @@ internal readonly record struct Charge(Budget Budget, long Amount, string? Share
 /// The size of the configuration that blocks the object's protected traffic if the object is rejected, or 0 if the
 /// object has no access control.
 /// </param>
-internal sealed record BudgetClaim(IReadOnlyList<Charge> Charges, long GuardBytes = 0);
+internal sealed record BudgetDemand(IReadOnlyList<Charge> Charges, long GuardBytes = 0);
 
 /// <summary>The verdict for an object that is over budget.</summary>
 /// <param name="HasGuard">Whether the object's protected traffic is blocked by a guard.</param>

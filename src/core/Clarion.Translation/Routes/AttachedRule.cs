@@ -5,11 +5,11 @@ namespace Clarion.Routing.Policies;
 
 /// <summary>A rule of an attached route on one listener.</summary>
 /// <param name="Policies">The policies that its traffic passes, from the lowest precedence to the highest.</param>
-internal sealed record ServedRule(
+internal sealed record AttachedRule(
     ListenerState Listener, IReadOnlyList<PolicyPart> Policies, IReadOnlyList<WeightedBackend> Backends)
 {
     /// <summary>Returns the rules of a route, for each listener on which any policy affects the route.</summary>
-    public static IEnumerable<ServedRule> FindWithPolicies(RouteState route)
+    public static IEnumerable<AttachedRule> FindWithPolicies(RouteState route)
     {
         if (route.Part?.Route is not { } part)
             return [];
@@ -21,6 +21,6 @@ internal sealed record ServedRule(
             from rule in part.Rules.Select(rule => (rule.Policies, rule.Backends))
                 .Concat(part.Streams.Select(rule => (rule.Policies, rule.Backends)))
             let own = (rule.Policies ?? []).Select(name => route.PolicyParts.First(entry => entry.Name == name))
-            select new ServedRule(listener, [.. inherited, .. own], rule.Backends);
+            select new AttachedRule(listener, [.. inherited, .. own], rule.Backends);
     }
 }

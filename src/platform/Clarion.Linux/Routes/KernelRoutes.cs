@@ -8,7 +8,7 @@ namespace Clarion.Linux.Routes;
 /// Lists the unicast routes of all routing tables that come from the node's network configuration. The routes of
 /// routing daemons are omitted, because there can be a million of them.
 /// </summary>
-public static class RouteTable
+public static class KernelRoutes
 {
     /// <summary>The limit for each IP family and origin. It allows for one route to each node of a cluster.</summary>
     private const int MaxRoutes = 5_000;

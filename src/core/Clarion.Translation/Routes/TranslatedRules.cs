@@ -10,7 +10,7 @@ namespace Clarion.Routing.Rules;
 /// a listener.
 /// </summary>
 /// <param name="Kind">The route's kind, such as <c>HTTPRoute</c>.</param>
-internal sealed record RouteRules(string Kind)
+internal sealed record TranslatedRules(string Kind)
 {
     /// <summary>The rules of an HTTPRoute or GRPCRoute.</summary>
     public IReadOnlyList<HttpRule> Http { get; init; } = [];

@@ -8,7 +8,7 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Routing.Policies.Reading;
 
 /// <summary>Reads the fields of a TrafficPolicy that change requests and responses.</summary>
-internal sealed class ContentReader(PolicyContext context)
+internal sealed class TransformReader(PolicyContext context)
 {
     /// <summary>The maximum length of a body in characters. Every proxy keeps the body in memory.</summary>
     private const int MaxBodyLength = 256 * 1024;

@@ -8,15 +8,15 @@ namespace Clarion.Routing.Ingresses;
 
 /// <summary>Everything that one Ingress requests for one host.</summary>
 /// <param name="Host">The host, in the format of <see cref="GatewayListener.Hostname"/>.</param>
-internal sealed record HostClaim(string Host)
+internal sealed record HostSpec(string Host)
 {
     /// <summary>
     /// Whether the Ingress has a rule for the host. An Ingress that has only a default backend counts as having a rule
-    /// without a host. The oldest such claim makes its namespace the owner of the host.
+    /// without a host. The oldest such Ingress makes its namespace the owner of the host.
     /// </summary>
     public bool HasRule { get; init; }
 
-    public List<PathClaim> Paths { get; } = [];
+    public List<PathSpec> Paths { get; } = [];
 
     /// <summary>The TLS Secrets for the host or, if it is a wildcard or empty, for some of its names.</summary>
     public List<ObjectKey> Secrets { get; } = [];
@@ -30,7 +30,7 @@ internal sealed record HostClaim(string Host)
 /// <param name="Match">An <c>Exact</c>, <c>PathPrefix</c> or <see cref="MatchTypes.StringPrefix"/> match.</param>
 /// <param name="Backend">The backend without the annotations' TLS settings, or null if it is invalid.</param>
 /// <param name="RedirectsToSlash">Whether the path without its trailing slash is redirected to the path.</param>
-internal sealed record PathClaim(int Index, HttpPathMatch Match, Backend? Backend, bool RedirectsToSlash = false)
+internal sealed record PathSpec(int Index, HttpPathMatch Match, Backend? Backend, bool RedirectsToSlash = false)
 {
     /// <summary>The start of the path of every HTTP-01 challenge (RFC 8555, section 8.3).</summary>
     private const string AcmePrefix = "/.well-known/acme-challenge/";

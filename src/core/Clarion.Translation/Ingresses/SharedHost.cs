@@ -7,36 +7,36 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Routing.Ingresses;
 
 /// <summary>
-/// Holds the claims of all Ingresses on one host of one class, the oldest first, and collects the errors of the claims
+/// Holds the specs of all Ingresses for one host of one class, the oldest first, and collects the errors of the specs
 /// that do not take full effect.
 /// </summary>
 /// <remarks>
 /// The namespace of the oldest Ingress with a rule for the host owns the host. Other namespaces can add paths that are
 /// still free, but only the owner supplies the certificates, the default backend and the settings of TLS connections.
 /// </remarks>
-internal sealed class HostClaims
+internal sealed class SharedHost
 {
     private readonly HashSet<string> regexNamespaces;
     private ILookup<string, IngressState>? validatorsByNamespace;
     private ILookup<string, IngressState>? protectedByNamespace;
 
-    public HostClaims(string host, IEnumerable<IngressState> ingresses)
+    public SharedHost(string host, IEnumerable<IngressState> ingresses)
     {
         Host = host;
         var byIsCanary = ingresses.OrderBy(state => state.Ingress.Metadata.CreationTimestamp).ThenBy(state => state.Key)
-            .ToLookup(state => state.IsCanary, state => (state, state.GetClaim(host)));
+            .ToLookup(state => state.IsCanary, state => (state, state.GetSpec(host)));
         All = [.. byIsCanary[false]];
         Canaries = [.. byIsCanary[true]];
-        WithRules = [.. All.Where(entry => entry.Claim.HasRule).Select(entry => entry.Ingress)];
+        WithRules = [.. All.Where(entry => entry.Spec.HasRule).Select(entry => entry.Ingress)];
         regexNamespaces = [.. WithRules.Where(state => state.Settings.UsesRegex).Select(state => state.Key.Namespace)];
     }
 
     public string Host { get; }
 
-    /// <summary>The claims of all Ingresses other than canaries.</summary>
-    public List<(IngressState Ingress, HostClaim Claim)> All { get; }
+    /// <summary>The specs of all Ingresses other than canaries.</summary>
+    public List<(IngressState Ingress, HostSpec Spec)> All { get; }
 
-    public List<(IngressState Ingress, HostClaim Claim)> Canaries { get; }
+    public List<(IngressState Ingress, HostSpec Spec)> Canaries { get; }
 
     /// <summary>The Ingresses in <see cref="All"/> that have a rule for the host.</summary>
     public List<IngressState> WithRules { get; }
@@ -74,8 +74,8 @@ internal sealed class HostClaims
     /// each renewal, with source ranges that allow every client.
     /// </summary>
     public bool IsSolver(IngressState ingress) => ingress.DefaultBackend is null
-        && ingress.GetClaim(Host).Paths is { Count: > 0 } paths
-        && paths.TrueForAll(path => PathClaim.IsAcmePath(path.Path));
+        && ingress.GetSpec(Host).Paths is { Count: > 0 } paths
+        && paths.TrueForAll(path => PathSpec.IsAcmePath(path.Path));
 
     public bool IsOfOwner(IngressState ingress) => ingress.Key.Namespace == Owner?.Key.Namespace;
 
@@ -86,7 +86,7 @@ internal sealed class HostClaims
     /// Returns the match for a path. If the expression is invalid or its Ingress is over budget, the result matches
     /// every path that the expression could match.
     /// </summary>
-    public HttpPathMatch GetMatch(IngressState ingress, PathClaim path)
+    public HttpPathMatch GetMatch(IngressState ingress, PathSpec path)
     {
         if (!UsesRegex(ingress) || path == ingress.DefaultBackend)
             return path.Match;
