@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Gateway.Distribution;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;

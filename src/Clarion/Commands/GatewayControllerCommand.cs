@@ -1,6 +1,6 @@
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing.Budgets;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Commands;

@@ -6,9 +6,8 @@ using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Inspection;
 

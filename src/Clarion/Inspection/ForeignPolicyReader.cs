@@ -1,6 +1,6 @@
 using Clarion.Api.Policies;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing.Foreign;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Inspection;
 

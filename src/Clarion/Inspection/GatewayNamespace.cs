@@ -2,8 +2,8 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection;
 

@@ -9,9 +9,9 @@ using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Ingresses;
 using Clarion.Model.Selectors;
-using Clarion.Routing;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ingresses;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Inspection;
 

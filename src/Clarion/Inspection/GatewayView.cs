@@ -2,11 +2,11 @@ using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 
 namespace Clarion.Inspection;
 

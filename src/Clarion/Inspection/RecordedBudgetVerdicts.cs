@@ -1,7 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 
 namespace Clarion.Inspection;
 

@@ -1,5 +1,5 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Ingresses;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Inspection;

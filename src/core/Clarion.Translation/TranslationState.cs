@@ -1,14 +1,18 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
+using Clarion.Translation.Routes;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation;
 
 /// <summary>
 /// The state of a translation for a fixed set of Gateways, Services and policies. Routes and endpoints can change

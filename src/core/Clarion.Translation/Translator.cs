@@ -1,10 +1,12 @@
-using Clarion.Api.Gateways;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
+using Clarion.Translation.Routes;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation;
 
 /// <summary>
 /// Translates Gateway API objects into a routing snapshot for the proxies and a desired status for each object.

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Architecture.Documents;
 

@@ -12,7 +12,7 @@ using Clarion.Model.Validation;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Tests.Architecture.Documents;
 

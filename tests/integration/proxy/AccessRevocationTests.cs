@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Primitives;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy;

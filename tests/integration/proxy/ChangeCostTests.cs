@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using Clarion.Gateway.Proxy;
 using Clarion.Gateway.Proxy.Access;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Distribution;
 using Clarion.Testing.Network;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -6,7 +6,7 @@ using System.Security.Authentication;
 using Clarion.Api.Gateways;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;

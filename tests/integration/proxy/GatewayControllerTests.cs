@@ -6,6 +6,7 @@ using Clarion.Gateway.Controller;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy;
 using Clarion.Kubernetes.Client;
+using Clarion.Routing.Distribution;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;

@@ -1,11 +1,13 @@
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
-using Clarion.Routing;
-using Clarion.Routing.Proxies;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -4,9 +4,9 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing.Policies;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -5,11 +5,12 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Routing;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -3,12 +3,14 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
-using Clarion.Routing;
-using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -2,8 +2,8 @@ using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Services;
-using Clarion.Routing.Exposure;
 using Clarion.Tests.Unit.Model;
+using Clarion.Translation.Exposure;
 
 namespace Clarion.Tests.Unit.Ipam;
 

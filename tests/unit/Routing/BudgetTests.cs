@@ -1,10 +1,12 @@
 using System.Text.Json;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RouteTableTests;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 

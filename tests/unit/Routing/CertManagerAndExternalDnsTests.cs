@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing;
 using Clarion.Routing.Matching;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

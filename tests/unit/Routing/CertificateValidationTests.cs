@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -4,7 +4,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Exposure;
+using Clarion.Translation.Exposure;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -1,11 +1,12 @@
 using System.Net;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Exposure;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -3,9 +3,11 @@ using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

@@ -1,7 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Exposure;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

@@ -1,7 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Exposure;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -1,3 +1,4 @@
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Unit.Routing;

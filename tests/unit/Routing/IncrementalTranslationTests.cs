@@ -2,9 +2,11 @@ using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 

@@ -1,7 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

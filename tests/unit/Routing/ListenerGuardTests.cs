@@ -1,7 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Budgets;
 using Clarion.Routing.Matching;
+using Clarion.Translation.Inputs;
 using static Clarion.Tests.Unit.Routing.RouteTableTests;
 
 namespace Clarion.Tests.Unit.Routing;

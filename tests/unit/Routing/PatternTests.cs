@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Matching.Patterns;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Matching.Patterns;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Unit.Routing;

@@ -1,5 +1,5 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -5,13 +5,13 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Selectors;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 
 namespace Clarion.Tests.Unit.Routing;
 

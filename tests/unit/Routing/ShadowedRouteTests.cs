@@ -1,7 +1,9 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
 using Clarion.Routing.Matching;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

@@ -1,7 +1,8 @@
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Primitives;
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Distribution;
+using Clarion.Translation.Results;
 
 namespace Clarion.Tests.Unit.Routing;
 

@@ -1,11 +1,12 @@
 using System.Buffers.Text;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

@@ -4,10 +4,11 @@ using System.Text;
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Policies;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

@@ -1,10 +1,12 @@
 using System.Text.Json;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Exposure;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;

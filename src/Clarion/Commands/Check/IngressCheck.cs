@@ -2,7 +2,7 @@ using Clarion.Api.Networking;
 using Clarion.Checks.Evaluation;
 using Clarion.Commands.Explain;
 using Clarion.Inspection.Findings;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Ingresses;
 
 namespace Clarion.Commands.Check;
 

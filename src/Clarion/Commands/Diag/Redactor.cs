@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Commands.Diag;
 

@@ -4,9 +4,9 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 
 namespace Clarion.Commands.Explain;
 

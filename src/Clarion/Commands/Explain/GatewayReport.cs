@@ -1,7 +1,7 @@
 using Clarion.Commands.Gateways;
 using Clarion.Inspection.Findings;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Commands.Explain;
 

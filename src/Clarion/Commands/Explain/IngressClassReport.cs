@@ -2,8 +2,8 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Ingresses;
 
 namespace Clarion.Commands.Explain;
 

@@ -2,10 +2,11 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Commands.Explain;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Networking;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Results;
 
 namespace Clarion.Commands.Explain;
 

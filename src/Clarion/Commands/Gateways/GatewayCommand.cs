@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Inspection.Findings;
-using Clarion.Routing.Attachment;
 
 namespace Clarion.Commands.Gateways;
 

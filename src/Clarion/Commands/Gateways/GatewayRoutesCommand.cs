@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Commands.Explain;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Commands.Gateways;

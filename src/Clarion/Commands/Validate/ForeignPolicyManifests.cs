@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Clarion.Api.Policies;
 using Clarion.Model.Validation;
-using Clarion.Routing.Foreign;
 using Clarion.Schemas;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Commands.Validate;
 

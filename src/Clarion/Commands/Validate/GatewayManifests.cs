@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Meta;
 using Clarion.Model.Validation;
 using Clarion.Schemas;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Commands.Validate;
 

@@ -4,17 +4,18 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Inspection.Findings;
 using Clarion.Model.Ingresses;
 using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
+using Clarion.Translation;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 
 namespace Clarion.Commands.Validate;
 

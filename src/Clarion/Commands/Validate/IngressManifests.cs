@@ -3,8 +3,9 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Commands.Validate;
 

@@ -2,10 +2,10 @@ using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Commands.Validate;
 

@@ -1,11 +1,11 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Inputs;
 using Clarion.Model.Ingresses;
-using Clarion.Routing;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
 namespace Clarion.Inspection.Findings;
 

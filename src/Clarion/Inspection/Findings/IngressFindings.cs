@@ -1,8 +1,9 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection.Findings;
 

@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection.Findings;
 

@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Routing;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection.Findings;
 

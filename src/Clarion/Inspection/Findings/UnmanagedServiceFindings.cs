@@ -1,7 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Ingresses;
 
 namespace Clarion.Inspection.Findings;
 

@@ -1,7 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Ingresses.Nginx;
 
 namespace Clarion.Controller.DeadEndpoints;
 

@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Attachment;
 
 namespace Clarion.Controller.DeadEndpoints;
 

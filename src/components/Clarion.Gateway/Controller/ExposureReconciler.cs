@@ -7,8 +7,8 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
-using Clarion.Routing;
-using Clarion.Routing.Exposure;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Results;
 
 namespace Clarion.Gateway.Controller;
 

@@ -1,7 +1,7 @@
 using Clarion.Api;
 using Clarion.Api.Core;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Results;
 
 namespace Clarion.Gateway.Controller;
 

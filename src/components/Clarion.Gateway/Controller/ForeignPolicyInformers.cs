@@ -1,7 +1,7 @@
 using Clarion.Api.Policies;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing.Foreign;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

@@ -5,7 +5,7 @@ using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.LeaderElection;
-using Clarion.Routing.Budgets;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

@@ -9,8 +9,7 @@ using Clarion.Api.Vocabulary;
 using Clarion.Gateway.Controller.Ingresses;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Policies;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

@@ -4,8 +4,7 @@ using Clarion.Gateway.Controller.Ingresses;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.LeaderElection;
-using Clarion.Routing;
-using Clarion.Routing.Proxies;
+using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

@@ -3,8 +3,8 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Gateway.Controller.Ingresses;
 using Clarion.Model.Selectors;
-using Clarion.Routing;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Gateway.Controller;
 

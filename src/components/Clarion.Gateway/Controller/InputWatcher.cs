@@ -2,8 +2,8 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Exposure;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Gateway.Controller;
 

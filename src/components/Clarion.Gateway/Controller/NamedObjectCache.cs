@@ -3,7 +3,7 @@ using Clarion.Api.Meta;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing.Policies;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

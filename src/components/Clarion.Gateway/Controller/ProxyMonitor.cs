@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Meta;
 using Clarion.Gateway.Distribution;
-using Clarion.Routing.Proxies;
+using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

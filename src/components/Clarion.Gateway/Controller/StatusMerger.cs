@@ -1,7 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing;
-using Clarion.Routing.Backends;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Gateway.Controller;
 

@@ -7,12 +7,14 @@ using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
+using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Proxies;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
+using Clarion.Translation.Routes;
 
 namespace Clarion.Gateway.Controller;
 

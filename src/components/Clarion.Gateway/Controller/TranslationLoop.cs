@@ -2,11 +2,12 @@ using System.Collections.Concurrent;
 using Clarion.Api;
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
-using Clarion.Routing;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller;

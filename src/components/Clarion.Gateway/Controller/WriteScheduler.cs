@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Clarion.Routing;
+using Clarion.Routing.Collections;
 
 namespace Clarion.Gateway.Controller;
 

@@ -1,4 +1,4 @@
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Distribution;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Distribution;

@@ -1,6 +1,5 @@
 using Clarion.Hosting.Loops;
-using Clarion.Routing.Proxies;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 
 namespace Clarion.Gateway.Distribution;
 

@@ -2,8 +2,7 @@ using System.Buffers.Binary;
 using System.Net.Security;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Clarion.Routing.Proxies;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 
 namespace Clarion.Gateway.Distribution;
 

@@ -1,5 +1,6 @@
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Routing.Collections;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Clarion.Gateway.Distribution;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 
 namespace Clarion.Gateway.Proxy;
 

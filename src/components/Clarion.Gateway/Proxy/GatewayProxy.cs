@@ -3,6 +3,7 @@ using System.Net;
 using Clarion.Gateway.Distribution;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Hosting.Loops;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;

@@ -7,7 +7,7 @@ using Clarion.Gateway.Proxy.HealthChecks;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.NameResolution;
 using Clarion.Gateway.Proxy.Streams;
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 

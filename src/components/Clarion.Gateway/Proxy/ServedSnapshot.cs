@@ -4,8 +4,9 @@ using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Filters;
 using Clarion.Gateway.Proxy.HealthChecks;
+using Clarion.Routing.Collections;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Proxies;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy;

@@ -1,6 +1,6 @@
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Lifecycle;
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 

@@ -3,8 +3,7 @@ using System.Security.Cryptography;
 using System.Threading.Channels;
 using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
-using Clarion.Routing.Proxies;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Proxy;

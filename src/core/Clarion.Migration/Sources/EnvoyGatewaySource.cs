@@ -1,4 +1,4 @@
-using Clarion.Routing.Foreign;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Migration.Sources;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Clarion.Api.Meta;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Model.Ingresses;
 
 /// <summary>The formats that several annotations of ingress-nginx share.</summary>
 public static class AnnotationSyntax

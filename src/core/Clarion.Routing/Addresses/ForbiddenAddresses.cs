@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Clarion.Routing.Backends;
+namespace Clarion.Routing.Addresses;
 
 /// <summary>
 /// The addresses to which Clarion never connects if a tenant chooses the host, to prevent server-side request forgery

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Clarion.Routing.Matching;
+namespace Clarion.Routing.Addresses;
 
 /// <summary>Evaluates and combines lists of allowed client ranges.</summary>
 public static class SourceRanges

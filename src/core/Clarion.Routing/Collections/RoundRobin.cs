@@ -1,4 +1,4 @@
-namespace Clarion.Routing;
+namespace Clarion.Routing.Collections;
 
 /// <summary>Orders the items of several owners so that no owner can push back the items of another.</summary>
 public static class RoundRobin

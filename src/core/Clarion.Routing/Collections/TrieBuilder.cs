@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Snapshots;
+namespace Clarion.Routing.Collections;
 
 /// <summary>Collects changes to a <see cref="TrieDictionary{T}"/>, and applies them together.</summary>
 internal sealed class TrieBuilder<T>

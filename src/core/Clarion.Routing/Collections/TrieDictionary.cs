@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Clarion.Routing.Snapshots;
+namespace Clarion.Routing.Collections;
 
 /// <summary>
 /// An immutable dictionary whose versions share their unchanged parts (a hash trie). Unlike

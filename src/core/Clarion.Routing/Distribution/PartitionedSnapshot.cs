@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Snapshots;
+namespace Clarion.Routing.Distribution;
 
 /// <summary>
 /// An immutable, versioned set of snapshot parts. The cost of an update depends only on the parts that change.

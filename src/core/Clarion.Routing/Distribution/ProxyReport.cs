@@ -1,4 +1,6 @@
-namespace Clarion.Routing.Proxies;
+using Clarion.Routing.Collections;
+
+namespace Clarion.Routing.Distribution;
 
 /// <summary>The first message on a connection between a gateway controller and a proxy.</summary>
 /// <param name="IsLeader">Whether the controller is the leader, which evaluates the proxies' reports.</param>

@@ -1,6 +1,7 @@
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Collections;
+using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Snapshots;
+namespace Clarion.Routing.Distribution;
 
 /// <summary>
 /// Assembles a <see cref="RoutingSnapshot"/> from a sequence of changes. All listeners of a route share the same rule

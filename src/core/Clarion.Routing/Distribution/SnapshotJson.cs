@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Clarion.Routing.Proxies;
+using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Snapshots;
+namespace Clarion.Routing.Distribution;
 
 /// <summary>The JSON serialization context for the messages between controllers and proxies.</summary>
 [JsonSourceGenerationOptions(

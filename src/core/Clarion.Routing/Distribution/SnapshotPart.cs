@@ -1,4 +1,6 @@
-namespace Clarion.Routing.Snapshots;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Routing.Distribution;
 
 /// <summary>
 /// The unit in which controllers send configuration to proxies. Exactly one value is set, as the key's kind indicates.

@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Snapshots;
+namespace Clarion.Routing.Distribution;
 
 /// <summary>
 /// Handles matches that the controller accepted but that this proxy cannot compile, which can happen while the two run

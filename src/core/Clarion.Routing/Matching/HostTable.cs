@@ -1,4 +1,4 @@
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Collections;
 
 namespace Clarion.Routing.Matching;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Clarion.Routing.Matching.Patterns;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;

@@ -1,4 +1,5 @@
-using Clarion.Routing.Attachment;
+using Clarion.Routing.Collections;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// A compiled regular expression that searches a value and reports its capture groups. It is a Pike VM

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>A set of UTF-16 code units. A lookup is a binary search.</summary>
 internal sealed class CharacterClass

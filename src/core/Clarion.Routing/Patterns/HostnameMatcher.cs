@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// Compares the hostnames of listeners and routes. A hostname is exact, a wildcard such as <c>*.example.com</c>, or

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Matching;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// Limits the work that rule matching does for one request. A step is one comparison or one instruction of a regular

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// A compiled regular expression that must match a whole value. Matching simulates the NFA (Thompson, 1968): it tracks

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>Compiles a syntax tree to the instructions of a nondeterministic finite automaton (NFA).</summary>
 internal sealed class PatternCompiler

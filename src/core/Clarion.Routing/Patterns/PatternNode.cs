@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>A node in the syntax tree of a regular expression.</summary>
 /// <param name="Size">The number of instructions that the node compiles to, with repetitions expanded.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// Parses a regular expression in RE2 syntax (https://github.com/google/re2/wiki/Syntax). Repetitions are not expanded,

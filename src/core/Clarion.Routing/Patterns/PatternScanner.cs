@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// Reads the characters, escapes and character classes of a regular expression. After the first error, the scanner is

@@ -1,7 +1,6 @@
 using System.Buffers;
-using Clarion.Routing.Matching.Patterns;
 
-namespace Clarion.Routing.Matching;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>Implements the match type <see cref="MatchTypes.RegexPrefix"/>.</summary>
 internal static class RegexPrefixes

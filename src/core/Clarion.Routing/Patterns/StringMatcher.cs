@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Clarion.Routing.Matching.Patterns;
 
-namespace Clarion.Routing.Matching;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>Matches a value exactly, or against a regular expression that must match the whole value.</summary>
 /// <param name="type">The Gateway API match type. Null means <c>Exact</c>.</param>

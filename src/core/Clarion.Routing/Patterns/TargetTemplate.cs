@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Clarion.Routing.Matching.Patterns;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>
 /// The parsed replacement of a rewrite or location of a redirect. It is split into the components of a URL before

@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 
 namespace Clarion.Routing.Snapshots;
 

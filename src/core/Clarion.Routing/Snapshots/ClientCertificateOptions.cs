@@ -1,4 +1,4 @@
-using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Routing.Snapshots;
 

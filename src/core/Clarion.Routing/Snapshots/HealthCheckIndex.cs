@@ -1,3 +1,5 @@
+using Clarion.Routing.Collections;
+
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>

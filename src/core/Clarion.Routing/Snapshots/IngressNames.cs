@@ -1,7 +1,6 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Routing.Snapshots;
 
 /// <summary>
 /// Names the parts of a snapshot that come from Ingresses. The names contain characters that Kubernetes names cannot,

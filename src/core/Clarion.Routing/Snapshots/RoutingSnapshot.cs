@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Clarion.Routing.Collections;
 
 namespace Clarion.Routing.Snapshots;
 

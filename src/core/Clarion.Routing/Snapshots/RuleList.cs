@@ -1,4 +1,5 @@
 using System.Collections;
+using Clarion.Routing.Collections;
 
 namespace Clarion.Routing.Snapshots;
 

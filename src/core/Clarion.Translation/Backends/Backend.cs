@@ -1,7 +1,7 @@
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Backends;
+namespace Clarion.Translation.Backends;
 
 /// <summary>A resolved port of a Service.</summary>
 /// <param name="Name">

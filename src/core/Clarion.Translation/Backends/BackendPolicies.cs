@@ -1,7 +1,8 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Budgets;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Backends;
+namespace Clarion.Translation.Backends;
 
 /// <summary>Selects the BackendTLSPolicy that applies to each port of a Service.</summary>
 internal sealed class BackendPolicies

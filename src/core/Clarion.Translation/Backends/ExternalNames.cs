@@ -2,10 +2,12 @@ using System.Net;
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Backends;
+namespace Clarion.Translation.Backends;
 
 /// <summary>Validates backends that are given by DNS name, such as ExternalName Services.</summary>
 public static class ExternalNames

@@ -1,13 +1,15 @@
+using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Backends;
+namespace Clarion.Translation.Backends;
 
 /// <summary>
 /// Holds the TLS settings of a BackendTLSPolicy and collects the Gateways that use it, for its status.

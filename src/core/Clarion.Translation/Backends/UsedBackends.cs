@@ -1,6 +1,6 @@
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 
-namespace Clarion.Routing.Backends;
+namespace Clarion.Translation.Backends;
 
 /// <summary>Counts the users of each backend, and keeps a backend in the snapshot while it has any.</summary>
 /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>

@@ -1,7 +1,8 @@
 using System.Globalization;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Budgets;
 
 /// <summary>Adds up the charges of the objects in one namespace.</summary>
 internal sealed class BudgetAccount(string ns, NamespaceBudgets budgets)

@@ -1,6 +1,7 @@
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Budgets;
 
 /// <summary>An amount that an object needs from a budget of its namespace.</summary>
 /// <param name="SharedName">

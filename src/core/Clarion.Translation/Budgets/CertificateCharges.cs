@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Budgets;
 
 /// <summary>Computes the charges for certificates from their text, before any of them is parsed.</summary>
 internal static class CertificateCharges

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Budgets;
 
 /// <summary>Measures the parts of an object that become proxy configuration.</summary>
 internal static class ConfigSize

@@ -1,7 +1,8 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Budgets;
 
 /// <summary>
 /// Decides which routes fit into the budgets of their namespaces. Routes are admitted oldest first, and a route that

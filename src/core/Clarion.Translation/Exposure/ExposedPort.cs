@@ -1,6 +1,6 @@
 using Clarion.Api.Gateways;
 
-namespace Clarion.Routing.Exposure;
+namespace Clarion.Translation.Exposure;
 
 /// <summary>A port of a Gateway's Service.</summary>
 /// <param name="Protocol">TCP or UDP.</param>

@@ -3,7 +3,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 
-namespace Clarion.Routing.Exposure;
+namespace Clarion.Translation.Exposure;
 
 /// <summary>
 /// Builds the Service that provides a Gateway's address. The Service is in the Gateway's namespace and has no selector.

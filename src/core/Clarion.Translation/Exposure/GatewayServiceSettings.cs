@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Exposure;
+namespace Clarion.Translation.Exposure;
 
 /// <summary>The settings of a Gateway's Service that come from TrafficPolicies. Null keeps the default.</summary>
 /// <param name="SourceRanges">

@@ -4,7 +4,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 
-namespace Clarion.Routing.Exposure;
+namespace Clarion.Translation.Exposure;
 
 /// <summary>
 /// Builds the EndpointSlices of a Gateway's Service, which point to the proxies. There is at least one slice per

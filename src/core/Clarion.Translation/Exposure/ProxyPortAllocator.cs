@@ -1,7 +1,7 @@
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 
-namespace Clarion.Routing.Exposure;
+namespace Clarion.Translation.Exposure;
 
 /// <summary>
 /// Allocates a proxy listening port for each Gateway port. The proxy port determines which Gateway a connection belongs

@@ -1,8 +1,8 @@
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Exposure;
+namespace Clarion.Translation.Exposure;
 
 /// <summary>
 /// Interprets a Gateway's <c>spec.addresses</c>. An entry requests a load balancer IP or, with <c>routability:

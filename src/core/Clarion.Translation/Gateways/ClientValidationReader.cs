@@ -1,8 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Reads the client certificate validation (frontend mTLS) settings for a port of a Gateway.</summary>
 internal static class ClientValidationReader

@@ -1,10 +1,11 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>
 /// Decides which Gateways and ListenerSets fit into the budgets of their namespaces, oldest first. It removes the

@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
 using Clarion.Api;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Estimates what Gateways and ListenerSets cost, without parsing their certificates.</summary>
 internal sealed class GatewayCost(GatewayObjects objects)

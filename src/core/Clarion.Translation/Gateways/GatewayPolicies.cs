@@ -2,14 +2,14 @@ using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Combines the policies of a Gateway, its class, its ListenerSets and their listeners.</summary>
 internal sealed class GatewayPolicies

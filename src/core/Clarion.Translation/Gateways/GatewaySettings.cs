@@ -1,9 +1,10 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Settings;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>
 /// Validates the <c>parametersRef</c> and the annotations of Gateways and their classes. An invalid setting disables

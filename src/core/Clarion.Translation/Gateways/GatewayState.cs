@@ -1,14 +1,13 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Settings;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Holds the state of a Clarion-managed Gateway during one translation.</summary>
 internal sealed class GatewayState

@@ -1,10 +1,11 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Ignored;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Finds the settings of Gateways and listeners that have no effect.</summary>
 internal static class IgnoredGatewayFields

@@ -1,10 +1,10 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Rules;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>
 /// Resolves the authorization servers that must allow every request on a listener, which are in its

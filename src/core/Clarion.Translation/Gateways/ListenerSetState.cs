@@ -1,10 +1,9 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Holds the state of a ListenerSet during one translation.</summary>
 /// <param name="isAllowed">Whether the Gateway's <c>allowedListeners</c> allows the ListenerSet.</param>

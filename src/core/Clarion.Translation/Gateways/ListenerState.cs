@@ -1,13 +1,15 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Model.Selectors;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>Holds the state of a listener and counts its attached routes.</summary>
 internal sealed class ListenerState
@@ -146,7 +148,7 @@ internal sealed class ListenerState
     public bool Overlaps(ListenerState other) => !ReferenceEquals(this, other) && Port == other.Port
         && listener.Protocol == "HTTPS" && other.listener.Protocol == "HTTPS"
         && Error is null && other.Error is null
-        && Attachment.HostnameMatcher.Intersects(Hostname, other.Hostname);
+        && HostnameMatcher.Intersects(Hostname, other.Hostname);
 
     public GatewayListener ToSnapshot() => new(Id.Name, Hostname, [])
     {

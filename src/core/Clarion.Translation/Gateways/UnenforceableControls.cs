@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Gateways;
 
 /// <summary>
 /// Finds access controls that are set where the proxy cannot enforce them. The affected listener or route fails closed.

@@ -1,6 +1,6 @@
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Selects the Ingresses of a host that its server aliases copy. The limit admits whole namespaces, starting with the

@@ -1,12 +1,13 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Policies.Reading;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies.Reading;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Reads the Secrets that the annotations of an Ingress name. Each lookup makes the controller track a Secret, so an

@@ -1,9 +1,10 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Finds the Ingress path that serves an <c>auth-url</c>, so that the proxy can query its backend directly. Only a path

@@ -1,9 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Rejects the requests for the paths of a protected canary that no main Ingress serves. They would otherwise reach a

@@ -1,11 +1,11 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Adds the canaries of one host to the rules of their main Ingresses. A canary contributes only a backend, so its

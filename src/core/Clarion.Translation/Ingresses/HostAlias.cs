@@ -1,6 +1,6 @@
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>A hostname that <c>server-alias</c> or <c>from-to-www-redirect</c> adds to the host of a rule.</summary>
 /// <param name="Source">The host of the rule.</param>

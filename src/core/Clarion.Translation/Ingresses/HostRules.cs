@@ -1,12 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Creates the rules for the paths of one host.</summary>
 internal sealed class HostRules

@@ -1,10 +1,10 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Everything that one Ingress requests for one host.</summary>
 /// <param name="Host">The host, in the format of <see cref="GatewayListener.Hostname"/>.</param>

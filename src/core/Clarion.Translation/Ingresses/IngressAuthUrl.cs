@@ -2,12 +2,13 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Resolves the annotation <c>auth-url</c> of one Ingress as far as that is possible without other Ingresses.

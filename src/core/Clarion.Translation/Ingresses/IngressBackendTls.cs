@@ -1,9 +1,9 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Ingresses.Nginx;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Applies <c>backend-protocol</c> and <c>proxy-ssl-*</c> to backends. A backend with TLS gets a separate name, so that

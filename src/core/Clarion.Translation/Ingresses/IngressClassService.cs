@@ -7,10 +7,11 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Builds the load balancer Service of an IngressClass and its EndpointSlices. The class is exposed like a Gateway with

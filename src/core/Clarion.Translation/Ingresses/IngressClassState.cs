@@ -3,14 +3,15 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Holds the settings and the ports of one of Clarion's IngressClasses during one translation.</summary>
 internal sealed class IngressClassState
@@ -142,9 +143,9 @@ internal sealed class IngressClassState
     {
         const string Annotation = IngressClassAnnotations.AuthServices;
         var services = new HashSet<ObjectKey>();
-        foreach (var entry in Nginx.AnnotationSyntax.Split(service.FindAnnotation(Annotation) ?? ""))
+        foreach (var entry in AnnotationSyntax.Split(service.FindAnnotation(Annotation) ?? ""))
         {
-            if (entry.Split('/') is not [var ns, var name] || !new[] { ns, name }.All(Nginx.AnnotationSyntax.IsDnsName))
+            if (entry.Split('/') is not [var ns, var name] || !new[] { ns, name }.All(AnnotationSyntax.IsDnsName))
             {
                 errors.Add(service.CreateAnnotationError(Annotation, "Use a comma-separated list of NAMESPACE/NAME."));
                 return [];

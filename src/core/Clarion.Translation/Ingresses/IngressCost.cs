@@ -1,12 +1,13 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Matching.Patterns;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Estimates what an Ingress costs. No expression is compiled, and no Secret's content is read.</summary>
 internal static class IngressCost

@@ -1,3 +1,5 @@
+using Clarion.Translation.Reasons;
+
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>The wording that several errors of Ingresses share.</summary>

@@ -1,6 +1,8 @@
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Finds the active health checks that the proxies run for the Ingresses of one host.</summary>
 internal static class IngressHealthChecks
@@ -9,7 +11,7 @@ internal static class IngressHealthChecks
     public static IEnumerable<(RouteId Id, List<HealthCheckTarget> Targets)> Find(IngressHost host)
     {
         ILookup<string, BackendUse>? usesByRoute = null;
-        foreach (var (ingress, _) in host.Hosts.All)
+        foreach (var (ingress, _) in host.Shared.All)
         {
             var check = ingress.Class.Policies.ForObject.Select(binding => binding.Part!).Concat(ingress.PolicyParts)
                 .Select(part => part.Policy.Upstream?.HealthCheck).OfType<HealthCheckRule>().LastOrDefault();

@@ -1,10 +1,11 @@
-using Clarion.Routing.Backends;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Merges the specs of all Ingresses on one host of one class into listeners. <see cref="HostRules"/> creates the

@@ -1,10 +1,10 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Routes;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Keeps the hosts in the snapshot up to date. <see cref="Merge"/> first merges the specs for each affected host

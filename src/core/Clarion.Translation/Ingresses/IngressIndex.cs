@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Finds the Ingresses that use a host, Service or Secret. It has no entries for unused keys.</summary>
 internal sealed class IngressIndex<TKey>

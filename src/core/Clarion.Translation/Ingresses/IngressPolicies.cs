@@ -1,11 +1,12 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Matching.Patterns;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Creates the policies for the annotations of one Ingress that do not depend on other Ingresses.</summary>
 internal sealed class IngressPolicies

@@ -1,11 +1,13 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Converts the spec of one Ingress into a spec per host, and resolves its backends. It parses no certificates and

@@ -1,8 +1,9 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Routes;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>The part of a translation's result that concerns Ingresses.</summary>
 /// <param name="Classes">Clarion's IngressClasses, by name.</param>

@@ -2,15 +2,16 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Holds one version of a served Ingress. As with routes, there are two phases: the constructor reads the spec and

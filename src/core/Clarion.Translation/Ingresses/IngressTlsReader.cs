@@ -1,7 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>Assigns the entries of an Ingress's <c>spec.tls</c> to its hosts.</summary>
 internal static class IngressTlsReader

@@ -1,14 +1,16 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Routes;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Translates Ingresses for a fixed set of IngressClasses. It shares the backends and the budgets of a

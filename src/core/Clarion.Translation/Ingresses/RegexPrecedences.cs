@@ -1,7 +1,7 @@
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Ranks the regular expressions of one host. Padding an expression must not let a namespace outrank the paths of the

@@ -1,8 +1,9 @@
 using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Warns about a protected path whose literal text selects an unprotected regular expression of another Ingress. As in

@@ -1,10 +1,9 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Patterns;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Ingresses;
 
 /// <summary>
 /// Holds the specs of all Ingresses for one host of one class, the oldest first, and collects the errors of the specs

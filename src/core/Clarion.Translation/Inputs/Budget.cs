@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>A shared resource of which each namespace may use a limited amount.</summary>
 public sealed class Budget

@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Attachment;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Reasons;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>Creates the errors for the <c>caCertificateRefs</c> of Gateways and BackendTLSPolicies.</summary>
 internal static class CaCertificateErrors

@@ -2,7 +2,7 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 
-namespace Clarion.Routing.Foreign;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>
 /// A policy resource of another product that Clarion watches, with the classification of its fields. The gateway

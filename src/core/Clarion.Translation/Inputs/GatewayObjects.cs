@@ -3,15 +3,12 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Selectors;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>The input of a translation: all Kubernetes objects that affect Gateways, in any order.</summary>
 /// <remarks>The members are required so that neither the controller nor the CLI can omit a resource.</remarks>

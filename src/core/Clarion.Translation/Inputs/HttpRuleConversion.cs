@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Translation.Inputs;
 

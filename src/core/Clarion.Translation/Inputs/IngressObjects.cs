@@ -1,9 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Ingresses;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>The Ingresses and IngressClasses of all controllers, in any order.</summary>
 /// <param name="ComponentNamespace">The namespace of the proxies, which contains the Service of each class.</param>

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>A certificate that a listener presents to clients, or that a Gateway presents to backends.</summary>
 /// <param name="Name">The NAMESPACE/NAME of the certificate's Secret.</param>

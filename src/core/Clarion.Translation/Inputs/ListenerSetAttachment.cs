@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
-using Clarion.Api.Meta;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>
 /// Finds the ListenerSets that reference a Gateway and checks them against its <c>allowedListeners</c>.

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>The limits of every namespace. An instance is immutable.</summary>
 public sealed class NamespaceBudgets

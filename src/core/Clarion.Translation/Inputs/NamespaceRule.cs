@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Model.Selectors;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>Determines the namespaces from which routes or ListenerSets may attach.</summary>
 internal sealed class NamespaceRule

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Text;
 using Clarion.Api.Core;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>The result of looking up a Secret or ConfigMap by name.</summary>
 public sealed class ObjectContent

@@ -5,7 +5,7 @@ using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Model.Ingresses;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>Finds the TrafficPolicies that target an object, without validating them.</summary>
 internal sealed class PolicyIndex

@@ -1,6 +1,6 @@
 using Clarion.Api.Meta;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>An object, or a section of an object, to which a TrafficPolicy applies.</summary>
 /// <param name="Kind">The object's kind, such as <c>HTTPRoute</c>. A class default has the kind GatewayClass.</param>

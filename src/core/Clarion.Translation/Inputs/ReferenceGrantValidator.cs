@@ -1,9 +1,9 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>
 /// Enforces ReferenceGrants. A Gateway API object may reference a Service, Secret or ConfigMap in another namespace

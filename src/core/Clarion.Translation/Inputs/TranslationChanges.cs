@@ -1,8 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Ingresses;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation.Inputs;
 
 /// <summary>
 /// The changes that the translator can apply without visiting all routes. Any other change needs a full translation.

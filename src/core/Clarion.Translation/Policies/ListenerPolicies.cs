@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>The policies that affect a listener. Both lists go from the lowest precedence to the highest.</summary>
 /// <param name="Inherited">The bindings to the GatewayClass and the Gateway.</param>

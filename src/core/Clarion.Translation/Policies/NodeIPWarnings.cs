@@ -1,8 +1,9 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>
 /// Adds a warning to the policies whose source ranges apply to a Gateway with <c>externalTrafficPolicy: Cluster</c>,

@@ -1,14 +1,14 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Rules;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies.Foreign;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>
 /// Validates the TrafficPolicies of one translation and binds them to their targets. The cost of binding an object

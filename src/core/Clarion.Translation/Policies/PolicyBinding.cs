@@ -1,8 +1,8 @@
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>The effect of one TrafficPolicy on one target.</summary>
 internal sealed class PolicyBinding

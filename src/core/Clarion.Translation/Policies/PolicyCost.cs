@@ -2,10 +2,12 @@ using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Policies;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Policies.Reading;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies.Reading;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Policies;
 
 /// <summary>Estimates what a TrafficPolicy costs, without parsing the content of the objects that it names.</summary>
 internal static class PolicyCost

@@ -1,8 +1,9 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Routing.Backends;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Policies;
 
 /// <summary>
 /// Detects the endpoint changes that can move a TrafficPolicy into or out of the <see cref="Budget.Endpoints"/> budget.

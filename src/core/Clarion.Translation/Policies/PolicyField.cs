@@ -1,7 +1,8 @@
 using Clarion.Api.Policies;
-using static Clarion.Translation.Policies.TargetFeatures;
+using Clarion.Translation.Inputs;
+using static Clarion.Translation.Inputs.TargetFeatures;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>A field of a TrafficPolicy that applies, or is overridden, as a whole.</summary>
 /// <param name="Name">The path of the field below <c>spec</c>.</param>

@@ -1,6 +1,6 @@
 using Clarion.Api.Gateways;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>The result of translating a TrafficPolicy.</summary>
 /// <param name="Status">The desired status, which has one ancestor for each target.</param>

@@ -1,7 +1,7 @@
-using Clarion.Routing.Attachment;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>The validated settings of a TrafficPolicy that belong to a <see cref="GatewayPort"/>.</summary>
 /// <param name="TrustedProxies">The ranges of the trusted proxies, or null if there are none.</param>

@@ -1,7 +1,7 @@
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>The policies that affect one object and its sections.</summary>
 internal sealed class TargetPolicies

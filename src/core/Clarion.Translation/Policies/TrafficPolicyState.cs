@@ -2,14 +2,16 @@ using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Policies.Reading;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies.Reading;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>Holds the validated settings of a TrafficPolicy and its bindings during one translation.</summary>
 internal sealed class TrafficPolicyState

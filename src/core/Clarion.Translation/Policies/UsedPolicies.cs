@@ -1,7 +1,8 @@
-using Clarion.Routing.Backends;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Policies;
 
 /// <summary>A policy for the proxies, with the backends that it needs.</summary>
 /// <param name="Name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>

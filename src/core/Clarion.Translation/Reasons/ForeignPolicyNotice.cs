@@ -1,6 +1,4 @@
-using Clarion.Routing.Reasons;
-
-namespace Clarion.Routing.Foreign;
+namespace Clarion.Translation.Reasons;
 
 /// <summary>The content of the condition and the Event about other products' policies for one object.</summary>
 /// <param name="Uid">The UID of the Gateway, ListenerSet or route, or null if it is unknown.</param>

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Reasons;
+namespace Clarion.Translation.Reasons;
 
 /// <summary>A validation or resolution error that is reported in a status condition.</summary>
 /// <param name="Reason">The condition's reason code.</param>

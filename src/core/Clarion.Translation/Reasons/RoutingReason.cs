@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Reasons;
+namespace Clarion.Translation.Reasons;
 
 /// <summary>
 /// The reason codes in the status conditions of Gateway API objects. Gateway API defines most of them.

@@ -1,11 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Settings;
+using Clarion.Api.Vocabulary;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation.Reasons;
 
 /// <summary>Creates the status conditions of Gateway API objects.</summary>
 public static class StatusConditions

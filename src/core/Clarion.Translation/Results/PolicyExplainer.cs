@@ -1,6 +1,8 @@
 using Clarion.Api.Meta;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Results;
 
 /// <summary>A field of the effective policy, and its origin.</summary>
 /// <param name="Name">The path of the field below <c>spec</c>, or <see cref="DenyAll"/>.</param>

@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Proxies;
+namespace Clarion.Translation.Results;
 
 /// <summary>The reasons why a ready proxy does not serve the current configuration.</summary>
 public enum StaleCause

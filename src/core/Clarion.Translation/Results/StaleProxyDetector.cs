@@ -1,7 +1,8 @@
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
+using Clarion.Routing.Distribution;
 
-namespace Clarion.Routing.Proxies;
+namespace Clarion.Translation.Results;
 
 /// <summary>
 /// Decides which proxies are stale. An instance belongs to one term of the leader, which calls it about once per

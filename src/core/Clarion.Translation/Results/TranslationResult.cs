@@ -1,12 +1,17 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Routes;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing;
+namespace Clarion.Translation.Results;
 
 /// <summary>
 /// The result of a translation: the routing snapshot and the desired statuses. Conditions have no transition times yet.

@@ -1,8 +1,11 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ignored;
+namespace Clarion.Translation.Results;
 
 /// <summary>Creates the status of the policies that Clarion does not implement.</summary>
 /// <param name="routes">All routes. They are read only if a policy targets a Service.</param>

@@ -1,7 +1,8 @@
-using Clarion.Routing.Attachment;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Policies;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Routes;
 
 /// <summary>A rule of an attached route on one listener.</summary>
 /// <param name="Policies">The policies that its traffic passes, from the lowest precedence to the highest.</param>

@@ -1,7 +1,6 @@
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Routes;
 
 /// <summary>Finds routes that need both a password and a token, although a request can carry only one.</summary>
 internal static class AuthenticationConflicts

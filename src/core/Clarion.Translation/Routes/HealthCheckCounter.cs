@@ -1,10 +1,10 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Counts the active health checks of each namespace's routes and Ingresses in the same way as the proxies, so that

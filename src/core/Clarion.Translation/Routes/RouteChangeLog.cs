@@ -1,4 +1,6 @@
-namespace Clarion.Routing;
+using Clarion.Translation.Inputs;
+
+namespace Clarion.Translation.Routes;
 
 /// <summary>An immutable list of the routes that each incremental translation has touched, newest first.</summary>
 public sealed class RouteChangeLog

@@ -1,12 +1,12 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Matching.Patterns;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Rules;
+using Clarion.Routing.Patterns;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Estimates what a route costs the controllers and proxies. The work is linear in the size of the route: expressions

@@ -1,12 +1,13 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Matching.Patterns;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Rules;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Budgets;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Creates the guard of a route that is over budget: rules without backends that take the place of its rules with

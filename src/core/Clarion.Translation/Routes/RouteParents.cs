@@ -1,7 +1,9 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Translation.Gateways;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Routes;
 
 /// <summary>Resolves the parentRefs of routes to Clarion's Gateways and their ListenerSets.</summary>
 internal sealed class RouteParents(IReadOnlyDictionary<ObjectKey, GatewayState> gateways)

@@ -1,8 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Checks the backend references of a route without reading its rules. Gateway API requires the <c>ResolvedRefs</c>

@@ -1,14 +1,18 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ignored;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Rules;
-using Clarion.Routing.Snapshots;
+using Clarion.Api.Vocabulary;
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Patterns;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Attaches a route of any kind to each referenced listener that allows the route. An instance caches its results and

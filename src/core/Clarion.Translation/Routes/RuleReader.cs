@@ -1,11 +1,12 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Validates the rules of one route, resolves their backends and converts them to snapshot rules. An instance reads

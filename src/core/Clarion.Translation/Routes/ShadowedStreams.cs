@@ -1,7 +1,11 @@
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Gateways;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Attachment;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// Finds the TLSRoutes, TCPRoutes and UDPRoutes that are shadowed: another route receives all their traffic for a

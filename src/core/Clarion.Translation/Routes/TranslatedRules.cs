@@ -1,9 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Backends;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Routes;
 
 /// <summary>
 /// The translated rules of a route and the errors found in them. Hostnames are added later, when the route attaches to

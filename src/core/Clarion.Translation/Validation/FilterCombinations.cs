@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Reasons;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Finds filters that are valid individually but cannot do what their rule evidently intends.</summary>
 internal static class FilterCombinations

@@ -1,9 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ignored;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Finds the annotations of Clarion, MetalLB, Cilium and kube-vip that have no effect on an object.</summary>
 internal static class IgnoredAnnotations

@@ -1,8 +1,7 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Rules;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ignored;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Finds the settings of a route that have no effect, or of which only a part is used.</summary>
 internal static class IgnoredRouteFields

@@ -1,8 +1,9 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Ignored;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Finds the targets of a BackendTLSPolicy that name a Service which does not exist.</summary>
 public static class MissingPolicyTargets

@@ -1,8 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Policies;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Finds the annotations that TrafficPolicy has replaced. An object that has one fails closed.</summary>
 internal static class RemovedAnnotations

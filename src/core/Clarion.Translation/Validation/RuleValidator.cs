@@ -1,10 +1,9 @@
 using System.Buffers;
 using Clarion.Api.Gateways;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Validates the filters, matches, timeouts and session persistence settings of route rules.</summary>
 internal static class RuleValidator

@@ -1,6 +1,6 @@
-using Clarion.Routing.Reasons;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Validation;
 
 /// <summary>An unsupported or invalid value in a rule, match or filter.</summary>
 /// <param name="Predicate">The error sentence without its subject and period, such as <c>has filter ...</c>.</param>

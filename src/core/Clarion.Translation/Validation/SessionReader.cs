@@ -2,10 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Rules;
+namespace Clarion.Translation.Validation;
 
 /// <summary>Reads and validates the <c>sessionPersistence</c> settings of a rule.</summary>
 internal static class SessionReader

@@ -3,6 +3,7 @@ using Clarion.Gateway.Distribution;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Nodes;
 using Clarion.Lab.Objects;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Lab.Processes;

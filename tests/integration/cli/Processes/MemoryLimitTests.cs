@@ -1,6 +1,7 @@
 using System.Net;
 using Clarion.Api.Gateways;
 using Clarion.Output;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;

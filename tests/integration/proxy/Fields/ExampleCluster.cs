@@ -6,9 +6,12 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Model.Selectors;
-using Clarion.Routing;
-using Clarion.Routing.Exposure;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 
 namespace Clarion.Tests.Integration.Proxy.Fields;
 

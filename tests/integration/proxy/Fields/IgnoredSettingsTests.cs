@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing;
-using Clarion.Routing.Ignored;
+using Clarion.Translation;
+using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 
 namespace Clarion.Tests.Integration.Proxy.Fields;
 

@@ -5,11 +5,11 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Routing;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 using Clarion.Schemas;
 using Clarion.Testing.Sources;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Proxy.Fields;
 

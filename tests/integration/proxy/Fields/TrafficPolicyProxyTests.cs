@@ -8,11 +8,10 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Gateway.Proxy.Connections;
-using Clarion.Routing;
-using Clarion.Routing.Foreign;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Filters;
+using Clarion.Translation;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Proxy.Fields;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Routing.Budgets;
+using Clarion.Translation.Inputs;
 using Microsoft.AspNetCore.Http;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 

@@ -1,5 +1,5 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Ingresses;
+using Clarion.Routing.Snapshots;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

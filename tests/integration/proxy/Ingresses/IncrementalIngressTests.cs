@@ -5,11 +5,13 @@ using Clarion.Api.Vocabulary;
 using Clarion.Controller.DeadEndpoints;
 using Clarion.Gateway.Controller.Ingresses;
 using Clarion.Primitives;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ingresses;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

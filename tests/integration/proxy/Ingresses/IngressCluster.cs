@@ -8,12 +8,12 @@ using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Budgets;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Fields;
+using Clarion.Translation;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

@@ -1,6 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Gateway.Controller;
-using Clarion.Routing;
+using Clarion.Translation;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

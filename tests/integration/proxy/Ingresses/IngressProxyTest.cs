@@ -7,7 +7,7 @@ using System.Text;
 using System.Text.Json;
 using Clarion.Gateway.Proxy;
 using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Routing.Snapshots;
+using Clarion.Routing.Distribution;
 using Clarion.Testing.Network;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

@@ -1,5 +1,5 @@
-using Clarion.Routing.Budgets;
 using Clarion.Testing.Waiting;
+using Clarion.Translation.Inputs;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

@@ -1,6 +1,6 @@
 using Clarion.Gateway.Controller;
-using Clarion.Routing;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

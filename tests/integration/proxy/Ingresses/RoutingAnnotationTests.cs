@@ -1,4 +1,4 @@
-using Clarion.Routing.Budgets;
+using Clarion.Translation.Inputs;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

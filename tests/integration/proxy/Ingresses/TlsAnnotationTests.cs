@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
-using Clarion.Routing.Budgets;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

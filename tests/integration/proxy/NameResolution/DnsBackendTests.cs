@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Routing.Backends;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;

@@ -1,5 +1,5 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Unit.Routing.Nginx;
 

@@ -1,6 +1,6 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
 using static Clarion.Tests.Unit.Routing.Nginx.NginxInput;
 
 namespace Clarion.Tests.Unit.Routing.Nginx;

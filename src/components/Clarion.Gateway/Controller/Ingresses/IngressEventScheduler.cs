@@ -3,9 +3,9 @@ using Clarion.Api.Core;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Reasons;
+using Clarion.Routing.Collections;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Reasons;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Controller.Ingresses;

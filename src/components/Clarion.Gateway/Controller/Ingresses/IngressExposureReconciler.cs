@@ -3,9 +3,9 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Exposure;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Results;
 
 namespace Clarion.Gateway.Controller.Ingresses;
 

@@ -2,10 +2,8 @@ using System.Runtime.CompilerServices;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Gateway.Controller.Ingresses;
 

@@ -6,8 +6,8 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Routes;
 
 namespace Clarion.Gateway.Controller.Ingresses;
 

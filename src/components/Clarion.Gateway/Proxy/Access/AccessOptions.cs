@@ -1,6 +1,6 @@
 using System.Net;
 using Clarion.Gateway.Proxy.Scheduling;
-using Clarion.Routing.Backends;
+using Clarion.Routing.Addresses;
 
 namespace Clarion.Gateway.Proxy.Access;
 

@@ -4,7 +4,10 @@ using Clarion.Api.Gateways;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Filters;
 using Clarion.Gateway.Proxy.Http;
+using Clarion.Routing.Addresses;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Access;

@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Gateway.Proxy.Connections;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 

@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Limits;
 using Clarion.Gateway.Proxy.Streams;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Connections;

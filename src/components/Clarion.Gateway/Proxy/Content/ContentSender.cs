@@ -8,7 +8,6 @@ using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Http1;
 using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Routing.Ingresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 

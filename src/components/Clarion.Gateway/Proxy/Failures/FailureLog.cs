@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
 using Clarion.Gateway.Proxy.Http;
-using Clarion.Routing.Ingresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Gateway.Proxy.Http;

@@ -5,7 +5,7 @@ using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Tokens;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Gateway.Proxy.Connections;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Gateway.Proxy.Http;

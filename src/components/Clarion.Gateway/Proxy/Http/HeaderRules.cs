@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 using Clarion.Api.Gateways;
 using Clarion.Api.Policies;
 using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 

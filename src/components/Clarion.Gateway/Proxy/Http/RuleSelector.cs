@@ -1,4 +1,5 @@
 using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Gateway.Proxy.Http;
 

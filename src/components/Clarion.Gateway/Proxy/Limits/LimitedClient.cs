@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Gateway.Proxy.Connections;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 

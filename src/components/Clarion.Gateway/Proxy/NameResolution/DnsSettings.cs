@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Clarion.Routing.Backends;
+using Clarion.Routing.Addresses;
 
 namespace Clarion.Gateway.Proxy.NameResolution;
 

@@ -6,7 +6,7 @@ using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Scheduling;
-using Clarion.Routing.Matching;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 

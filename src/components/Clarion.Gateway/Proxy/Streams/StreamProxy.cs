@@ -8,7 +8,6 @@ using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.HealthChecks;
 using Clarion.Gateway.Proxy.Scheduling;
-using Clarion.Routing.Ingresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 

@@ -7,12 +7,12 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Ingresses.Nginx;
-using Clarion.Routing.Policies;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
+using Clarion.Translation;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Results;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

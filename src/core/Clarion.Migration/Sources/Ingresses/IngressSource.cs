@@ -4,10 +4,10 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
-using Clarion.Routing.Ingresses;
-using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

@@ -4,8 +4,8 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Model.Legacy.Migration;
-using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

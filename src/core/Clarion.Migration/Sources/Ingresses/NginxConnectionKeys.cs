@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Policies;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>How Clarion treats an annotation of ingress-nginx.</summary>
 public enum AnnotationSupport

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 public enum AnnotationProblemKind
 {

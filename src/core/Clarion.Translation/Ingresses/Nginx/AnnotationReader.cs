@@ -1,10 +1,10 @@
 using System.Globalization;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
+using Clarion.Model.Ingresses;
+using Clarion.Routing.Patterns;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>
 /// Reads typed values by the short names of annotations, and collects the problems. Each method that reads a value

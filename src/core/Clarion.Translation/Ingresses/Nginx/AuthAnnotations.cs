@@ -1,7 +1,7 @@
-using Clarion.Api.Meta;
+using Clarion.Model.Ingresses;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Reads the <c>auth-*</c> annotations.</summary>
 internal static class AuthAnnotations

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Clarion.Api.Meta;
-using Clarion.Routing.Reasons;
+using Clarion.Model.Ingresses;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Reads the annotations for connections to backends, endpoint selection and error pages.</summary>
 internal static class BackendAnnotations

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Reads source ranges, rate limits, the connection limit and the body size limit.</summary>
 internal static class LimitAnnotations

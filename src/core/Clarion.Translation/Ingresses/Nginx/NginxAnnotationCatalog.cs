@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>
 /// Lists every annotation of ingress-nginx v1.15, its last release. docs/reference/nginx-annotations.md is generated

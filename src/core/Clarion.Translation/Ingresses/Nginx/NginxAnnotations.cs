@@ -1,6 +1,7 @@
 using Clarion.Api.Meta;
+using Clarion.Model.Ingresses;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Parses the annotations of ingress-nginx, and reports those of other ingress controllers.</summary>
 public static class NginxAnnotations

@@ -2,7 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>
 /// The validated annotations of one Ingress. A null property is not set. A reference to a Secret or Service can name

@@ -1,4 +1,4 @@
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Maps the names in the cipher lists of nginx, which are those of OpenSSL, to TLS 1.2 suites.</summary>
 public static class OpenSslCiphers

@@ -1,8 +1,9 @@
 using System.Globalization;
 using Clarion.Api.Gateways;
+using Clarion.Model.Ingresses;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Reads the annotations for redirects, rewrites, aliases, canaries and CORS.</summary>
 internal static class RoutingAnnotations

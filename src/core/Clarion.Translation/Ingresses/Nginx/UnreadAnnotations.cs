@@ -1,6 +1,7 @@
-using Clarion.Routing.Policies;
+using Clarion.Model.Ingresses;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Ingresses.Nginx;
+namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Reports the annotations that no parser has read, including those of other ingress controllers.</summary>
 internal static class UnreadAnnotations

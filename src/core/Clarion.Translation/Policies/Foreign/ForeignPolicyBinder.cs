@@ -1,12 +1,11 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Attachment;
-using Clarion.Routing.Policies;
-using Clarion.Routing.Reasons;
-using Clarion.Routing.Rules;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
-namespace Clarion.Routing.Foreign;
+namespace Clarion.Translation.Policies.Foreign;
 
 /// <summary>
 /// Reports the policies of other products on the objects that Clarion serves. A target with an access control rejects

@@ -1,9 +1,11 @@
+using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Foreign;
+namespace Clarion.Translation.Policies.Foreign;
 
 /// <summary>One target of another product's policy.</summary>
 /// <param name="AccessControls">The paths of the policy's fields that can restrict access.</param>

@@ -2,7 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>Reads the access controls of a TrafficPolicy.</summary>
 internal sealed class AccessReader(PolicyContext context)

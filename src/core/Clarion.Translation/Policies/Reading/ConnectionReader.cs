@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>Reads the fields of a TrafficPolicy that configure connections to clients and backends.</summary>
 internal static class ConnectionReader

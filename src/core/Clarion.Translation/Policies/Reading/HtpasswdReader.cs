@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Clarion.Api.Meta;
+using Clarion.Translation.Inputs;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>Reads the users in an htpasswd Secret. Messages never contain any of the Secret's content.</summary>
 internal static class HtpasswdReader

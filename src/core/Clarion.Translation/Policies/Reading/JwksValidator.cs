@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Text.Json;
 using static Clarion.Routing.Snapshots.JwksLimits;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>
 /// Checks a JSON Web Key Set (RFC 7517) before it is sent to the proxies. Like the proxies, it skips unsupported keys.

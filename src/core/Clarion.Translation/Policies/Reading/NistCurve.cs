@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>
 /// A curve y² = x³ - 3x + b over a prime field (NIST SP 800-186, section 3.2.1). Importing a key also checks its point,

@@ -1,7 +1,7 @@
 using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>
 /// Translates the spec of a TrafficPolicy into a <see cref="ProxyPolicy"/>. The readers repeat the CRD's rules wherever

@@ -2,10 +2,9 @@ using System.Globalization;
 using Clarion.Api.Gateways;
 using Clarion.Api.Policies;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Reasons;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>Reads the fields of a TrafficPolicy that change requests and responses.</summary>
 internal sealed class TransformReader(PolicyContext context)

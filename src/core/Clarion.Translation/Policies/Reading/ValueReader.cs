@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Globalization;
-using Clarion.Routing.Rules;
+using Clarion.Translation.Validation;
 
-namespace Clarion.Routing.Policies.Reading;
+namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>
 /// Parses and validates single values. For an invalid value, each method records an error in the context, and its

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Clarion.Routing.Ingresses.Nginx;
 using Clarion.Testing.Kubernetes;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Integration.Processes.Differential;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Output;
-using Clarion.Routing.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Integration.Processes.Differential;
 
