@@ -20,7 +20,7 @@ namespace Clarion.Translation;
 /// <item>Validate the TrafficPolicies and bind them to their targets (<see cref="Policies.PolicyBinder"/>).</item>
 /// <item>Find the listeners that allow each route (<see cref="RouteState"/>), and reject the routes that are over
 /// budget (<see cref="RouteLedger"/>).</item>
-/// <item>Validate the rules of the remaining routes (<see cref="Routes.RuleReader"/>), resolve their backends
+/// <item>Validate the rules of the remaining routes (<see cref="RuleReader"/>), resolve their backends
 /// (<see cref="BackendResolver"/>) and attach them.</item>
 /// <item>Collect the ports, endpoints and certificates into a <see cref="RoutingSnapshot"/>, and build the statuses.
 /// </item>

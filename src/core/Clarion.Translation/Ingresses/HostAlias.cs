@@ -15,11 +15,11 @@ internal sealed record HostAlias(string Host, string Source, bool IsRedirect)
     /// <summary>
     /// Returns the aliases of an Ingress. As in nginx, server aliases belong to its first host by name.
     /// </summary>
-    public static List<HostAlias> CreateAll(NginxSettings settings, IEnumerable<HostSpec> shared)
+    public static List<HostAlias> CreateAll(NginxSettings settings, IEnumerable<HostSpec> specs)
     {
         if (settings.ServerAliases.Count == 0 && !settings.Redirects.RedirectsWww)
             return [];
-        var hosts = shared.Where(spec => spec is { HasRule: true, Host.Length: > 0 }).Select(spec => spec.Host)
+        var hosts = specs.Where(spec => spec is { HasRule: true, Host.Length: > 0 }).Select(spec => spec.Host)
             .Order(StringComparer.Ordinal).ToList();
         var aliases = hosts.Take(1).SelectMany(
             _ => settings.ServerAliases.Except(hosts), (source, alias) => new HostAlias(alias, source, false));

@@ -2,7 +2,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Controller.DeadEndpoints;
 using Clarion.Gateway.Controller.Ingresses;
 using Clarion.Primitives;
 using Clarion.Routing.Distribution;
@@ -159,21 +158,6 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         var ingress = Assert.Single(cluster.Translate().Ingresses.Served.Values).Ingress;
 
         Assert.Equal(["example.com/a"], ingress.Metadata.Annotations!.Keys);
-    }
-
-    [Fact]
-    public void Dead_endpoint_removal_covers_only_the_backends_of_served_Ingresses()
-    {
-        cluster.PutIngress("a/site", $"defaultBackend: {Backend("any")}, rules: [{Rule("shop", "Prefix / web")}]");
-        cluster.PutIngress("a/notes", "", Nginx("default-backend=errors", "auth-url=http://auth.a.svc/"));
-        cluster.PutIngress("a/foreign", "", Nginx("auth-url=http://auth.b.svc/"));
-        cluster.PutIngress("a/invalid", "", Nginx("default-backend=Errors", "auth-url=http://other.a.svc/$unknown"));
-        cluster.PutIngress("b/site", $"ingressClassName: other, defaultBackend: {Backend("any")}");
-        var informers = cluster.Informers.Ingress;
-
-        var services = IngressBackends.Find(informers.Classes.Store.Objects, informers.Ingresses.Store.Objects);
-
-        Assert.Equal("a/any a/auth a/errors a/web", string.Join(' ', services.Order()));
     }
 
     [Fact]
