@@ -57,7 +57,7 @@ public sealed class ChangeCostTests : ProxyTest
     {
         var assembler = new SnapshotAssembler();
         var certificates = new CertificateCache();
-        var backends = new BackendCache();
+        var backends = new BackendCache(TimeProvider.System);
         var listener = new GatewayListener("main", "", []) { Streams = isStream ? [] : null };
         var gateway = new SnapshotPart(
             new PartKey(PartKind.Gateway, "a/front"), [new GatewayPort("a/front", 80, 80, [listener])]);
@@ -86,7 +86,7 @@ public sealed class ChangeCostTests : ProxyTest
     {
         var others = Enumerable.Range(0, routeCount).Select(i => CreateRoute(i, isStream: false)[0].Route!.Rules[0]);
         var snapshot = RoutingSnapshot.Empty with { Ports = [CreatePort([CreateRule(), .. others])] };
-        var served = new ServedSnapshot(snapshot, new CertificateCache(), new BackendCache());
+        var served = new ServedSnapshot(snapshot, new CertificateCache(), new BackendCache(TimeProvider.System));
         var before = GC.GetAllocatedBytesForCurrentThread();
         new AccessReview(served).Run(Statistics.Capacity.Source!.Connections.All);
         return GC.GetAllocatedBytesForCurrentThread() - before;

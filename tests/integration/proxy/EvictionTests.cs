@@ -75,7 +75,8 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
     [Fact]
     public void Connection_limit_evicts_pending_connections_before_established_ones()
     {
-        using var connections = new ClientConnections(new ProxyLimits(50, MemoryBytes, MemoryBytes), (_, _) => { });
+        using var connections = new ClientConnections(
+            new ProxyLimits(50, MemoryBytes, MemoryBytes), TimeProvider.System, (_, _) => { });
         var site = Enumerable.Range(1, 30).Select(_ => AddConnection(connections, 1, "a/www", true)).ToList();
         var pending = Enumerable.Range(2, 30).Select(i => AddConnection(connections, i, "a/front", false)).ToList();
         Assert.All(site, connection => Assert.Null(connection.ClosedReason));
@@ -99,7 +100,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         connection.Owner = owner;
         if (hasRequest)
         {
-            connection.AddRequest(new Exchange(new DefaultHttpContext().Features));
+            connection.AddRequest(new Exchange(new DefaultHttpContext().Features, TimeProvider.System));
             connection.Charge(MemoryCosts.Connection - connection.ChargedBytes);
         }
 

@@ -135,7 +135,11 @@ public sealed class MatchCostTests : ProxyTest
     };
 
     private static Exchange CreateExchange(string target) =>
-        new Exchange(new DefaultHttpContext().Features) { Target = target, ForwardedTarget = target };
+        new Exchange(new DefaultHttpContext().Features, TimeProvider.System)
+        {
+            Target = target,
+            ForwardedTarget = target,
+        };
 
     /// <summary>Makes other threads wait when they read the host, so that they cannot finish early.</summary>
     private sealed class BlockingHeaders(int ownerThread, ManualResetEventSlim release)

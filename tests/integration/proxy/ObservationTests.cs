@@ -48,11 +48,11 @@ public sealed class ObservationTests : ProxyTest
     [Fact]
     public void Route_label_cardinality_is_bounded()
     {
-        using var statistics = new RequestStatistics();
+        using var statistics = new RequestStatistics(TimeProvider.System);
         using var metricsText = new MetricsText(statistics.Meter);
         for (var route = 0; route < 1_200; route++)
         {
-            var exchange = new Exchange(new DefaultHttpContext().Features);
+            var exchange = new Exchange(new DefaultHttpContext().Features, TimeProvider.System);
             exchange.Start();
             exchange.Rule = CreateRule() with { Route = $"a/{route}" };
             statistics.RecordRequest(exchange);

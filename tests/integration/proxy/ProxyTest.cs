@@ -16,17 +16,20 @@ public abstract class ProxyTest : IAsyncLifetime
     /// <param name="maxConnections">The connection limit, or <c>null</c> for the default.</param>
     /// <param name="memoryBytes">The memory budget, or <c>null</c> for the default. Requests get a quarter.</param>
     protected ProxyTest(int? maxConnections = null, long? memoryBytes = null)
-        : this(null, maxConnections, memoryBytes)
+        : this(TimeProvider.System, null, maxConnections, memoryBytes)
     {
     }
 
-    private protected ProxyTest(AccessOptions? accessOptions, int? maxConnections, long? memoryBytes)
+    /// <param name="time">The clock for all timeouts of the proxy, except those of Kestrel and of the kernel.</param>
+    private protected ProxyTest(
+        TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null)
     {
         var defaults = ProxyLimits.CreateForProcess();
         var limits = new ProxyLimits(
             maxConnections ?? defaults.MaxConnections, memoryBytes ?? defaults.MemoryBytes,
             (memoryBytes / 4) ?? defaults.RequestBytes);
-        Proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true, limits, accessOptions);
+        Statistics = new RequestStatistics(time);
+        Proxy = new ProxyServer(Logs, Statistics, time, isAccessLogEnabled: true, limits, accessOptions);
     }
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -41,7 +44,7 @@ public abstract class ProxyTest : IAsyncLifetime
 
     private protected TestLogs Logs { get; } = new();
 
-    private protected RequestStatistics Statistics { get; } = new();
+    private protected RequestStatistics Statistics { get; }
 
     private protected ProxyServer Proxy { get; }
 

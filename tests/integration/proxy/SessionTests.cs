@@ -38,7 +38,8 @@ public sealed class SessionTests : ProxyTest
     public async Task Session_keeps_its_endpoint_across_proxies_until_the_endpoint_is_removed(string? cookiePath)
     {
         var session = new SessionRule("id", new byte[16], cookiePath);
-        await using var otherProxy = new ProxyServer(NullLogger.Instance, new RequestStatistics());
+        await using var otherProxy = new ProxyServer(
+            NullLogger.Instance, new RequestStatistics(TimeProvider.System), TimeProvider.System);
         var port = FreePorts.Take(1)[0];
         await otherProxy.ApplySnapshotAsync(CreateSnapshot(port, session, backends));
         await Proxy.ApplySnapshotAsync(CreateSnapshot(Port, session, backends));

@@ -98,15 +98,14 @@ internal sealed class ProxySession(Stream proxy, SnapshotSource source, ProxyReg
 
     private async Task WriteAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(WriteTimeout, time);
-        await using var registration = cancellationToken.Register(timeout.Cancel);
+        using var timeout = new TimeoutSource(WriteTimeout, time, cancellationToken);
         try
         {
             while (message.Length > 0)
             {
                 var chunk = message[..Math.Min(message.Length, ChunkBytes)];
                 await proxy.WriteAsync(chunk, timeout.Token);
-                timeout.CancelAfter(WriteTimeout);
+                timeout.Restart(WriteTimeout);
                 message = message[chunk.Length..];
             }
         }

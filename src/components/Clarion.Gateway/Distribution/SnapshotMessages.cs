@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net.Security;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
 namespace Clarion.Gateway.Distribution;
@@ -54,11 +55,10 @@ public static class SnapshotMessages
     public static async Task<T?> ReceiveAsync<T>(
         Stream stream, JsonTypeInfo<T> json, int maxBytes, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ReadTimeout, time);
-        await using var registration = cancellationToken.Register(timeout.Cancel);
+        using var timeout = new TimeoutSource(ReadTimeout, time, cancellationToken);
         try
         {
-            return await ReadAsync(stream, json, maxBytes, timeout.Token, () => timeout.CancelAfter(ReadTimeout));
+            return await ReadAsync(stream, json, maxBytes, timeout.Token, () => timeout.Restart(ReadTimeout));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Clarion.Hosting.Http;
+using Clarion.Hosting.Loops;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Gateway.Distribution;
@@ -57,12 +58,11 @@ internal sealed class SnapshotServer(
         {
             proxy.NoDelay = true;
             await using var stream = new SslStream(new NetworkStream(proxy, ownsSocket: true));
-            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            timeout.CancelAfter(HandshakeTimeout);
+            using var timeout = new TimeoutSource(HandshakeTimeout, time, cancellationToken);
             using (handshakes.Add(proxy.RemoteEndPoint, timeout.Cancel))
                 await stream.AuthenticateAsServerAsync(credentials.CreateOptions(), timeout.Token);
             await using var verification = credentials.CloseWhenUntrusted(stream, timeout.Cancel);
-            timeout.CancelAfter(Timeout.InfiniteTimeSpan);
+            timeout.Restart(Timeout.InfiniteTimeSpan);
             await new ProxySession(stream, source, registry, time).RunAsync(timeout.Token);
         }
         catch (Exception exception) when (exception is AuthenticationException or InvalidDataException)

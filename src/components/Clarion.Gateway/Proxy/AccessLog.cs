@@ -15,7 +15,7 @@ internal static partial class AccessLog
         var response = exchange.Context.Response;
         LogRequest(
             logger, request.Method, $"{request.Headers.Host}{exchange.Target}", response.StatusCode,
-            Math.Round(TimeProvider.System.GetElapsedTime(exchange.StartTimestamp).TotalMilliseconds, 1),
+            Math.Round(exchange.Time.GetElapsedTime(exchange.StartTimestamp).TotalMilliseconds, 1),
             exchange.Client.Text, exchange.Rule?.Route ?? "",
             $"{exchange.Rule?.Index}", exchange.Backend ?? "", exchange.EndpointAddress ?? "", exchange.Reason ?? "",
             exchange.Failure?.Cause ?? "", request.Headers.TraceParent.ToString());

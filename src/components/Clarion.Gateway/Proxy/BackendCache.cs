@@ -10,7 +10,7 @@ namespace Clarion.Gateway.Proxy;
 /// receives snapshots uses this class.
 /// </summary>
 /// <param name="dnsBackends">Resolves the backends that are given by name, or null if there are none.</param>
-internal sealed class BackendCache(DnsBackends? dnsBackends = null)
+internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends = null)
 {
     private TrieDictionary<IReadOnlyList<string>> previousEndpoints = new();
     private TrieDictionary<EndpointPool> pools = new();
@@ -71,7 +71,7 @@ internal sealed class BackendCache(DnsBackends? dnsBackends = null)
         if (addresses is null)
             return null;
         var pool = pools.Find(backend) is { Dns: null } existing ? existing : new EndpointPool();
-        pool.SetAddresses(addresses);
+        pool.SetAddresses(addresses, time);
         return pool;
     }
 }

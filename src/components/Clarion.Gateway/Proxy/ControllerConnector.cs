@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Clarion.Gateway.Distribution;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
 namespace Clarion.Gateway.Proxy;
@@ -121,8 +122,7 @@ internal sealed class ControllerConnector(DnsEndPoint controller, string credent
     private async Task RunWithTimeoutAsync(
         string step, TimeSpan limit, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(limit, time);
-        await using var registration = cancellationToken.Register(timeout.Cancel);
+        using var timeout = new TimeoutSource(limit, time, cancellationToken);
         try
         {
             await run(timeout.Token);

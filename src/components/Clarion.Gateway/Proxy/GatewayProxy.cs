@@ -39,7 +39,7 @@ public sealed class GatewayProxy(
     /// </summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(5);
 
-    private readonly RequestStatistics statistics = new();
+    private readonly RequestStatistics statistics = new(time);
     private readonly SnapshotCache cache = new(snapshotFile, logger);
     private bool hasSnapshot;
 
@@ -60,7 +60,7 @@ public sealed class GatewayProxy(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await using var server = new ProxyServer(logger, statistics, isAccessLogEnabled);
+        await using var server = new ProxyServer(logger, statistics, time, isAccessLogEnabled);
         // The host name of a pod is the pod's name.
         var client = new SnapshotClient(
             new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);

@@ -31,6 +31,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly List<ProxyError> listenErrors = [];
     private readonly StreamProxy streams;
     private readonly RequestStatistics statistics;
+    private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly KestrelErrorListener errorListener;
     private readonly ProxyCapacity capacity;
@@ -48,21 +49,22 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <param name="limits">The capacity, or null to derive it from the limits of the process.</param>
     /// <param name="accessOptions">The environment of the access controls, or null for the defaults.</param>
     public ProxyServer(
-        ILogger logger, RequestStatistics statistics, bool isAccessLogEnabled = false, ProxyLimits? limits = null,
-        AccessOptions? accessOptions = null)
+        ILogger logger, RequestStatistics statistics, TimeProvider time, bool isAccessLogEnabled = false,
+        ProxyLimits? limits = null, AccessOptions? accessOptions = null)
     {
         this.statistics = statistics;
+        this.time = time;
         this.logger = logger;
-        DnsBackends = new DnsBackends(logger);
-        backends = new BackendCache(DnsBackends);
-        healthChecker = new HealthChecker(GetSnapshot, statistics, logger);
-        streams = new StreamProxy(statistics, logger, GetSnapshot);
+        DnsBackends = new DnsBackends(time, logger);
+        backends = new BackendCache(time, DnsBackends);
+        healthChecker = new HealthChecker(GetSnapshot, statistics, time, logger);
+        streams = new StreamProxy(statistics, time, logger, GetSnapshot);
         errorListener = new KestrelErrorListener(statistics.CountError);
-        capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, logger);
+        capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
-        var mirrors = new RequestMirrors(capacity, statistics.Failures, logger);
-        access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, logger);
-        proxy = new HttpProxy(GetSnapshot, capacity, mirrors, access, exchange =>
+        var mirrors = new RequestMirrors(capacity, statistics.Failures, time, logger);
+        access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);
+        proxy = new HttpProxy(GetSnapshot, capacity, mirrors, access, time, exchange =>
         {
             statistics.RecordRequest(exchange);
             statistics.Failures.Record(logger, exchange);
@@ -70,7 +72,8 @@ internal sealed class ProxyServer : IAsyncDisposable
                 AccessLog.Write(logger, exchange);
         });
         dispatcher = new ConnectionDispatcher(
-            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, capacity, access, statistics.CountError);
+            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, capacity, access, time,
+            statistics.CountError);
     }
 
     public DnsBackends DnsBackends { get; }
@@ -83,7 +86,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         foreach (var maxHeaderBytes in snapshot.Ports.Select(GetMaxHeaderBytes).Except(servers.Keys))
         {
-            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, capacity.Connections);
+            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, capacity.Connections, time);
             await servers[maxHeaderBytes].StartAsync(proxy);
         }
 
@@ -138,7 +141,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         await Task.WhenAll(servers.Values.Select(server => server.StopAsync(cancellationToken)));
         while (streams.ConnectionCount > 0 && !cancellationToken.IsCancellationRequested)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancellationToken)
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -165,7 +168,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     }
 
     private DatagramProxy OpenUdpPort(int port) =>
-        new DatagramProxy(port, GetSnapshot, capacity, statistics, logger);
+        new DatagramProxy(port, GetSnapshot, capacity, statistics, time, logger);
 
     // File descriptors can run out below the connection limit, because one HTTP/2 connection can need many upstream
     // connections. The listener then evicts idle connections.

@@ -24,8 +24,9 @@ internal sealed class RequestStatistics : IDisposable
     private readonly ConcurrentDictionary<string, long> errors = new(StringComparer.Ordinal);
     private readonly Histogram<double> durations;
 
-    public RequestStatistics()
+    public RequestStatistics(TimeProvider time)
     {
+        Failures = new FailureLog(time);
         Meter = CreateMeter();
         Capacity = new CapacityMetrics(Meter);
         durations = Meter.CreateHistogram(
@@ -38,7 +39,7 @@ internal sealed class RequestStatistics : IDisposable
     public Meter Meter { get; }
 
     /// <summary>The failed requests and backend connections, by route and cause.</summary>
-    public FailureLog Failures { get; } = new(TimeProvider.System);
+    public FailureLog Failures { get; }
 
     public CapacityMetrics Capacity { get; }
 
@@ -57,7 +58,7 @@ internal sealed class RequestStatistics : IDisposable
         if (!countsByRoute.TryGetValue(route, out var counts))
             counts = countsByRoute.GetOrAdd(countsByRoute.Count < MaxRoutes ? route : OverflowRoute, _ => new long[6]);
         Interlocked.Increment(ref counts[Math.Clamp(exchange.Context.Response.StatusCode / 100, 0, 5)]);
-        durations.Record(TimeProvider.System.GetElapsedTime(exchange.StartTimestamp).TotalSeconds);
+        durations.Record(exchange.Time.GetElapsedTime(exchange.StartTimestamp).TotalSeconds);
     }
 
     public void Dispose() => Meter.Dispose();

@@ -87,7 +87,7 @@ internal sealed class ServedSnapshot
     /// </summary>
     /// <param name="hello">The client's ClientHello, or null if it was not parsed because there is no choice.</param>
     public SslServerAuthenticationOptions? CreateTlsOptions(
-        GatewayPort port, GatewayListener listener, ClientHello? hello)
+        GatewayPort port, GatewayListener listener, ClientHello? hello, DateTimeOffset now)
     {
         var requirements = TlsRequirements.Get(listener.Tls);
         if (hello is { SupportsTls13: false })
@@ -95,7 +95,7 @@ internal sealed class ServedSnapshot
         var usable = GetUsableCertificates(port, listener);
         var selected = hello is null
             ? usable.FirstOrDefault()
-            : ServedCertificate.Select(usable, hello, TimeProvider.System.GetUtcNow());
+            : ServedCertificate.Select(usable, hello, now);
         return selected is null ? null : requirements.CreateOptions(selected.Context);
     }
 

@@ -27,7 +27,7 @@ public abstract class AccessFilterTest : ProxyTest
     }
 
     private AccessFilterTest(AccessOptions options, ManualTime time)
-        : base(options with { Time = time }, null, null) => Time = time;
+        : base(time, options) => Time = time;
 
     protected ManualTime Time { get; }
 

@@ -100,12 +100,13 @@ public sealed class EndpointSelectionTests : ProxyTest
     public async Task Stalled_checks_of_one_namespace_leave_slots_for_another()
     {
         using var proxySlots = new SemaphoreSlim(ProbeSlots.SlotsPerProxy);
-        var hostile = new ProbeSlots(proxySlots);
+        var hostile = new ProbeSlots(proxySlots, TimeProvider.System);
         var started = 0;
         for (var i = 0; i < 1_000; i++)
             _ = hostile.StartAsync(StallAsync, Cancellation);
 
-        await await new ProbeSlots(proxySlots).StartAsync(() => Task.CompletedTask, Cancellation);
+        await await new ProbeSlots(proxySlots, TimeProvider.System)
+            .StartAsync(() => Task.CompletedTask, Cancellation);
 
         Assert.Equal(ProbeSlots.SlotsPerNamespace, started);
 
@@ -182,7 +183,7 @@ public sealed class EndpointSelectionTests : ProxyTest
     public async Task Hash_lookup_examines_a_bounded_number_of_endpoints()
     {
         var pool = new EndpointPool();
-        pool.SetAddresses(Enumerable.Range(1, 5_000).Select(port => $"10.0.0.1:{port}"));
+        pool.SetAddresses(Enumerable.Range(1, 5_000).Select(port => $"10.0.0.1:{port}"), TimeProvider.System);
         var examined = 0;
 
         Assert.Null((await pool.GetHashRingAsync()).Find(1, _ => ++examined < 0));
@@ -194,7 +195,7 @@ public sealed class EndpointSelectionTests : ProxyTest
         IEnumerable<string> addresses, Func<BackendEndpoint, bool> isUsable)
     {
         var pool = new EndpointPool();
-        pool.SetAddresses(addresses);
+        pool.SetAddresses(addresses, TimeProvider.System);
         var ring = await pool.GetHashRingAsync();
         var keys = Enumerable.Range(0, 2_000).Select(number => StableHash.Compute($"{number}"));
         return [.. keys.Select(key => ring.Find(key, isUsable)!.Address)];

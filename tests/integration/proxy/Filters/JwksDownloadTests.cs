@@ -29,7 +29,8 @@ public sealed class JwksDownloadTests : AccessFilterTest
         server = new LoopbackListener(RespondAsync);
         dns.Records["id.test"] = ("127.0.0.1", 60);
         dns.Records["keycloak.auth.svc.cluster.local"] = ("127.0.0.1", 60);
-        Proxy.DnsBackends.Resolver = new DnsResolver(dns.Settings with { ClusterDomain = "cluster.local" });
+        Proxy.DnsBackends.Resolver = new DnsResolver(
+            dns.Settings with { ClusterDomain = "cluster.local" }, TimeProvider.System);
     }
 
     private string Url => $"https://id.test:{IPEndPoint.Parse(server.Endpoint).Port}/keys";
@@ -129,14 +130,14 @@ public sealed class JwksDownloadTests : AccessFilterTest
             IsForbiddenAddress = _ => false,
             JwksCaCertificates = Authority.CertificatePem,
         };
-        using var client = new JwksClient(options, Proxy.DnsBackends);
+        using var client = new JwksClient(options, Proxy.DnsBackends, Time);
         Assert.Equal(error, (await client.DownloadAsync($"https://{host}:{new Uri(Url).Port}/keys")).Error);
     }
 
     [Fact]
     public async Task Exhausted_download_budget_is_logged_once_per_interval()
     {
-        using var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends);
+        using var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
         while (client.Downloads.TryAcquire("a"))
             continue;
         var source = new JwksSource("a/policy", new JwtRule(TestIssuer.Name, JwksUrl: Url), client, Time, Logs);
@@ -167,7 +168,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
     [InlineData("http://id.test", "HTTPS")]
     public async Task Forbidden_URL_is_never_contacted(string origin, string cause)
     {
-        using var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends);
+        using var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
         var keySet = await client.DownloadAsync($"{origin}:{new Uri(Url).Port}/keys");
         Assert.Contains(cause, keySet.Error, StringComparison.Ordinal);
         Assert.Equal(0, Connections);
@@ -184,7 +185,8 @@ public sealed class JwksDownloadTests : AccessFilterTest
     [Fact]
     public async Task Server_with_an_untrusted_certificate_is_rejected()
     {
-        using var client = new JwksClient(new AccessOptions { IsForbiddenAddress = _ => false }, Proxy.DnsBackends);
+        using var client = new JwksClient(
+            new AccessOptions { IsForbiddenAddress = _ => false }, Proxy.DnsBackends, Time);
         Assert.Contains("certificate", (await client.DownloadAsync(Url)).Error, StringComparison.Ordinal);
     }
 

@@ -185,7 +185,7 @@ public sealed class JwtFilterTests : AccessFilterTest
     [Fact]
     public async Task Only_a_verified_token_skips_the_scheduler()
     {
-        using var state = new AccessState(new AccessOptions { Time = Time }, Proxy.DnsBackends, NullLogger.Instance);
+        using var state = new AccessState(new AccessOptions(), Proxy.DnsBackends, Time, NullLogger.Instance);
         var verifier = state.GetTokenVerifier("a/policy", Rule);
         var valid = TestIssuer.Ecdsa.Sign();
         var forged = TestIssuer.CreateEcdsa("ec").Sign();

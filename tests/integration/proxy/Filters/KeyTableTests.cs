@@ -66,8 +66,8 @@ public sealed class KeyTableTests
     [Fact]
     public void Full_buckets_and_removed_policies_return_their_entries()
     {
-        using var dns = new DnsBackends(NullLogger.Instance);
-        using var state = new AccessState(new AccessOptions { Time = time }, dns, NullLogger.Instance);
+        using var dns = new DnsBackends(time, NullLogger.Instance);
+        using var state = new AccessState(new AccessOptions(), dns, time, NullLogger.Instance);
         var rule = new RateLimitRule(1, TimeSpan.FromSeconds(1), 1, new LimitKey());
         var buckets = state.GetTokenBuckets("a/policy", 0, rule);
         buckets.TryTake(new LimitedClient(7, 7), out _);

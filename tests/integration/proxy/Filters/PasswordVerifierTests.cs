@@ -22,8 +22,8 @@ public sealed class PasswordVerifierTests : IDisposable
     private readonly AccessState state;
 
     public PasswordVerifierTests() => state = new AccessState(
-        new AccessOptions { Time = new ManualTime(), PasswordScheduler = scheduler },
-        new DnsBackends(NullLogger.Instance), NullLogger.Instance);
+        new AccessOptions { PasswordScheduler = scheduler },
+        new DnsBackends(TimeProvider.System, NullLogger.Instance), new ManualTime(), NullLogger.Instance);
 
     public void Dispose() => state.Dispose();
 

@@ -146,7 +146,7 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     public async Task Tiny_connect_timeout_does_not_eject_the_endpoint_for_other_routes(int millis, bool isEjected)
     {
         using var listener = CreateSilentListener();
-        var endpoint = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty);
+        var endpoint = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty, TimeProvider.System);
 
         await Assert.ThrowsAsync<UpstreamException>(() =>
             EndpointConnector.ConnectAsync(endpoint, true, Cancellation, TimeSpan.FromMilliseconds(millis)));

@@ -29,7 +29,8 @@ public abstract class IngressProxyTest : IAsyncLifetime
 
     protected IngressProxyTest()
     {
-        proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true, ProxyLimits.CreateForProcess());
+        proxy = new ProxyServer(
+            Logs, Statistics, TimeProvider.System, isAccessLogEnabled: true, ProxyLimits.CreateForProcess());
         Cluster.FindProxyPort = (_, port) => port == 80 ? httpPort : httpsPort;
     }
 
@@ -45,7 +46,7 @@ public abstract class IngressProxyTest : IAsyncLifetime
 
     private protected TestLogs Logs { get; } = new();
 
-    private protected RequestStatistics Statistics { get; } = new();
+    private protected RequestStatistics Statistics { get; } = new(TimeProvider.System);
 
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 

@@ -20,14 +20,18 @@ public sealed class DnsBackendTests : ProxyTest
     private readonly ManualTime time = new();
     private readonly TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>The backends for the tests of TTLs. Only their TTL timers use <see cref="time"/>.</summary>
+    private readonly DnsBackends manualBackends;
+
     public DnsBackendTests()
     {
         dns.Records[Host] = ("127.0.0.1", 60);
-        Proxy.DnsBackends.Resolver = new DnsResolver(dns.Settings with
+        var settings = dns.Settings with
         {
-            Time = time,
             IsForbidden = address => !address.Equals(IPAddress.Loopback) && ForbiddenAddresses.IsForbidden(address),
-        });
+        };
+        Proxy.DnsBackends.Resolver = new DnsResolver(settings, TimeProvider.System);
+        manualBackends = new DnsBackends(time, Logs) { Resolver = Proxy.DnsBackends.Resolver };
     }
 
     private static WeightedBackend[] ExternalBackend => [new WeightedBackend("external", 1, [])];
@@ -37,6 +41,7 @@ public sealed class DnsBackendTests : ProxyTest
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
+        manualBackends.Dispose();
         dns.Dispose();
     }
 
@@ -298,7 +303,7 @@ public sealed class DnsBackendTests : ProxyTest
     private async Task<EndpointPool> ResolveAsync(string addresses, int ttl)
     {
         dns.Records[Host] = (addresses, ttl);
-        var pool = Proxy.DnsBackends.Update("external", new ExternalEndpoint(Host, 80))!;
+        var pool = manualBackends.Update("external", new ExternalEndpoint(Host, 80))!;
         await time.WaitForTimerAsync(_ => true, Cancellation);
         return pool;
     }

@@ -91,12 +91,13 @@ public sealed class DnsResolverTests
         Assert.Equal("10.96.0.9 90s", await DescribeAsync(settings, "web.shop.svc"));
         // No search domain is appended, so the server refuses the query.
         Assert.Equal("DnsError", await DescribeAsync(settings, "web.shop"));
-        Assert.Equal(300, (await new DnsResolver(settings).ResolveAsync("many.test")).Addresses.Count);
+        var many = await new DnsResolver(settings, TimeProvider.System).ResolveAsync("many.test");
+        Assert.Equal(300, many.Addresses.Count);
     }
 
     private static async Task<string> DescribeAsync(DnsSettings settings, string host)
     {
-        var result = await new DnsResolver(settings).ResolveAsync(host);
+        var result = await new DnsResolver(settings, TimeProvider.System).ResolveAsync(host);
         return result.Failure?.Cause ?? $"{string.Join(' ', result.Addresses)} {result.Ttl.TotalSeconds}s";
     }
 }

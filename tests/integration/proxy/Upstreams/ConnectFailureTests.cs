@@ -12,13 +12,14 @@ public sealed class ConnectFailureTests : IDisposable
 {
     /// <summary>A listener that never accepts. Its kernel still completes the TCP handshake.</summary>
     private readonly Socket listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly ManualTime time = new();
     private readonly BackendEndpoint endpoint;
 
     public ConnectFailureTests()
     {
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
-        endpoint = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty);
+        endpoint = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty, time);
     }
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -35,12 +36,12 @@ public sealed class ConnectFailureTests : IDisposable
     [Fact]
     public async Task Unanswered_TLS_handshake_times_out()
     {
-        var time = new ManualTime();
         using var authority = new TestCertificateAuthority();
         var tls = new BackendTlsSettings(UpstreamRig.Hostname, authority.CertificatePem, "");
-        var connecting = new Upstream(tls, null) { Time = time }.ConnectAsync(endpoint, null, true, Cancellation);
-        await time.WaitForTimerAsync(_ => true, Cancellation);
-        time.Advance(TimeSpan.FromSeconds(30));
+        var connecting = new Upstream(tls, null).ConnectAsync(endpoint, null, true, Cancellation);
+        var timeout = TimeSpan.FromSeconds(30);
+        await time.WaitForTimerAsync(due => due == timeout, Cancellation);
+        time.Advance(timeout);
         var error = await Assert.ThrowsAsync<UpstreamException>(() => connecting);
         Assert.Equal("TlsHandshakeTimeout", error.Failure.Cause);
     }

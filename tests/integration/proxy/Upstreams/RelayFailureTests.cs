@@ -21,7 +21,8 @@ public sealed class RelayFailureTests
         var address = peer.Client.LocalEndPoint!;
         var failures = new List<Failure>();
         using var session = new DatagramSession(
-            peer.Client, address.Serialize(), "pod", new BackendEndpoint($"{address}", EndpointPool.Empty),
+            peer.Client, address.Serialize(), "pod",
+            new BackendEndpoint($"{address}", EndpointPool.Empty, TimeProvider.System),
             new ReadPacer(), NullLogger.Instance, failures.Add)
         {
             Gateway = "a/front",

@@ -36,7 +36,7 @@ public sealed class SilentEndpointTests
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
-        var removed = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty);
+        var removed = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty, TimeProvider.System);
         using var unread = await EndpointConnector.ConnectAsync(removed, isLastResort: true, Cancellation);
         using var sender = await listener.AcceptAsync(Cancellation);
         await sender.SendAsync("response"u8.ToArray(), Cancellation);

@@ -25,10 +25,13 @@ internal sealed class UpstreamRig : IAsyncDisposable
     private readonly int port = FreePorts.Take(1)[0];
 
     /// <param name="limits">The capacity of the proxy, or null for the default.</param>
-    public UpstreamRig(UpstreamProtocol protocol, ProxyLimits? limits = null)
+    /// <param name="time">The clock of the proxy, or null for the system clock.</param>
+    public UpstreamRig(UpstreamProtocol protocol, ProxyLimits? limits = null, TimeProvider? time = null)
     {
         IsHttp2 = protocol is UpstreamProtocol.H2c or UpstreamProtocol.Http2OverTls;
-        proxy = new ProxyServer(Logs, Statistics, isAccessLogEnabled: true, limits);
+        time ??= TimeProvider.System;
+        Statistics = new RequestStatistics(time);
+        proxy = new ProxyServer(Logs, Statistics, time, isAccessLogEnabled: true, limits);
         Client = CreateClient();
         Rule = new HttpRule(
             "a/www", [""], [new Api.Gateways.HttpRouteMatch()], [],
@@ -46,7 +49,7 @@ internal sealed class UpstreamRig : IAsyncDisposable
 
     public TestLogs Logs { get; } = new();
 
-    public RequestStatistics Statistics { get; } = new();
+    public RequestStatistics Statistics { get; }
 
     public HttpClient Client { get; }
 

@@ -7,8 +7,6 @@ namespace Clarion.Gateway.Proxy.Access;
 /// <summary>The environment of the access controls. Tests replace the defaults.</summary>
 internal sealed record AccessOptions
 {
-    public TimeProvider Time { get; init; } = TimeProvider.System;
-
     /// <summary>Returns whether the proxy must not fetch a key set from an address.</summary>
     public Func<IPAddress, bool> IsForbiddenAddress { get; init; } = ForbiddenAddresses.IsForbidden;
 

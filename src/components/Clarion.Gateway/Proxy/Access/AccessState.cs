@@ -33,15 +33,18 @@ internal sealed class AccessState : IDisposable
     private readonly JwksClient jwksClient;
     private readonly ITimer timer;
 
-    public AccessState(AccessOptions options, DnsBackends dns, ILogger logger)
+    public AccessState(AccessOptions options, DnsBackends dns, TimeProvider time, ILogger logger)
     {
         Options = options;
+        Time = time;
         Logger = logger;
-        jwksClient = new JwksClient(options, dns);
-        timer = options.Time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
+        jwksClient = new JwksClient(options, dns, time);
+        timer = time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
     }
 
     public AccessOptions Options { get; }
+
+    public TimeProvider Time { get; }
 
     public ILogger Logger { get; }
 
@@ -63,7 +66,7 @@ internal sealed class AccessState : IDisposable
             policy, (index, settings),
             current => current.RateLimits?.ElementAtOrDefault(index) is { } other && GetSettings(other) == settings,
             () => new TokenBuckets(
-                rule.Requests, rule.Period, rule.Burst, GetNamespace(policy), LimitKeys, Options.Time));
+                rule.Requests, rule.Period, rule.Burst, GetNamespace(policy), LimitKeys, Time));
 
         static (int, TimeSpan, int, string?) GetSettings(RateLimitRule limit) =>
             (limit.Requests, limit.Period, limit.Burst, limit.Key.Header);
@@ -80,7 +83,7 @@ internal sealed class AccessState : IDisposable
     public TokenVerifier GetTokenVerifier(string policy, JwtRule rule) => GetOrAdd(
         policy, (rule.Jwks, rule.JwksUrl),
         current => current.Jwt is { } other && other.Jwks == rule.Jwks && other.JwksUrl == rule.JwksUrl,
-        () => new TokenVerifier(policy, new JwksSource(policy, rule, jwksClient, Options.Time, Logger), this));
+        () => new TokenVerifier(policy, new JwksSource(policy, rule, jwksClient, Time, Logger), this));
 
     /// <summary>Drops the state that the policies of a new snapshot do not use.</summary>
     public void RemoveUnused(IReadOnlyDictionary<string, ProxyPolicy> policies)

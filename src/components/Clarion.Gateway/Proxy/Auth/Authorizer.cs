@@ -3,6 +3,7 @@ using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -65,8 +66,7 @@ internal static class Authorizer
             if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
                 return Reject(exchange, StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
             hasReadBody = true;
-            using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-            timeoutSource.CancelAfter(ResponseTimeout);
+            using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
             using var response = await SendWithRetriesAsync(
                 exchange, server.Name,
                 (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
@@ -165,8 +165,7 @@ internal static class Authorizer
             return [];
         var context = exchange.Context;
         var reader = context.Request.BodyReader;
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        timeoutSource.CancelAfter(RequestBodyTimeout);
+        using var timeoutSource = new TimeoutSource(RequestBodyTimeout, exchange.Time, context.RequestAborted);
         while (true)
         {
             var readResult = await reader.ReadMoreAsync(timeoutSource.Token);

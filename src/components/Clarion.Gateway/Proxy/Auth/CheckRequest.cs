@@ -28,7 +28,7 @@ internal static class CheckRequest
             .Add(Utf8.IsValid(body) ? 11 : 12, body);
         var client = new ProtobufWriter().Add(1, new ProtobufWriter().Add(2, exchange.Client.Text)
             .Add(3, (ulong)context.Connection.RemotePort));
-        var time = new ProtobufWriter().Add(1, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
+        var time = new ProtobufWriter().Add(1, (ulong)exchange.Time.GetUtcNow().ToUnixTimeSeconds());
         var attributes = new ProtobufWriter().Add(1, new ProtobufWriter().Add(1, client))
             .Add(4, new ProtobufWriter().Add(1, time).Add(2, http));
         return new ProtobufWriter().Add(1, attributes).ToArray();

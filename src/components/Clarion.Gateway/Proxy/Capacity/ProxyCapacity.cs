@@ -21,18 +21,20 @@ internal sealed partial class ProxyCapacity : IDisposable
 
     private readonly ConcurrentDictionary<string, long> lastLogTimestamps = new(StringComparer.Ordinal);
     private readonly RequestStatistics statistics;
+    private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly RequestLimiter limiter;
 
-    public ProxyCapacity(ProxyLimits limits, RequestStatistics statistics, ILogger logger)
+    public ProxyCapacity(ProxyLimits limits, RequestStatistics statistics, TimeProvider time, ILogger logger)
     {
         this.statistics = statistics;
+        this.time = time;
         this.logger = logger;
         Limits = limits;
         limiter = new RequestLimiter(limits.RequestBytes);
         Mirrors = new RequestLimiter(limits.RequestBytes / MirrorDivisor);
         UdpSessions = new RequestLimiter(UdpSessionLimitBytes);
-        Connections = new ClientConnections(limits, OnConnectionClosed);
+        Connections = new ClientConnections(limits, time, OnConnectionClosed);
         statistics.Capacity.Source = this;
     }
 
@@ -84,9 +86,9 @@ internal sealed partial class ProxyCapacity : IDisposable
     public void ReportShedding(string reason, IPAddress client, string owner)
     {
         statistics.Capacity.CountShedding(reason);
-        var now = TimeProvider.System.GetTimestamp();
+        var now = time.GetTimestamp();
         var isDue = lastLogTimestamps.TryGetValue(reason, out var last)
-            ? TimeProvider.System.GetElapsedTime(last, now) >= LogInterval
+            ? time.GetElapsedTime(last, now) >= LogInterval
                 && lastLogTimestamps.TryUpdate(reason, now, last)
             : lastLogTimestamps.TryAdd(reason, now);
         if (isDue)

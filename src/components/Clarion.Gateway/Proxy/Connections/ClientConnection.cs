@@ -174,7 +174,7 @@ internal sealed class ClientConnection
     {
         lock (requests)
         {
-            if (requests.Count == 0 || TimeProvider.System.GetElapsedTime(requests[0].StartTimestamp) < period)
+            if (requests.Count == 0 || requests[0].Time.GetElapsedTime(requests[0].StartTimestamp) < period)
                 Headers.Expire();
         }
     }

@@ -29,7 +29,7 @@ internal sealed class ClientConnections : IDisposable
     private int openCount;
 
     /// <param name="onClosed">Called with the <see cref="CloseReason"/> when the proxy closes a connection.</param>
-    public ClientConnections(ProxyLimits limits, Action<ClientConnection, string> onClosed)
+    public ClientConnections(ProxyLimits limits, TimeProvider time, Action<ClientConnection, string> onClosed)
     {
         limit = limits.MaxConnections;
         this.onClosed = (connection, reason) =>
@@ -39,7 +39,7 @@ internal sealed class ClientConnections : IDisposable
             onClosed(connection, reason);
         };
         Budget = new MemoryBudget(limits.MemoryBytes, FreeMemory, limits.CgroupStatisticsFile);
-        timer = TimeProvider.System.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
+        timer = time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
     }
 
     public MemoryBudget Budget { get; }

@@ -24,6 +24,7 @@ internal sealed class ConnectionDispatcher(
     StreamProxy streams,
     ProxyCapacity capacity,
     AccessState access,
+    TimeProvider time,
     Action<string> onClosed)
 {
     /// <summary>
@@ -74,7 +75,7 @@ internal sealed class ConnectionDispatcher(
         var snapshot = getSnapshot();
         if (snapshot.FindPort(port) is not { Port: var gateway, Table: var table })
             return false;
-        using var timeoutSource = new CancellationTokenSource(FirstBytesTimeout, TimeProvider.System);
+        using var timeoutSource = new CancellationTokenSource(FirstBytesTimeout, time);
         var peer = connection.Client.Value;
         connection.Owner = gateway.Gateway;
         if (!SourceRanges.IsAllowed(gateway.AllowedSources, peer))
@@ -161,7 +162,7 @@ internal sealed class ConnectionDispatcher(
         var isRequired = port.ProxyProtocol == ProxyProtocolMode.Required;
         var canBeSilent = port.Protocol == PortProtocol.Tcp && !isRequired;
         using var timeoutSource = new CancellationTokenSource(
-            canBeSilent ? TcpProxyHeaderTimeout : FirstBytesTimeout, TimeProvider.System);
+            canBeSilent ? TcpProxyHeaderTimeout : FirstBytesTimeout, time);
         try
         {
             if (await FirstBytes.PeekAsync<ProxyHeader?>(client, ProxyHeader.TryRead, timeoutSource.Token)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
+using Clarion.Gateway.Proxy.Scheduling;
 
 namespace Clarion.Gateway.Proxy.Connections;
 
@@ -41,7 +42,7 @@ internal static class FirstBytes
             }
 
             // Poll, because the socket stays readable after a peek and does not signal that more data has arrived.
-            await Task.Delay(Backoff.GetDelay(attempt), TimeProvider.System, cancellationToken);
+            await Task.Delay(Backoff.GetDelay(attempt), RealTime.Clock, cancellationToken);
         }
     }
 }

@@ -61,7 +61,7 @@ internal sealed class PortListener : IAsyncDisposable
             {
                 // New connections wait in the kernel's accept queue until eviction has caught up.
                 while (connections.Budget.IsExhausted)
-                    await Task.Delay(RetryDelay, TimeProvider.System, stopSource.Token);
+                    await Task.Delay(RetryDelay, RealTime.Clock, stopSource.Token);
                 var client = await pacer.PaceAsync(socket.AcceptAsync(stopSource.Token));
                 client.NoDelay = true;
                 _ = onAccepted(client);
@@ -75,7 +75,7 @@ internal sealed class PortListener : IAsyncDisposable
                 if (exception.SocketErrorCode == SocketError.TooManyOpenSockets)
                     connections.EvictIdleConnections();
                 // Other errors mean that the client disconnected before it was accepted.
-                await Task.Delay(RetryDelay, TimeProvider.System);
+                await Task.Delay(RetryDelay, RealTime.Clock);
             }
             catch (SocketException)
             {

@@ -159,7 +159,7 @@ internal sealed class CompressingBody(
         if (state == State.Compressing && (pendingBytes > 0 || isFinal))
         {
             var account = exchange.Downstream.CpuAccount;
-            if (pendingBytes > MaxInlineBytes || account.IsBusy(TimeProvider.System.GetTimestamp()))
+            if (pendingBytes > MaxInlineBytes || account.IsBusy(RealTime.Clock.GetTimestamp()))
                 await FairScheduler.Shared.WaitForTurn(owner, exchange.Client.Key);
             Encode(isFinal || remainingBytes == 0);
         }
@@ -169,14 +169,14 @@ internal sealed class CompressingBody(
 
     private void Encode(bool isFinal)
     {
-        var start = TimeProvider.System.GetTimestamp();
+        var start = RealTime.Clock.GetTimestamp();
         encoder ??= new BodyEncoder(coding);
         encoder.Encode(buffer.AsSpan(0, pendingBytes), isFinal, output);
         ReturnBuffer();
         // Release the encoder before waiting for the client to read the end of the response.
         if (isFinal)
             Dispose();
-        var end = TimeProvider.System.GetTimestamp();
+        var end = RealTime.Clock.GetTimestamp();
         exchange.Downstream.CpuAccount.Add(end - start, end);
     }
 

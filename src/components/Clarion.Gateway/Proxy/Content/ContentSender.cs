@@ -8,6 +8,7 @@ using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http;
 using Clarion.Gateway.Proxy.Http1;
 using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -145,8 +146,7 @@ internal sealed class ContentSender(ContentCapacity capacity)
         using var reservation = capacity.TryReserve(exchange, owner, backend, requestBytes);
         if (reservation is null)
             return;
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        timeoutSource.CancelAfter(FetchTimeout);
+        using var timeoutSource = new TimeoutSource(FetchTimeout, exchange.Time, context.RequestAborted);
         BackendEndpoint? endpoint = null;
         try
         {

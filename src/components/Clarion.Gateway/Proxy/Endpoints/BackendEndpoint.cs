@@ -9,13 +9,16 @@ namespace Clarion.Gateway.Proxy.Endpoints;
 /// </summary>
 /// <param name="address">The IP address and port, such as <c>10.0.0.1:80</c> or <c>[fd00::1]:80</c>.</param>
 /// <param name="pool">The pool of the backend that the endpoint belongs to.</param>
-internal sealed class BackendEndpoint(string address, EndpointPool pool)
+internal sealed class BackendEndpoint(string address, EndpointPool pool, TimeProvider time)
 {
     /// <summary>How long an ejected endpoint is avoided while other endpoints are available.</summary>
     private static readonly TimeSpan EjectionDuration = TimeSpan.FromSeconds(5);
 
     /// <summary>The number of consecutive failed requests that ejects an endpoint.</summary>
     private const int MaxConsecutiveFailures = 5;
+
+    /// <summary>The timestamp of an event that has not happened.</summary>
+    private const long Never = long.MinValue;
 
     /// <summary>How long an endpoint can ignore all SYNs before it counts as silent rather than busy.</summary>
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(7);
@@ -25,8 +28,8 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
 
     private readonly Lock gate = new();
 
-    /// <summary>The timestamp of the last unanswered packet, or 0 if a connection has succeeded since then.</summary>
-    private long lastUnansweredAt;
+    /// <summary>The timestamp of the last unanswered packet, or null if a connection has succeeded since.</summary>
+    private long? lastUnansweredAt;
 
     /// <summary>The timestamp from which the endpoint counts as silent, unless a connection succeeds.</summary>
     private long silentFrom;
@@ -34,10 +37,13 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
     private int consecutiveFailures;
     private int activeCount;
     private int http2WebSocketCount;
-    private long unreachableAt;
-    private long ejectedAt;
+    private long unreachableAt = Never;
+    private long ejectedAt = Never;
 
     public string Address => address;
+
+    /// <summary>The clock for the ejection and for the timeouts of connections to the endpoint.</summary>
+    public TimeProvider Time => time;
 
     /// <summary>The idle connections for HTTP/1.1 requests.</summary>
     public Http1Pool ConnectionPool { get; } = new();
@@ -78,7 +84,7 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
         if (!hasFailed)
             Volatile.Write(ref consecutiveFailures, 0);
         else if (Interlocked.Increment(ref consecutiveFailures) >= MaxConsecutiveFailures)
-            Volatile.Write(ref ejectedAt, TimeProvider.System.GetTimestamp());
+            Volatile.Write(ref ejectedAt, time.GetTimestamp());
     }
 
     public void BeginHttp2WebSocket() => Interlocked.Increment(ref http2WebSocketCount);
@@ -89,7 +95,7 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
     /// <param name="wasLastResort">Whether the attempt used the long connect timeout.</param>
     public void MarkUnreachable(Failure failure, bool wasLastResort)
     {
-        var now = TimeProvider.System.GetTimestamp();
+        var now = time.GetTimestamp();
         LastConnectFailure = new ConnectFailure(failure, now, wasLastResort);
         Volatile.Write(ref unreachableAt, now);
     }
@@ -97,7 +103,7 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
     /// <summary>Ejects the endpoint after it has stopped acknowledging packets on an established connection.</summary>
     public void MarkSilent()
     {
-        var now = TimeProvider.System.GetTimestamp();
+        var now = time.GetTimestamp();
         Volatile.Write(ref unreachableAt, now);
         lock (gate)
         {
@@ -109,25 +115,25 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool)
     public void OnConnected()
     {
         lock (gate)
-            lastUnansweredAt = 0;
+            lastUnansweredAt = null;
     }
 
     /// <summary>Records a SYN that received no reply.</summary>
     /// <returns>True if the endpoint is silent, or false if it may only be busy.</returns>
     public bool OnSynTimeout()
     {
-        var now = TimeProvider.System.GetTimestamp();
+        var now = time.GetTimestamp();
         lock (gate)
         {
-            if (lastUnansweredAt == 0 || TimeProvider.System.GetElapsedTime(lastUnansweredAt, now) > SilenceMemory)
-                silentFrom = now + (long)(SilenceTimeout.TotalSeconds * TimeProvider.System.TimestampFrequency);
+            if (lastUnansweredAt is not { } previous || time.GetElapsedTime(previous, now) > SilenceMemory)
+                silentFrom = now + (long)(SilenceTimeout.TotalSeconds * time.TimestampFrequency);
             lastUnansweredAt = now;
             return now >= silentFrom;
         }
     }
 
-    private static bool IsWithinEjectionDuration(long timestamp) =>
-        timestamp != 0 && TimeProvider.System.GetElapsedTime(timestamp) < EjectionDuration;
+    private bool IsWithinEjectionDuration(long timestamp) =>
+        timestamp != Never && time.GetElapsedTime(timestamp) < EjectionDuration;
 }
 
 /// <summary>A failed attempt to open a connection to an endpoint.</summary>

@@ -120,7 +120,7 @@ internal static class EndpointConnector
         {
             socket.NoDelay = true;
             var connecting = socket.ConnectAsync(IPEndPoint.Parse(endpoint.Address), cancellationToken).AsTask();
-            await connecting.WaitAsync(timeout, TimeProvider.System, CancellationToken.None)
+            await connecting.WaitAsync(timeout, endpoint.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // If the proxy itself stalled, the timeout can expire although the kernel has completed the handshake.
             if (!connecting.IsCompleted && socket.IsWaitingForSynAck)

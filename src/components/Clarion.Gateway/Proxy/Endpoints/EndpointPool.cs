@@ -52,10 +52,10 @@ internal sealed class EndpointPool : IEndpointSelector
     }
 
     /// <summary>Replaces the addresses. Endpoints that remain keep their state and connections.</summary>
-    public void SetAddresses(IEnumerable<string> addresses)
+    public void SetAddresses(IEnumerable<string> addresses, TimeProvider time)
     {
         var next = addresses.Distinct().ToDictionary(
-            address => address, address => Find(address) ?? new BackendEndpoint(address, this));
+            address => address, address => Find(address) ?? new BackendEndpoint(address, this, time));
         endpointsByAddress = next;
         readyEndpoints = [.. next.Values];
     }

@@ -21,7 +21,7 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     public bool IsLastResort { get; set; } = true;
 
     /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>
-    public long CreatedAt { get; } = TimeProvider.System.GetTimestamp();
+    public long CreatedAt { get; } = endpoint.Time.GetTimestamp();
 
     /// <summary>Replaces the endpoint before the request is sent.</summary>
     public void SetEndpoint(BackendEndpoint replacement)

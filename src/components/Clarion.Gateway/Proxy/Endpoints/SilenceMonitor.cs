@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Gateway.Proxy.Scheduling;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
 
@@ -30,7 +31,7 @@ internal static class SilenceMonitor
 
     private static async Task RunAsync()
     {
-        using var timer = new PeriodicTimer(ScanInterval, TimeProvider.System);
+        using var timer = new PeriodicTimer(ScanInterval, RealTime.Clock);
         for (var scan = 0L; await timer.WaitForNextTickAsync(); scan++)
         {
             foreach (var (socket, _) in Sockets)

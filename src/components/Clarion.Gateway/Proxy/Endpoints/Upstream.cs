@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Endpoints;
@@ -32,9 +33,6 @@ internal sealed class Upstream
         this.clientCertificate = clientCertificate;
         http = new Lazy<HttpMessageInvoker>(CreateClient);
     }
-
-    /// <summary>The clock for the timeout of the TLS handshake.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>The client. It accepts only <see cref="EndpointRequest"/> messages.</summary>
     public HttpMessageInvoker Http => http.Value;
@@ -74,14 +72,13 @@ internal sealed class Upstream
         var stream = new PacedStream(socket, socket.Pacer, ownsSocket: true);
         if (tls is null)
             return (socket, stream);
-        using var timeoutSource = new CancellationTokenSource(TlsHandshakeTimeout, Time);
-        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeoutSource.Token);
+        using var timeoutSource = new TimeoutSource(TlsHandshakeTimeout, endpoint.Time, cancellationToken);
         Failure? failure = null;
         try
         {
             var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
             socket.Pacer.IsInTlsHandshake = true;
-            var encrypted = await EndpointConnector.StartTlsAsync(stream, options, stopSource.Token);
+            var encrypted = await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token);
             socket.Pacer.IsInTlsHandshake = false;
             return (socket, encrypted);
         }

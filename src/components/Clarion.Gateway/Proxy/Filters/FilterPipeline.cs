@@ -27,14 +27,14 @@ internal sealed class FilterPipeline : IDisposable
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     public FilterPipeline(
         Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, RequestAdmission admission, RequestMirrors mirrors,
-        AccessState access, MatchQueue matchQueue)
+        AccessState access, MatchQueue matchQueue, TimeProvider time)
     {
         this.access = access;
         this.matchQueue = matchQueue;
         content = new ContentSender(ContentCapacity.CreateForPages(capacity));
         encoders = ContentCapacity.CreateForEncoders(capacity);
         this.admission = admission;
-        forwarder = new RetryingForwarder(mirrors, capacity.Limits.IdleUpstreamBytes);
+        forwarder = new RetryingForwarder(mirrors, capacity.Limits.IdleUpstreamBytes, time);
         forward = new ForwardFilter(forwarder, getSnapshot);
     }
 

@@ -1,4 +1,5 @@
 using Clarion.Gateway.Proxy.Http;
+using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Routing.Matching;
 using Microsoft.AspNetCore.Http;
 
@@ -16,9 +17,9 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     {
         if (substitution is null)
             return exchange.RejectAsync(StatusCodes.Status500InternalServerError, LocalReplyReason.InvalidPolicy);
-        var start = TimeProvider.System.GetTimestamp();
+        var start = RealTime.Clock.GetTimestamp();
         var result = Substitute(exchange, RuleSelector.MaxInlineSteps);
-        var end = TimeProvider.System.GetTimestamp();
+        var end = RealTime.Clock.GetTimestamp();
         exchange.Downstream.CpuAccount.Add(end - start, end);
         return result.Status == SubstitutionStatus.TooExpensive
             ? SubstituteOnThreadPoolAsync(exchange, next)

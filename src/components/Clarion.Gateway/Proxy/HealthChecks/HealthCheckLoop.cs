@@ -7,7 +7,8 @@ namespace Clarion.Gateway.Proxy.HealthChecks;
 /// <summary>Checks all endpoints of one target in rounds, and logs the changes.</summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 internal sealed partial class HealthCheckLoop(
-    HealthCheckTarget target, ProbeSlots slots, Func<ServedSnapshot> getSnapshot, ILogger logger) : IDisposable
+    HealthCheckTarget target, ProbeSlots slots, Func<ServedSnapshot> getSnapshot, TimeProvider time, ILogger logger)
+    : IDisposable
 {
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
 
@@ -42,7 +43,7 @@ internal sealed partial class HealthCheckLoop(
             while (true)
             {
                 await RunRoundAsync(stopToken);
-                await Task.Delay(interval, TimeProvider.System, stopToken);
+                await Task.Delay(interval, time, stopToken);
             }
         }
         catch (OperationCanceledException) when (stopToken.IsCancellationRequested)
@@ -69,7 +70,7 @@ internal sealed partial class HealthCheckLoop(
 
     private async Task ProbeAsync(string address)
     {
-        var failure = await HealthProbe.RunAsync(target, getSnapshot(), address);
+        var failure = await HealthProbe.RunAsync(target, getSnapshot(), address, time);
         // A lack of sockets in the proxy is no evidence about the endpoint.
         if (failure?.Cause != FailureCause.OutOfSockets)
             Health.Record(address, failure);
@@ -78,11 +79,11 @@ internal sealed partial class HealthCheckLoop(
     private void LogChange(int endpointCount)
     {
         var count = Health.UnhealthyCount;
-        var isThrottled = loggedAt is { } last && TimeProvider.System.GetElapsedTime(last) < LogInterval;
+        var isThrottled = loggedAt is { } last && time.GetElapsedTime(last) < LogInterval;
         if (count == loggedUnhealthyCount || isThrottled)
             return;
         loggedUnhealthyCount = count;
-        loggedAt = TimeProvider.System.GetTimestamp();
+        loggedAt = time.GetTimestamp();
         if (count == 0)
         {
             LogHealthy(logger, target.Backend, target.Namespace);

@@ -26,12 +26,15 @@ internal sealed partial class HealthChecker : IDisposable
     private readonly SemaphoreSlim proxySlots = new(ProbeSlots.SlotsPerProxy);
 
     private readonly Func<ServedSnapshot> getSnapshot;
+    private readonly TimeProvider time;
     private readonly ILogger logger;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
-    public HealthChecker(Func<ServedSnapshot> getSnapshot, RequestStatistics statistics, ILogger logger)
+    public HealthChecker(
+        Func<ServedSnapshot> getSnapshot, RequestStatistics statistics, TimeProvider time, ILogger logger)
     {
         this.getSnapshot = getSnapshot;
+        this.time = time;
         this.logger = logger;
         statistics.MeasureUnhealthyEndpoints = Measure;
     }
@@ -52,7 +55,8 @@ internal sealed partial class HealthChecker : IDisposable
     {
         foreach (var changes in index.Update(snapshot).GroupBy(change => change.Target.Namespace))
         {
-            var state = namespaces.GetValueOrDefault(changes.Key) ?? new NamespaceState(new ProbeSlots(proxySlots));
+            var state = namespaces.GetValueOrDefault(changes.Key)
+                ?? new NamespaceState(new ProbeSlots(proxySlots, time));
             var waitingBefore = state.Waiting.Count;
             foreach (var (target, isUsed) in changes)
             {
@@ -87,7 +91,7 @@ internal sealed partial class HealthChecker : IDisposable
         {
             state.Waiting.Remove(target);
             state.RunningCount++;
-            loops[target] = new HealthCheckLoop(target, state.Slots, getSnapshot, logger);
+            loops[target] = new HealthCheckLoop(target, state.Slots, getSnapshot, time, logger);
             loops[target].Start();
         }
     }

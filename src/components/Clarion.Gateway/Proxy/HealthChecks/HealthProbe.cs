@@ -13,13 +13,14 @@ internal static class HealthProbe
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(30);
 
     /// <returns>The cause of the failure, or null if the check passed.</returns>
-    public static async Task<Failure?> RunAsync(HealthCheckTarget target, ServedSnapshot snapshot, string address)
+    public static async Task<Failure?> RunAsync(
+        HealthCheckTarget target, ServedSnapshot snapshot, string address, TimeProvider time)
     {
         var pool = snapshot.GetEndpoints(target.Backend);
         // A failed connection ejects its endpoint for all routes, so the check uses a copy.
-        var endpoint = new BackendEndpoint(address, pool);
+        var endpoint = new BackendEndpoint(address, pool, time);
         var timeout = TimeSpan.FromTicks(Math.Clamp(target.Rule.Timeout.Ticks, 0, MaxTimeout.Ticks));
-        using var timeoutSource = new CancellationTokenSource(timeout, TimeProvider.System);
+        using var timeoutSource = new CancellationTokenSource(timeout, time);
         try
         {
             if (target.Rule.Path is { } path)

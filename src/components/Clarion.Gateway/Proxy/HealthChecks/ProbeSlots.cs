@@ -5,7 +5,7 @@ namespace Clarion.Gateway.Proxy.HealthChecks;
 /// <summary>Limits the concurrency and the rate of one namespace's health checks. This class is thread-safe.</summary>
 /// <param name="proxySlots">The slots that all namespaces share.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle is unused needs no disposal.")]
-internal sealed class ProbeSlots(SemaphoreSlim proxySlots)
+internal sealed class ProbeSlots(SemaphoreSlim proxySlots, TimeProvider time)
 {
     public const int SlotsPerProxy = 256;
 
@@ -29,7 +29,7 @@ internal sealed class ProbeSlots(SemaphoreSlim proxySlots)
         await proxySlots.WaitAsync();
         try
         {
-            await Task.WhenAll(probe(), Task.Delay(MinHoldTime, TimeProvider.System));
+            await Task.WhenAll(probe(), Task.Delay(MinHoldTime, time));
         }
         finally
         {

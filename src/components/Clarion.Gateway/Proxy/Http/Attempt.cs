@@ -1,6 +1,7 @@
 using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Gateway.Proxy.Failures;
 using Clarion.Gateway.Proxy.Http1;
+using Clarion.Hosting.Loops;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -74,21 +75,21 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Starts the read and send timeouts, which close a connection. Returns null if there are none.</summary>
     public TransferTimer? StartTimer(Http1Connection connection) =>
-        HasTransferTimeouts ? new TransferTimer(Settings!, connection.Dispose, TimeProvider.System) : null;
+        HasTransferTimeouts ? new TransferTimer(Settings!, connection.Dispose, exchange.Time) : null;
 
     /// <summary>Starts the read and send timeouts, which cancel a source. Returns null if there are none.</summary>
     /// <param name="source">The source. It can be null only if <see cref="HasTransferTimeouts"/> is false.</param>
     public TransferTimer? StartTimer(CancellationTokenSource? source) =>
-        HasTransferTimeouts ? new TransferTimer(Settings!, source!.Cancel, TimeProvider.System) : null;
+        HasTransferTimeouts ? new TransferTimer(Settings!, source!.Cancel, exchange.Time) : null;
 
     /// <summary>Creates a source that is canceled when the deadline passes or the client disconnects.</summary>
     public CancellationTokenSource CreateDeadlineSource()
     {
-        var source = CancellationTokenSource.CreateLinkedTokenSource(ClientDisconnected);
-        var now = TimeProvider.System.GetTimestamp();
-        if (Deadline != long.MaxValue)
-            source.CancelAfter(TimeProvider.System.GetElapsedTime(now, Math.Max(Deadline, now)));
-        return source;
+        if (Deadline == long.MaxValue)
+            return CancellationTokenSource.CreateLinkedTokenSource(ClientDisconnected);
+        var time = exchange.Time;
+        var now = time.GetTimestamp();
+        return new TimeoutSource(time.GetElapsedTime(now, Math.Max(Deadline, now)), time, ClientDisconnected);
     }
 
     /// <summary>Ends a failed attempt. The rules are the same for all upstream protocols.</summary>

@@ -18,12 +18,15 @@ namespace Clarion.Gateway.Proxy.Http;
 /// The state of one request and its response. Kestrel reuses the instance for the next request on the same connection.
 /// </summary>
 /// <param name="features">Kestrel's features of the HTTP/1.1 connection or the pooled HTTP/2 stream.</param>
-internal sealed class Exchange(IFeatureCollection features)
+internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
 {
     private readonly IHttpRequestFeature request = features.GetRequiredFeature<IHttpRequestFeature>();
     private readonly IHttpRequestBodyDetectionFeature? bodyDetection = features.Get<IHttpRequestBodyDetectionFeature>();
 
     public DefaultHttpContext Context { get; } = new(new StableFeatures(features));
+
+    /// <summary>The clock for the timestamps and timeouts of the request.</summary>
+    public TimeProvider Time => time;
 
     /// <summary>The request target as the client sent it, with one character per byte (Latin-1).</summary>
     public string RawTarget => request.RawTarget;
@@ -143,7 +146,7 @@ internal sealed class Exchange(IFeatureCollection features)
 
     public void Start()
     {
-        StartTimestamp = TimeProvider.System.GetTimestamp();
+        StartTimestamp = time.GetTimestamp();
         Framing = RequestFraming.Read(Context, bodyDetection);
         Target = "";
     }

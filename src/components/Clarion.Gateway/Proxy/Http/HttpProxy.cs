@@ -3,6 +3,7 @@ using Clarion.Gateway.Proxy.Auth;
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Filters;
+using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -31,6 +32,7 @@ namespace Clarion.Gateway.Proxy.Http;
 internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 {
     private readonly Func<ServedSnapshot> getSnapshot;
+    private readonly TimeProvider time;
     private readonly Action<Exchange> onCompleted;
     private readonly MatchQueue matchQueue = new();
     private readonly RuleSelector ruleSelector;
@@ -41,12 +43,13 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     /// <param name="onCompleted">Called when a request has completed. It must not block.</param>
     public HttpProxy(
         Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, RequestMirrors mirrors, AccessState access,
-        Action<Exchange> onCompleted)
+        TimeProvider time, Action<Exchange> onCompleted)
     {
         admission = new RequestAdmission(capacity);
-        filters = new FilterPipeline(getSnapshot, capacity, admission, mirrors, access, matchQueue);
+        filters = new FilterPipeline(getSnapshot, capacity, admission, mirrors, access, matchQueue, time);
         ruleSelector = new RuleSelector(matchQueue);
         this.getSnapshot = getSnapshot;
+        this.time = time;
         this.onCompleted = onCompleted;
     }
 
@@ -64,7 +67,7 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
     public Exchange CreateContext(IFeatureCollection contextFeatures)
     {
         var container = contextFeatures as IHostContextContainer<Exchange>;
-        var exchange = container?.HostContext ?? new Exchange(contextFeatures);
+        var exchange = container?.HostContext ?? new Exchange(contextFeatures, time);
         if (container is not null)
             container.HostContext = exchange;
         exchange.Start();
@@ -133,9 +136,9 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
 
     private Task RouteAsync(Exchange exchange, RouteTable table)
     {
-        var start = TimeProvider.System.GetTimestamp();
+        var start = RealTime.Clock.GetTimestamp();
         var selection = ruleSelector.SelectAsync(exchange, table);
-        var end = TimeProvider.System.GetTimestamp();
+        var end = RealTime.Clock.GetTimestamp();
         exchange.Downstream.CpuAccount.Add(end - start, end);
         return selection.IsCompletedSuccessfully
             ? ApplySelectionAsync(exchange, selection.Result)

@@ -59,6 +59,7 @@ internal sealed class HttpServer : IDisposable
     private readonly VirtualEndPoint tls = new("TLS");
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly ClientConnections connections;
+    private readonly TimeProvider time;
     private readonly IHost host;
     private readonly IServer kestrel;
 
@@ -69,10 +70,12 @@ internal sealed class HttpServer : IDisposable
     /// <param name="connections">
     /// The registry of open client connections. The server unregisters each connection when it closes.
     /// </param>
-    public HttpServer(int maxHeaderBytes, Func<ServedSnapshot> getSnapshot, ClientConnections connections)
+    public HttpServer(
+        int maxHeaderBytes, Func<ServedSnapshot> getSnapshot, ClientConnections connections, TimeProvider time)
     {
         this.getSnapshot = getSnapshot;
         this.connections = connections;
+        this.time = time;
         // Reject a bare LF as a line terminator. Other proxies may parse it differently, which allows request
         // smuggling.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", true);
@@ -227,12 +230,12 @@ internal sealed class HttpServer : IDisposable
     /// wait forever for streams whose requests have already ended. The symptom matches dotnet/aspnetcore#51307. The
     /// connection would keep its share of the memory budget, and would delay a shutdown.
     /// </remarks>
-    private static async Task WaitForEndAsync(Task processing, ClientConnection client, CancellationToken closed)
+    private async Task WaitForEndAsync(Task processing, ClientConnection client, CancellationToken closed)
     {
         await processing.WaitAsync(closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!processing.IsCompleted)
         {
-            await processing.WaitAsync(AbandonDelay, TimeProvider.System, CancellationToken.None)
+            await processing.WaitAsync(AbandonDelay, time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!processing.IsCompleted && !client.HasRequests)
                 return;
@@ -249,7 +252,7 @@ internal sealed class HttpServer : IDisposable
         var snapshot = getSnapshot();
         if (snapshot.FindPort(downstream.ProxyPort) is not var (port, table)
             || TlsListeners.Find(port, table, host) is not { } listener
-            || snapshot.CreateTlsOptions(port, listener, downstream.Hello) is not { } options)
+            || snapshot.CreateTlsOptions(port, listener, downstream.Hello, time.GetUtcNow()) is not { } options)
             throw new AuthenticationException($"No listener can complete a handshake for server name \"{host}\".");
         var connection = downstream.Connection;
         connection.Charge(MemoryCosts.Tls + MemoryCosts.TlsHandshake);

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>Implements the <c>RequestMirror</c> filter: sends copies of requests and discards the responses.</summary>
-internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures, ILogger logger)
+internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
@@ -16,7 +16,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         FailureCause.RouteTimeout, $"The response was not complete within {RequestTimeout.TotalSeconds}s.");
 
     /// <summary>The endpoint of a copy until the mirror's name has been resolved. Nothing connects to it.</summary>
-    private static readonly BackendEndpoint Unresolved = new("0.0.0.0:0", EndpointPool.Empty);
+    private readonly BackendEndpoint unresolved = new("0.0.0.0:0", EndpointPool.Empty, time);
 
     /// <summary>
     /// Samples the mirrors for a request. Each mirror is selected independently, with its configured probability.
@@ -41,7 +41,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
     private void Send(Exchange exchange, Mirror mirror, ReplayBuffer? replay)
     {
         var pool = exchange.Snapshot.GetEndpoints(mirror.Name);
-        var endpoint = pool.Resolution.IsCompleted ? pool.Choose() : Unresolved;
+        var endpoint = pool.Resolution.IsCompleted ? pool.Choose() : unresolved;
         var isLoop = LoopDetection.IsLoop(pool, exchange);
         if (endpoint is null || isLoop)
         {
@@ -74,8 +74,8 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
     {
         try
         {
-            using var timeoutSource = new CancellationTokenSource(RequestTimeout, TimeProvider.System);
-            if (message.Endpoint == Unresolved)
+            using var timeoutSource = new CancellationTokenSource(RequestTimeout, time);
+            if (message.Endpoint == unresolved)
             {
                 await pool.Resolution;
                 message.SetEndpoint(pool.Choose() ?? throw new UpstreamException(pool.DescribeEmpty(mirror.Name)));
@@ -90,7 +90,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         {
             // Gateway API requires that the result of a mirrored request does not affect the client.
             var failure = exception is OperationCanceledException ? TimeoutFailure : Failure.FromException(exception);
-            Report(rule, mirror, message.Endpoint == Unresolved ? null : message.Endpoint, failure);
+            Report(rule, mirror, message.Endpoint == unresolved ? null : message.Endpoint, failure);
         }
         finally
         {

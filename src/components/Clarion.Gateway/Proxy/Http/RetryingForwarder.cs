@@ -33,12 +33,14 @@ internal sealed class RetryingForwarder : IDisposable
     private readonly ConnectionReaper reaper;
     private readonly Http1Forwarder http1;
     private readonly RequestMirrors mirrors;
+    private readonly TimeProvider time;
 
     /// <param name="maxIdleBytes">See <see cref="ProxyLimits.IdleUpstreamBytes"/>.</param>
-    public RetryingForwarder(RequestMirrors mirrors, long maxIdleBytes)
+    public RetryingForwarder(RequestMirrors mirrors, long maxIdleBytes, TimeProvider time)
     {
         this.mirrors = mirrors;
-        reaper = new ConnectionReaper(maxIdleBytes);
+        this.time = time;
+        reaper = new ConnectionReaper(maxIdleBytes, time);
         http1 = new Http1Forwarder(reaper);
     }
 
@@ -106,7 +108,7 @@ internal sealed class RetryingForwarder : IDisposable
             }
 
             retriesLeft--;
-            await Task.Delay(rule.Retry!.Backoff, TimeProvider.System, exchange.Context.RequestAborted)
+            await Task.Delay(rule.Retry!.Backoff, time, exchange.Context.RequestAborted)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -140,7 +142,7 @@ internal sealed class RetryingForwarder : IDisposable
     }
 
     /// <returns>True if an endpoint was selected for the next attempt. Otherwise a local reply has been set.</returns>
-    private static bool TrySelectEndpoint(Exchange exchange, HttpRule rule, IEndpointSelector endpoints)
+    private bool TrySelectEndpoint(Exchange exchange, HttpRule rule, IEndpointSelector endpoints)
     {
         var attempt = exchange.Attempt;
         var previous = exchange.EndpointAddress is null ? null : attempt.Endpoint;
@@ -206,13 +208,13 @@ internal sealed class RetryingForwarder : IDisposable
         return await http1.ForwardAsync(attempt);
     }
 
-    private static bool CanRetry(Exchange exchange, AttemptResult result)
+    private bool CanRetry(Exchange exchange, AttemptResult result)
     {
         var cannotReplay =
             result is AttemptResult.FailedWithoutReplay or AttemptResult.MalformedBody or AttemptResult.BodyTooLarge
             || exchange.Attempt.Replay is { IsDiscarded: true };
         var deadline = GetDeadline(exchange.Rule!.Timeout, exchange.StartTimestamp);
-        return !cannotReplay && TimeProvider.System.GetTimestamp() < deadline;
+        return !cannotReplay && time.GetTimestamp() < deadline;
     }
 
     /// <summary>Records the cause of the last attempt's failure, and sets a local reply if one is needed.</summary>
@@ -244,11 +246,11 @@ internal sealed class RetryingForwarder : IDisposable
     /// Returns the timestamp at which a timeout expires, or <see cref="long.MaxValue"/> if the timeout is null.
     /// </summary>
     /// <param name="start">The timestamp at which the timeout starts, or null for the current time.</param>
-    private static long GetDeadline(TimeSpan? timeout, long? start = null)
+    private long GetDeadline(TimeSpan? timeout, long? start = null)
     {
         if (timeout is null)
             return long.MaxValue;
-        var ticks = (long)(timeout.Value.TotalSeconds * TimeProvider.System.TimestampFrequency);
-        return (start ?? TimeProvider.System.GetTimestamp()) + ticks;
+        var ticks = (long)(timeout.Value.TotalSeconds * time.TimestampFrequency);
+        return (start ?? time.GetTimestamp()) + ticks;
     }
 }

@@ -23,7 +23,7 @@ internal static class StickySessions
         var request = exchange.Context.Request;
         var tokenText = session.CookiePath is null
             ? request.Headers[session.Name].ToString() : request.Cookies[session.Name];
-        var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        var now = exchange.Time.GetUtcNow().ToUnixTimeMilliseconds();
         var previousToken = SessionToken.Decrypt(tokenText ?? "", session.Key);
         if (now - previousToken?.StartedAt > session.AbsoluteTimeout?.TotalMilliseconds
             || now - previousToken?.IssuedAt > session.IdleTimeout?.TotalMilliseconds)

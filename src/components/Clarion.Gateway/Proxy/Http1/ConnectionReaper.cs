@@ -20,14 +20,16 @@ internal sealed class ConnectionReaper : IDisposable
     private readonly List<(Http1Pool Pool, IdleConnection Idle)> idleConnections = [];
 
     private readonly long maxIdleBytes;
+    private readonly TimeProvider time;
     private readonly ITimer timer;
     private long lastSweepAt;
 
     /// <param name="maxIdleBytes">See <see cref="Capacity.ProxyLimits.IdleUpstreamBytes"/>.</param>
-    public ConnectionReaper(long maxIdleBytes)
+    public ConnectionReaper(long maxIdleBytes, TimeProvider time)
     {
         this.maxIdleBytes = maxIdleBytes;
-        timer = TimeProvider.System.CreateTimer(_ => Sweep(), null, Interval, Interval);
+        this.time = time;
+        timer = time.CreateTimer(_ => Sweep(), null, Interval, Interval);
     }
 
     /// <summary>The time of the last sweep, in <see cref="TimeProvider"/> timestamp ticks.</summary>
@@ -55,7 +57,7 @@ internal sealed class ConnectionReaper : IDisposable
 
     private void Sweep()
     {
-        var now = TimeProvider.System.GetTimestamp();
+        var now = time.GetTimestamp();
         Volatile.Write(ref lastSweepAt, now);
         foreach (var (connection, _) in connections)
         {

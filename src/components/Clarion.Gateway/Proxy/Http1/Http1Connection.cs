@@ -80,7 +80,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// </returns>
     public bool TryResume()
     {
-        if (IdleUntil <= TimeProvider.System.GetTimestamp())
+        if (IdleUntil <= Endpoint.Time.GetTimestamp())
             return false;
         // A delayed read would hide unsolicited data from the check below.
         socket.Pacer.Reset();
@@ -136,7 +136,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// <summary>Returns the cause of an exception that occurred during the current request.</summary>
     public Failure Classify(Exception exception)
     {
-        if (TimeProvider.System.GetTimestamp() >= Volatile.Read(ref deadline))
+        if (Endpoint.Time.GetTimestamp() >= Volatile.Read(ref deadline))
             return Failure.RouteTimeout;
         if (Timer?.Failure is { } timeout)
             return timeout;

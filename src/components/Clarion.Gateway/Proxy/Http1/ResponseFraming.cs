@@ -47,8 +47,8 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
             }
         }
 
-        connection.IdleUntil =
-            TimeProvider.System.GetTimestamp() + (idleSeconds * TimeProvider.System.TimestampFrequency);
+        var time = connection.Endpoint.Time;
+        connection.IdleUntil = time.GetTimestamp() + (idleSeconds * time.TimestampFrequency);
         var connectionOptions = connectionValues is null ? null : HeaderRules.ParseConnectionOptions(connectionValues);
         var isReusable = !response.IsHttp10 && connectionOptions?.Contains("close") != true;
         context.Response.StatusCode = response.Status;

@@ -29,6 +29,7 @@ internal sealed partial class DnsBackend : IDisposable
 
     private readonly string name;
     private readonly DnsBackends owner;
+    private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly Lock gate = new();
     private readonly CancellationTokenSource stopSource = new();
@@ -38,10 +39,11 @@ internal sealed partial class DnsBackend : IDisposable
     private DnsResult? current;
 
     /// <param name="name">The key in <see cref="RoutingSnapshot.Endpoints"/>.</param>
-    public DnsBackend(string name, ExternalEndpoint target, DnsBackends owner, ILogger logger)
+    public DnsBackend(string name, ExternalEndpoint target, DnsBackends owner, TimeProvider time, ILogger logger)
     {
         this.name = name;
         this.owner = owner;
+        this.time = time;
         this.logger = logger;
         Target = target;
         Pool = new EndpointPool { Dns = this };
@@ -57,8 +59,6 @@ internal sealed partial class DnsBackend : IDisposable
 
     /// <summary>A task that completes when the first resolution has succeeded or failed.</summary>
     public Task FirstResult => firstResult.Task;
-
-    private TimeProvider Time => owner.Resolver?.Settings.Time ?? TimeProvider.System;
 
     public void Start()
     {
@@ -88,7 +88,7 @@ internal sealed partial class DnsBackend : IDisposable
                 .ToList();
             Failure = allowed.Count > 0 ? null : current.Failure ?? DescribeForbidden(endpoints[0]);
             if (!allowed.SequenceEqual(Pool.Endpoints.Select(endpoint => endpoint.Address)))
-                Pool.SetAddresses(allowed);
+                Pool.SetAddresses(allowed, time);
         }
     }
 
@@ -106,10 +106,10 @@ internal sealed partial class DnsBackend : IDisposable
             var result = await owner.ResolveAsync(Target.Host);
             var ttl = TimeSpan.FromTicks(Math.Clamp(result.Ttl.Ticks, MinTtl.Ticks, MaxTtl.Ticks));
             var servesStale = result.IsOutage && current is { Failure: null }
-                && Time.GetElapsedTime(resolvedAt) < current.Ttl + MaxStaleTime;
+                && time.GetElapsedTime(resolvedAt) < current.Ttl + MaxStaleTime;
             if (!servesStale)
             {
-                resolvedAt = Time.GetTimestamp();
+                resolvedAt = time.GetTimestamp();
                 lock (gate)
                     current = result with { Ttl = ttl };
                 UpdatePool();
@@ -120,7 +120,7 @@ internal sealed partial class DnsBackend : IDisposable
             if (failure?.Cause != loggedCause)
                 LogChange(failure);
             loggedCause = failure?.Cause;
-            await Task.Delay(ttl, Time, stopToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(ttl, time, stopToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (!stopToken.IsCancellationRequested);
     }

@@ -10,7 +10,7 @@ namespace Clarion.Gateway.Proxy.NameResolution;
 /// Starts and stops a <see cref="DnsBackend"/> for each backend that is given by name. The loop that receives snapshots
 /// owns this object. The namespace budget <c>dnsNames</c> limits the number of backends.
 /// </summary>
-internal sealed class DnsBackends(ILogger logger) : IDisposable
+internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposable
 {
     private readonly Dictionary<string, DnsBackend> backends = [];
     private volatile HashSet<IPEndPoint> gatewayEndpoints = [];
@@ -36,7 +36,7 @@ internal sealed class DnsBackends(ILogger logger) : IDisposable
             replaced.Dispose();
         if (target is null)
             return null;
-        backends[name] = new DnsBackend(name, target, this, logger);
+        backends[name] = new DnsBackend(name, target, this, time, logger);
         backends[name].Start();
         return backends[name].Pool;
     }
@@ -62,7 +62,7 @@ internal sealed class DnsBackends(ILogger logger) : IDisposable
     {
         try
         {
-            Resolver ??= new DnsResolver(DnsSettings.ReadFromSystem());
+            Resolver ??= new DnsResolver(DnsSettings.ReadFromSystem(), time);
         }
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or NetworkInformationException

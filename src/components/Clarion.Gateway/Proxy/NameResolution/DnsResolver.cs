@@ -9,7 +9,7 @@ namespace Clarion.Gateway.Proxy.NameResolution;
 /// Resolves names to addresses with their TTL, which the system resolver does not reveal. Names are absolute: the
 /// search list is that of the proxy's namespace, so it would be wrong for a tenant. This class is thread-safe.
 /// </summary>
-internal sealed class DnsResolver(DnsSettings settings)
+internal sealed class DnsResolver(DnsSettings settings, TimeProvider time)
 {
     /// <summary>The limit on further queries for a CNAME chain that the server has not followed to its end.</summary>
     private const int MaxCnameQueries = 8;
@@ -29,7 +29,7 @@ internal sealed class DnsResolver(DnsSettings settings)
         var needsClusterDomain = host.EndsWith(".svc", StringComparison.Ordinal) && settings.ClusterDomain is not null;
         var name = needsClusterDomain ? $"{host}.{settings.ClusterDomain}" : host;
         QueryType[] types = settings.PrefersIPv6 ? [QueryType.AAAA, QueryType.A] : [QueryType.A, QueryType.AAAA];
-        using var timeoutSource = new CancellationTokenSource(settings.ResolutionTimeout, TimeProvider.System);
+        using var timeoutSource = new CancellationTokenSource(settings.ResolutionTimeout, time);
         try
         {
             foreach (var type in types)

@@ -20,9 +20,6 @@ internal sealed record DnsSettings(IReadOnlyList<IPEndPoint> NameServers, string
     /// <summary>Returns whether the proxy must not connect to an address.</summary>
     public Func<IPAddress, bool> IsForbidden { get; init; } = ForbiddenAddresses.IsForbidden;
 
-    /// <summary>The clock for TTLs.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
-
     /// <summary>The timeout for one query to one server, in real time. Each server gets two attempts.</summary>
     public TimeSpan QueryTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

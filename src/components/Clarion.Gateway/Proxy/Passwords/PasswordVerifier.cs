@@ -63,7 +63,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
         this.policy = policy;
         this.state = state;
         ns = AccessState.GetNamespace(policy);
-        var time = state.Options.Time;
+        var time = state.Time;
         failures = new TokenBuckets(
             MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, ns, state.LimitKeys, time);
         attemptsPerUser = new TokenBuckets(

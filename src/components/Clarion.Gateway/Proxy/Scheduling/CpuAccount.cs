@@ -15,10 +15,10 @@ internal readonly struct CpuAccount
     private const int DrainFactor = 4;
 
     /// <summary>A client is busy while its bucket needs more than 40 ms to drain, which is 10 ms of CPU time.</summary>
-    private static readonly long BurstTicks = TimeProvider.System.TimestampFrequency / 25;
+    private static readonly long BurstTicks = RealTime.Clock.TimestampFrequency / 25;
 
     /// <summary>The size of the bucket. A client stops being busy at most one second after it slows down.</summary>
-    private static readonly long MaxTicks = TimeProvider.System.TimestampFrequency;
+    private static readonly long MaxTicks = RealTime.Clock.TimestampFrequency;
 
     /// <summary>The timestamp at which each bucket is empty.</summary>
     private static readonly long[] EmptyAt = new long[BucketCount];
@@ -30,10 +30,10 @@ internal readonly struct CpuAccount
     public CpuAccount(string gateway, IPAddress client) =>
         index = HashCode.Combine(gateway, client) & (BucketCount - 1);
 
-    /// <param name="now">The current time, in <see cref="TimeProvider"/> timestamp ticks.</param>
+    /// <param name="now">The current time, in <see cref="RealTime.Clock"/> timestamp ticks.</param>
     public bool IsBusy(long now) => Volatile.Read(ref EmptyAt[index]) - now > BurstTicks;
 
-    /// <param name="ticks">The CPU time, in <see cref="TimeProvider"/> timestamp ticks.</param>
+    /// <param name="ticks">The CPU time, in <see cref="RealTime.Clock"/> timestamp ticks.</param>
     /// <param name="now">The current time, in the same unit.</param>
     public void Add(long ticks, long now)
     {

@@ -18,7 +18,7 @@ internal sealed class ScheduledPipeReader(
     PipeReader input, ClientConnection connection, CpuAccount account, CancellationToken closed) : PipeReader
 {
     /// <summary>The charge for the work that follows a read, such as a pipelined request: 10 microseconds.</summary>
-    private static readonly long TicksPerRead = TimeProvider.System.TimestampFrequency / 100_000;
+    private static readonly long TicksPerRead = RealTime.Clock.TimestampFrequency / 100_000;
 
     /// <summary>The timestamp at which Kestrel received the current data, or 0 before the first read.</summary>
     private long readAt;
@@ -54,11 +54,11 @@ internal sealed class ScheduledPipeReader(
         if (IsHttp2)
             ChargeElapsedTime();
         var result = await input.ReadAsync(cancellationToken);
-        var now = TimeProvider.System.GetTimestamp();
+        var now = RealTime.Clock.GetTimestamp();
         if (IsInTlsHandshake || account.IsBusy(now))
         {
             await FairScheduler.Shared.WaitForTurn(connection);
-            now = TimeProvider.System.GetTimestamp();
+            now = RealTime.Clock.GetTimestamp();
         }
 
         if (IsInTlsHandshake)
@@ -76,7 +76,7 @@ internal sealed class ScheduledPipeReader(
 
     public override bool TryRead(out ReadResult result)
     {
-        readAt = TimeProvider.System.GetTimestamp();
+        readAt = RealTime.Clock.GetTimestamp();
         // Kestrel discards an unread body in a loop of these calls. Without data, it falls back to ReadAsync.
         result = default;
         return !account.IsBusy(readAt) && input.TryRead(out result);
@@ -102,7 +102,7 @@ internal sealed class ScheduledPipeReader(
     {
         if (readAt == 0)
             return;
-        var now = TimeProvider.System.GetTimestamp();
+        var now = RealTime.Clock.GetTimestamp();
         account.Add(now - readAt + TicksPerRead, now);
     }
 

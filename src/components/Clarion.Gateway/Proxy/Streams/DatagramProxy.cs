@@ -40,6 +40,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly ProxyCapacity capacity;
     private readonly int maxSessions;
     private readonly RequestStatistics statistics;
+    private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly Queue<DatagramSession> evictionCandidates = new();
     private readonly Task loops;
@@ -53,13 +54,14 @@ internal sealed class DatagramProxy : IAsyncDisposable
         Func<ServedSnapshot> getSnapshot,
         ProxyCapacity capacity,
         RequestStatistics statistics,
-        ILogger logger)
+        TimeProvider time, ILogger logger)
     {
         this.port = port;
         this.getSnapshot = getSnapshot;
         this.capacity = capacity;
         maxSessions = capacity.Limits.MaxConnections / ConnectionsPerSession;
         this.statistics = statistics;
+        this.time = time;
         this.logger = logger;
         socket.DualMode = true;
         try
@@ -273,7 +275,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     {
         while (!stopSource.IsCancellationRequested)
         {
-            await Task.Delay(IdleTimeout / 4, TimeProvider.System, stopSource.Token)
+            await Task.Delay(IdleTimeout / 4, time, stopSource.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (var (client, session) in sessions)
             {

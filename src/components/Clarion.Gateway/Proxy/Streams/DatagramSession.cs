@@ -18,7 +18,7 @@ internal sealed partial class DatagramSession : IDisposable
     private readonly ILogger logger;
     private readonly Action<Failure> onFailed;
     private bool hasReply;
-    private long lastActivity = TimeProvider.System.GetTimestamp();
+    private long lastActivity;
     private int isDisposed;
 
     /// <param name="onFailed">Called when the socket to the endpoint fails, typically after an ICMP error.</param>
@@ -38,6 +38,7 @@ internal sealed partial class DatagramSession : IDisposable
         Client = client;
         Backend = backend;
         Endpoint = endpoint;
+        lastActivity = endpoint.Time.GetTimestamp();
         var address = IPEndPoint.Parse(endpoint.Address);
         endpointSocket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         try
@@ -79,11 +80,11 @@ internal sealed partial class DatagramSession : IDisposable
     public bool IsEstablished { get; private set; }
 
     public bool IsIdleFor(TimeSpan duration) =>
-        TimeProvider.System.GetElapsedTime(Volatile.Read(ref lastActivity)) >= duration;
+        Endpoint.Time.GetElapsedTime(Volatile.Read(ref lastActivity)) >= duration;
 
     public async ValueTask SendAsync(ReadOnlyMemory<byte> datagram)
     {
-        Volatile.Write(ref lastActivity, TimeProvider.System.GetTimestamp());
+        Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
         IsEstablished |= Volatile.Read(ref hasReply);
         try
         {
@@ -138,7 +139,7 @@ internal sealed partial class DatagramSession : IDisposable
                 await pacer.PaceAsync(endpointSocket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.Peek));
                 var buffer = ArrayPool<byte>.Shared.Rent(MaxDatagramLength);
                 var length = await endpointSocket.ReceiveAsync(buffer, SocketFlags.None);
-                Volatile.Write(ref lastActivity, TimeProvider.System.GetTimestamp());
+                Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
                 Volatile.Write(ref hasReply, true);
                 await ReplyAsync(buffer.AsMemory(0, length));
                 ArrayPool<byte>.Shared.Return(buffer);

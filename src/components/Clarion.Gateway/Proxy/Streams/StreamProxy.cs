@@ -16,7 +16,7 @@ namespace Clarion.Gateway.Proxy.Streams;
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 internal sealed partial class StreamProxy(
-    RequestStatistics statistics, ILogger logger, Func<ServedSnapshot> getSnapshot)
+    RequestStatistics statistics, TimeProvider time, ILogger logger, Func<ServedSnapshot> getSnapshot)
 {
     private const int MaxConnectAttempts = 3;
 
@@ -49,7 +49,7 @@ internal sealed partial class StreamProxy(
             return;
         }
 
-        using var timeoutSource = new CancellationTokenSource(HandshakeTimeout, TimeProvider.System);
+        using var timeoutSource = new CancellationTokenSource(HandshakeTimeout, time);
         var stream = await TerminateTlsAsync(client, snapshot, port, hello, listener, timeoutSource.Token);
         if (stream is null)
         {
@@ -172,7 +172,7 @@ internal sealed partial class StreamProxy(
         var networkStream = new PacedStream(client, pacer, ownsSocket: false);
         if (hello is null || listener.IsPassthrough)
             return networkStream;
-        if (snapshot.CreateTlsOptions(port, listener, hello) is not { } options)
+        if (snapshot.CreateTlsOptions(port, listener, hello, time.GetUtcNow()) is not { } options)
             return null;
         var encrypted = new SslStream(networkStream);
         ClientConnection.Current?.Charge(MemoryCosts.TlsHandshake);

@@ -24,13 +24,15 @@ internal sealed class JwksClient : IDisposable
 
     private readonly AccessOptions options;
     private readonly DnsBackends dns;
+    private readonly TimeProvider time;
     private readonly Lazy<HttpClient> http;
 
     /// <param name="dns">Resolves names. The system resolver would block a thread for each slow name.</param>
-    public JwksClient(AccessOptions options, DnsBackends dns)
+    public JwksClient(AccessOptions options, DnsBackends dns, TimeProvider time)
     {
         this.dns = dns;
         this.options = options;
+        this.time = time;
         http = new Lazy<HttpClient>(CreateHttpClient);
     }
 
@@ -41,7 +43,7 @@ internal sealed class JwksClient : IDisposable
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme != Uri.UriSchemeHttps)
             return SigningKeySet.CreateFailure("The URL is not an absolute HTTPS URL.");
-        using var timeoutSource = new CancellationTokenSource(Timeout, options.Time);
+        using var timeoutSource = new CancellationTokenSource(Timeout, time);
         try
         {
             using var response = await http.Value.GetAsync(uri, timeoutSource.Token);

@@ -27,7 +27,7 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
 
     /// <summary>The verified pairs of a token and a key. Removing a key from the set invalidates its entries.</summary>
     private readonly DigestCache signatures =
-        new(CacheIdleTimeout, AccessState.GetNamespace(policy), state.CachedCredentials, state.Options.Time);
+        new(CacheIdleTimeout, AccessState.GetNamespace(policy), state.CachedCredentials, state.Time);
 
     /// <summary>Checks a token as far as a socket thread can.</summary>
     /// <returns>The result, or null if the caller must continue with <see cref="VerifyAsync"/>.</returns>
@@ -44,7 +44,7 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
             if (!signatures.TryRenew(digest ^ key.Digest))
                 continue;
             var token = new JsonWebToken(text);
-            var error = TokenClaims.FindError(token, rule, state.Options.Time.GetUtcNow());
+            var error = TokenClaims.FindError(token, rule, state.Time.GetUtcNow());
             return error is null ? Accept(rule, token, key) : new TokenResult(Error: error);
         }
 
@@ -69,7 +69,7 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
         try
         {
             token = new JsonWebToken(text);
-            if (TokenClaims.FindError(token, rule, state.Options.Time.GetUtcNow()) is { } error)
+            if (TokenClaims.FindError(token, rule, state.Time.GetUtcNow()) is { } error)
                 return new TokenResult(Error: error);
             candidates = FindCandidates(token);
         }
