@@ -11,17 +11,6 @@ public sealed class ConditionMessageTests
         new RoutingTestCluster().AddService("web", "10.0.0.1").AddGateway("front", "80");
 
     [Fact]
-    public void Route_status_names_the_replacement_of_a_removed_annotation_once_for_all_rules()
-    {
-        AddRoute(CreateBackendRule("missing"), CreateBackendRule("web", "/a"));
-        AnnotateRoute("source-ranges", "192.0.2.0/24");
-        Assert.EndsWith(
-            "is not served because annotation clarion-lb.dev/source-ranges is no longer supported. "
-                + "Set spec.sourceRanges.allow in a TrafficPolicy, and then remove the annotation.",
-            GetRouteMessage("Accepted"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Listener_status_names_the_missing_Secret()
     {
         cluster.ModifyListeners(listener => listener with
@@ -75,13 +64,6 @@ public sealed class ConditionMessageTests
     {
         cluster.AddRoute("www", "front", [], rules[0]);
         cluster.Routes[0] = cluster.Routes[0] with { Spec = cluster.Routes[0].Spec with { Rules = rules } };
-    }
-
-    private void AnnotateRoute(string name, string value)
-    {
-        var route = cluster.Routes[0];
-        var annotations = new Dictionary<string, string> { [$"clarion-lb.dev/{name}"] = value };
-        cluster.Routes[0] = route with { Metadata = route.Metadata with { Annotations = annotations } };
     }
 
     private string? GetRouteMessage(string type) =>

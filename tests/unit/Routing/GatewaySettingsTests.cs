@@ -5,9 +5,7 @@ using Clarion.Translation.Exposure;
 
 namespace Clarion.Tests.Unit.Routing;
 
-/// <summary>
-/// Tests Gateway-wide settings: removed annotations, external authentication and address routability.
-/// </summary>
+/// <summary>Tests Gateway-wide settings: external authentication and address routability.</summary>
 public sealed class GatewaySettingsTests
 {
     private readonly RoutingTestCluster cluster = new RoutingTestCluster()
@@ -21,32 +19,6 @@ public sealed class GatewaySettingsTests
     private GatewayStatus Status => cluster.Translate().Gateways[new ObjectKey("a", "front")];
 
     private IReadOnlyList<Condition> RouteConditions => cluster.Translate().Routes.Values.Single()[0].Conditions;
-
-    [Theory]
-    [InlineData("trusted-proxies", "spec.clientIP.trustedProxies")]
-    [InlineData("source-ranges", "spec.sourceRanges.allow")]
-    [InlineData("external-auth", "spec.externalAuth")]
-    [InlineData("max-body-size", "spec.limits.bodySize")]
-    [InlineData("max-header-size", "spec.limits.headerSize")]
-    public void Removed_annotation_fails_closed_and_names_the_policy_field(string name, string policyField)
-    {
-        Annotate(cluster.Routes, name, "1");
-        Assert.Empty(Assert.Single(Port.Listeners[0].Rules).Backends);
-        Assert.Contains(policyField, RouteConditions[0].Message, StringComparison.Ordinal);
-
-        Annotate(cluster.Gateways, name, "1");
-        AssertGatewayIsRejected();
-        Annotate(cluster.Gateways, name, null);
-        Annotate(cluster.Classes, name, "1");
-        AssertGatewayIsRejected();
-
-        void AssertGatewayIsRejected()
-        {
-            Assert.Empty(cluster.Translate().Snapshot.Ports);
-            Assert.Equal("Accepted False InvalidParameters", RoutingTestCluster.FormatCondition(Status.Conditions![0]));
-            Assert.Contains(policyField, Status.Conditions[0].Message, StringComparison.Ordinal);
-        }
-    }
 
     [Theory]
     [InlineData("ExternalAuth", "a", "auth", "a/auth:80", "ResolvedRefs")]
@@ -92,17 +64,4 @@ public sealed class GatewaySettingsTests
         Assert.Equal("ResolvedRefs False InvalidKind", RoutingTestCluster.FormatCondition(RouteConditions[1]));
         Assert.Contains("a Service without a selector", RouteConditions[1].Message, StringComparison.Ordinal);
     }
-
-    /// <summary>
-    /// Replaces the annotations of the first object in the list with one Clarion annotation, or removes them if the
-    /// value is null.
-    /// </summary>
-    private static void Annotate<T>(List<T> items, string name, string? value)
-        where T : ApiObject => items[0] = items[0] with
-    {
-        Metadata = items[0].Metadata with
-        {
-            Annotations = value is null ? null : new Dictionary<string, string> { [$"clarion-lb.dev/{name}"] = value },
-        },
-    };
 }

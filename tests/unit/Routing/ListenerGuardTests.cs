@@ -25,13 +25,12 @@ public sealed class ListenerGuardTests
         .AddRoute("open", "front", [], RoutingTestCluster.CreateBackendRule("web"));
 
     [Theory]
-    [InlineData("clarion-lb.dev/source-ranges", "")]
-    [InlineData("clarion-lb.dev/external-auth", "")]
-    [InlineData("clarion-lb.dev/source-ranges", "b/listeners=0")]
-    public void ListenerSet_with_a_removed_annotation_blocks_its_hostname(string annotation, string budgets)
+    [InlineData("")]
+    [InlineData("b/listeners=0")]
+    public void Rejected_listener_of_a_ListenerSet_blocks_its_hostname(string budgets)
     {
         cluster.Budgets = NamespaceBudgets.Parse(budgets);
-        AddListenerSet("b", Admin, annotation);
+        AddListenerSet("b", Admin with { Protocol = "HTTP", Filters = new([Auth]) });
         AddListenerSetRoute("b");
 
         var table = new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports));
@@ -102,20 +101,17 @@ public sealed class ListenerGuardTests
     [InlineData("HTTPS", Host)]
     public void Guard_does_not_replace_a_served_listener_or_block_another_protocol(string protocol, string? hostname)
     {
-        AddListenerSet("b", Admin with { Protocol = protocol, Hostname = hostname }, "clarion-lb.dev/source-ranges");
+        AddListenerSet("b", Admin with { Protocol = protocol, Hostname = hostname, Filters = new([Auth]) });
 
         var port = Assert.Single(cluster.Translate().Snapshot.Ports);
 
         Assert.Equal("l0", Assert.Single(port.Listeners).Name);
     }
 
-    private void AddListenerSet(string ns, Listener listener, string annotation = "example.com/note") =>
+    private void AddListenerSet(string ns, Listener listener) =>
         cluster.ListenerSets.Add(new ListenerSet
         {
-            Metadata = new ObjectMeta
-            {
-                Namespace = ns, Name = "set", Annotations = new Dictionary<string, string> { [annotation] = "x" },
-            },
+            Metadata = new ObjectMeta { Namespace = ns, Name = "set" },
             Spec = new ListenerSetSpec
             {
                 ParentRef = new ParentReference("front", Namespace: "a"),

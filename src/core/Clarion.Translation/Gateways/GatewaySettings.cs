@@ -7,8 +7,8 @@ using Clarion.Translation.Validation;
 namespace Clarion.Translation.Gateways;
 
 /// <summary>
-/// Validates the <c>parametersRef</c> and the annotations of Gateways and their classes. An invalid setting disables
-/// the Gateway, because ignoring the setting could admit unauthorized clients.
+/// Validates the <c>parametersRef</c> of Gateways and their classes. An invalid reference disables the Gateway, because
+/// ignoring it could admit unauthorized clients.
 /// </summary>
 internal static class GatewaySettings
 {
@@ -16,7 +16,7 @@ internal static class GatewaySettings
     public static RoutingError? Validate(Gateway gateway)
     {
         if (gateway.Spec.Infrastructure?.ParametersRef is null)
-            return RemovedAnnotations.Find("Gateway", gateway.Metadata, RoutingReason.InvalidParameters);
+            return null;
         return new RoutingError(
             RoutingReason.InvalidParameters,
             $"Gateway {gateway.Metadata.Key} sets infrastructure.parametersRef, which Clarion does not support.",
@@ -44,6 +44,6 @@ internal static class GatewaySettings
                 "Create the policy or correct parametersRef.");
         }
 
-        return RemovedAnnotations.Find("GatewayClass", gatewayClass.Metadata, RoutingReason.InvalidParameters);
+        return null;
     }
 }

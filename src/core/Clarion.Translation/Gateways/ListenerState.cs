@@ -60,10 +60,10 @@ internal sealed class ListenerState
         referenceError = RoutingError.Combine([.. kindErrors, referenceError]);
 
         Error = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : conflict;
-        var controlError = UnenforceableControls.Find(listener, gateway, set) ?? policies.FindUnenforceable(listener);
+        var controlError = UnenforceableControls.Find(listener, gateway) ?? policies.FindUnenforceable(listener);
         Error ??= controlError;
         NeedsGuard = controlError is not null
-            || (Error is not null && (policies.HasOwnControls || UnenforceableControls.HasOwnControls(listener, set)));
+            || (Error is not null && (policies.HasOwnControls || UnenforceableControls.HasOwnControls(listener)));
         if (listener.Protocol != "HTTPS")
             return;
 

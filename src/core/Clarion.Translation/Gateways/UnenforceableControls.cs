@@ -10,17 +10,11 @@ namespace Clarion.Translation.Gateways;
 internal static class UnenforceableControls
 {
     /// <summary>Returns whether a listener has access controls that the Gateway's other listeners may lack.</summary>
-    /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
-    public static bool HasOwnControls(Listener listener, ListenerSet? set) =>
-        listener.Filters?.Requests?.Count > 0 || FindRemovedAnnotation(set) is not null;
+    public static bool HasOwnControls(Listener listener) => listener.Filters?.Requests?.Count > 0;
 
-    /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
     /// <returns>The error that keeps the listener from being served, or null.</returns>
-    public static RoutingError? Find(Listener listener, Gateway gateway, ListenerSet? set)
+    public static RoutingError? Find(Listener listener, Gateway gateway)
     {
-        if (FindRemovedAnnotation(set) is { } annotationError)
-            return annotationError;
-
         var isHttp = listener.Protocol is "HTTP" or "HTTPS";
         if (!isHttp && listener.Filters?.Requests?.Count > 0)
             return Create(listener, $"filters cannot protect protocol {listener.Protocol}", "Remove the filters.");
@@ -38,9 +32,6 @@ internal static class UnenforceableControls
 
         return null;
     }
-
-    private static RoutingError? FindRemovedAnnotation(ListenerSet? set) =>
-        set is null ? null : RemovedAnnotations.Find("ListenerSet", set.Metadata);
 
     private static RoutingError Create(Listener listener, string cause, string remedy) => new(
         RoutingReason.UnsupportedValue, $"Listener \"{listener.Name}\" is not served because {cause}.", remedy);

@@ -31,7 +31,7 @@ internal static class RouteGuard
     public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
     [
         .. from rule in route.GetHttpRules().Index()
-           where HasRemovedAnnotation(route) || policies.NeedsGuard(rule.Item.Name) || HasAccessFilter(rule.Item)
+           where policies.NeedsGuard(rule.Item.Name) || HasAccessFilter(rule.Item)
            let matches = rule.Item.Matches.DefaultIfEmpty(new HttpRouteMatch())
                .Where(match => RuleValidator.Validate(match) is null).Select(Simplify)
            select new HttpRule(route.Metadata.Key.ToString(), [], [.. matches], [], [])
@@ -42,8 +42,7 @@ internal static class RouteGuard
     ];
 
     public static IReadOnlyList<StreamRule> CreateStreamRules(IRoute route, TargetPolicies policies) =>
-        route is StreamRoute
-        && (HasRemovedAnnotation(route) || policies.All.Any(entry => entry.Policy.ControlsAccess))
+        route is StreamRoute && policies.All.Any(entry => entry.Policy.ControlsAccess)
             ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
             : [];
 
@@ -56,9 +55,6 @@ internal static class RouteGuard
     private static long Measure(HttpRouteMatch match) => ConfigSize.Measure(match, ApiJson.Default.HttpRouteMatch)
         + (RuleValidator.GetValueMatches(match).Count(value => value.Type == StringMatcher.RegularExpression)
             * PatternBytes);
-
-    private static bool HasRemovedAnnotation(IRoute route) =>
-        route.Metadata.Annotations?.Keys.Any(RemovedAnnotations.Contains) == true;
 
     /// <summary>An extension counts as an access control, because its purpose is unknown.</summary>
     private static bool HasAccessFilter(HttpRouteRule rule) => rule.Filters

@@ -17,7 +17,6 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 {
     private static readonly IReadOnlyList<HttpRouteMatch> MatchAll = [new(new HttpPathMatch("PathPrefix", "/"))];
 
-    private readonly RoutingError? annotationError = RemovedAnnotations.Find(kind, route.Metadata);
     private readonly List<RoutingError> ruleErrors = [];
     private readonly List<BackendLookup> lookups = [];
     private readonly HashSet<PolicyState> policies = [];
@@ -37,7 +36,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
             var rule = original with { Matches = original.Matches.Count > 0 ? original.Matches : MatchAll };
             var session = rule.SessionPersistence is { } settings
                 ? SessionReader.Read(settings, route.Metadata, index) : null;
-            var error = annotationError ?? RuleValidator.Validate(rule, session)?.ToError($"rules[{index}]");
+            var error = RuleValidator.Validate(rule, session)?.ToError($"rules[{index}]");
             if (error is null)
             {
                 translated.Add(ReadRule(rule, session) with { Index = index });
@@ -45,7 +44,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
             }
 
             ruleErrors.Add(error);
-            var mayRestrictAccess = annotationError is not null || trafficPolicies.NeedsGuard(rule.Name)
+            var mayRestrictAccess = trafficPolicies.NeedsGuard(rule.Name)
                 || rule.Filters.Count > 0 || rule.BackendRefs.Any(backend => backend.Filters?.Count > 0);
             if (mayRestrictAccess)
             {
@@ -84,7 +83,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     /// <summary>Reads the first rule of a TLSRoute, TCPRoute or UDPRoute. Further rules are only reported.</summary>
     private TranslatedRules Read(IReadOnlyList<StreamRouteRule> rules)
     {
-        var error = annotationError ?? trafficPolicies.Denial;
+        var error = trafficPolicies.Denial;
         if (error is not null)
             ruleErrors.Add(error);
 

@@ -17,12 +17,8 @@ internal static class IgnoredAnnotations
             $"Annotation {name} has no effect on a {kind}.",
             GetRemedy(kind, name));
 
-    /// <summary>
-    /// Returns whether Clarion reads an annotation. A removed annotation counts as read wherever it blocks traffic.
-    /// </summary>
     private static bool IsRead(string kind, string name) => name switch
     {
-        _ when RemovedAnnotations.Contains(name) => kind is not ("BackendTLSPolicy" or "TrafficPolicy"),
         Annotations.AddressRecord => kind == "Gateway",
         Annotations.AcknowledgeUnsupported => kind is not ("GatewayClass" or "BackendTLSPolicy" or "TrafficPolicy"),
         _ => false,

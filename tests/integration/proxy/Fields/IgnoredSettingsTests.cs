@@ -14,7 +14,6 @@ public sealed class IgnoredSettingsTests
     private const string Auth =
         "{type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: web, port: 80}}}";
     private const string Redirect = "{type: RequestRedirect, requestRedirect: {scheme: https}}";
-    private const string AuthAnnotation = "{clarion-lb.dev/external-auth: 'http://web'}";
     private const string PerPort = "{frontend: {perPort: [{tls: {validation: {caCertificateRefs: [{name: web}]}}, ";
 
     [Fact]
@@ -27,6 +26,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("Gateway", "gateways", "metallb.io/address-pool")]
     [InlineData("ListenerSet", "listenersets", "clarion-lb.dev/trusted-proxy")]
     [InlineData("HTTPRoute", "httproutes", "clarion-lb.dev/max-header")]
+    [InlineData("HTTPRoute", "httproutes", "clarion-lb.dev/source-ranges")]
     [InlineData("GRPCRoute", "grpcroutes", "clarion-lb.dev/timeout")]
     [InlineData("UDPRoute", "udproutes", "clarion-lb.dev/max-body")]
     [InlineData("BackendTLSPolicy", "backendtlspolicies", "clarion-lb.dev/verify")]
@@ -65,10 +65,6 @@ public sealed class IgnoredSettingsTests
     }
 
     [Theory]
-    [InlineData("TCPRoute", "tcproutes.metadata.annotations", AuthAnnotation, "TCPRoute")]
-    [InlineData("TLSRoute", "tlsroutes.metadata.annotations", AuthAnnotation, "TLSRoute")]
-    [InlineData("UDPRoute", "udproutes.metadata.annotations", AuthAnnotation, "UDPRoute")]
-    [InlineData("TLSRoute", "gateways.metadata.annotations", AuthAnnotation, "Gateway")]
     [InlineData("TCPRoute", "gateways.spec.listeners.2.filters", $"{{requests: [{Auth}]}}", "Listener")]
     [InlineData("HTTPRoute", $"{Rule}.filters", $"[{Auth}, {Redirect}]", "HTTPRoute")]
     [InlineData("HTTPRoute", "gatewayclasses.spec.parametersRef", "{name: policy}", "GatewayClass")]
@@ -98,20 +94,9 @@ public sealed class IgnoredSettingsTests
     }
 
     [Theory]
-    [InlineData(AuthAnnotation)]
-    [InlineData("{clarion-lb.dev/source-ranges: 10.0.0.0/8}")]
-    public void ListenerSet_with_an_access_annotation_is_not_served(string annotations)
-    {
-        var result = Translate("listenersets.metadata.annotations", annotations);
-
-        AssertCondition(result, "Listener Accepted=False", "no longer supported");
-        Assert.DoesNotContain(result.Snapshot.Ports, port => port.Port == 444);
-    }
-
-    [Theory]
     [InlineData("HTTPRoute", "httproutes")]
     [InlineData("TCPRoute", "tcproutes")]
-    public void Route_with_an_invalid_annotation_also_reports_its_missing_backend(string kind, string resource)
+    public void Route_with_an_unknown_annotation_also_reports_its_missing_backend(string kind, string resource)
     {
         var cluster = new ExampleCluster()
             .Set([resource, "metadata", "annotations"], ExampleCluster.Parse("{clarion-lb.dev/source-ranges: x}"))

@@ -69,8 +69,6 @@ internal sealed class HostileTenant
     private static List<T> Repeat<T>(int count, Func<int, T> create) => [.. Enumerable.Range(0, count).Select(create)];
 
     /// <summary>Returns 1, the maximum or a number in between, with equal probability.</summary>
-    private static string RemovedAnnotation => Annotations.ClarionPrefix + "source-ranges";
-
     private int Size(int max) => Pick(1, max, random.Next(1, max + 1));
 
     private T Pick<T>(params T[] choices) => choices[random.Next(choices.Length)];
@@ -83,7 +81,7 @@ internal sealed class HostileTenant
             Namespace = Namespace,
             Name = $"object-{index}",
             CreationTimestamp = DateTimeOffset.UnixEpoch.AddDays(random.Next(10)),
-            Annotations = Pick(null, null, new Dictionary<string, string> { [RemovedAnnotation] = ranges }),
+            Annotations = Pick(null, null, new Dictionary<string, string> { ["clarion-lb.dev/unknown"] = ranges }),
         };
     }
 

@@ -103,6 +103,7 @@ public sealed class NginxProblemTests
     [InlineData("upstream-hash-by=$request_id", "\"$request_id\"")]
     [InlineData("session-cookie-path=/; Domain=a | affinity=cookie", "Use a path")]
     [InlineData("auth-signin-redirect-param=a&b | auth-url=http://a | auth-signin=/login", "\"a&b\"")]
+    [InlineData("clarion-lb.dev/acknowledge=a", "is unknown")]
     [InlineData("cors-max-age=5", "requires enable-cors")]
     [InlineData("mirror-target=http://a", "RequestMirror")]
     [InlineData("rewrite-traget=/", "Did you mean \"rewrite-target\"?")]

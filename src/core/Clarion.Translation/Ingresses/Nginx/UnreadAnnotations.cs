@@ -52,15 +52,9 @@ internal static class UnreadAnnotations
             {
                 problem = DescribeForeign(annotation, name, value, product);
             }
-            else if (RemovedAnnotations.FindReplacement(annotation) is { } field)
+            else if (prefix + "/" == Annotations.ClarionPrefix && annotation != Annotations.AcknowledgeUnsupported)
             {
-                problem = new AnnotationProblem(
-                    AnnotationProblemKind.Unsupported, annotation, value,
-                    $"Annotation {annotation} is no longer supported.",
-                    $"Set spec.{field} in a TrafficPolicy, and then remove the annotation.")
-                {
-                    CouldRestrictAccess = true,
-                };
+                problem = DescribeUnknown(annotation, name, value, suggests: false);
             }
             else if (annotation.StartsWith(NginxAnnotations.Prefix, StringComparison.Ordinal))
             {
