@@ -38,18 +38,20 @@ public sealed record ReasonText(string Code, string Sentence, string Remedy, str
     /// <param name="detail">
     /// A self-contained sentence that names the object and the offending value, or null or empty if there is none.
     /// </param>
-    public string FormatMessage(string? detail) => string.IsNullOrEmpty(detail) ? Sentence : ToSentence(detail);
+    /// <param name="capitalize">False if the detail continues a line, for example after a field path.</param>
+    public string FormatMessage(string? detail, bool capitalize = true) =>
+        string.IsNullOrEmpty(detail) ? Sentence : ToSentence(detail, capitalize);
 
     /// <summary>
     /// Capitalizes the first word and adds a final period if it is missing. A first word that is not all lowercase
     /// letters, such as an address or a field path, is left unchanged.
     /// </summary>
-    private static string ToSentence(string detail)
+    private static string ToSentence(string detail, bool capitalize)
     {
         var firstSpace = detail.IndexOf(' ', StringComparison.Ordinal);
         var firstWord = detail.AsSpan(0, Math.Max(0, firstSpace));
         var isPlainWord = !firstWord.IsEmpty && !firstWord.ContainsAnyExceptInRange('a', 'z');
-        var sentence = isPlainWord ? char.ToUpperInvariant(detail[0]) + detail[1..] : detail;
+        var sentence = capitalize && isPlainWord ? char.ToUpperInvariant(detail[0]) + detail[1..] : detail;
         return detail[^1] is '.' or '?' ? sentence : sentence + ".";
     }
 }
