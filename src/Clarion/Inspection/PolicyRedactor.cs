@@ -38,6 +38,10 @@ internal static partial class PolicyRedactor
         }
     }
 
+    /// <summary>Redacts the URLs in the text of a diagnostic.</summary>
+    public static Diagnostic Redact(Diagnostic diagnostic) =>
+        diagnostic with { Detail = RedactUrls(diagnostic.Message), Fix = RedactUrls(diagnostic.Fix) };
+
     /// <summary>Redacts the user information and the query of each HTTP or HTTPS URL in a text.</summary>
     public static string RedactUrls(string text) => UrlCredentialsPattern().Replace(text, Placeholder);
 

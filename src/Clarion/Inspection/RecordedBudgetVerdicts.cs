@@ -31,10 +31,10 @@ internal static class RecordedBudgetVerdicts
         return result with { Routes = routes };
     }
 
-    private static bool IsWithinBudget(IRoute route) => !GetParentStatuses(route)
+    public static bool IsWithinBudget(IRoute route) => !GetParentStatuses(route)
         .SelectMany(parent => parent.Conditions)
         .Any(condition => condition.Reason == nameof(RoutingReason.BudgetExceeded));
 
-    private static IEnumerable<RouteParentStatus> GetParentStatuses(IRoute route) =>
+    public static IEnumerable<RouteParentStatus> GetParentStatuses(IRoute route) =>
         (route.Status.Parents ?? []).Where(parent => parent.ControllerName == ControllerNames.Gateway);
 }

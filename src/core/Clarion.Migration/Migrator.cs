@@ -82,13 +82,15 @@ public static class Migrator
         }
     }
 
-    /// <summary>Validates the unchanged objects and the output together with the objects accepted so far.</summary>
+    /// <summary>Validates the objects that stay and the output together with the objects accepted so far.</summary>
     private static void Validate(MigrationContext context, List<ObjectReport> reports)
     {
         var candidates = new List<(ObjectReport Report, InputObject Item, MigratedObject? Output)>();
         foreach (var report in reports)
         {
-            if (report.Outcome == MigrationOutcome.Unchanged)
+            // A lost setting must not hide that the object is invalid, unless the source has already reported that.
+            if (report.Outcome != MigrationOutcome.Converted
+                && !report.Lost.Exists(setting => setting.Impact == LossImpact.Invalid))
                 candidates.Add((report, report.Input, null));
             foreach (var output in report.Output)
                 candidates.Add((report, new InputObject(output.Json), output));
@@ -99,12 +101,13 @@ public static class Migrator
         var offset = context.Accepted.Count;
         var objects = context.Accepted.Concat(candidates.Select(candidate => candidate.Item));
         var problems = context.Input.Validate([.. objects.Select(item => item.Json)])
-            .ToLookup(problem => problem.Index - offset);
+            .ToLookup(problem => problem.Index - offset, problem => problem.Diagnostic);
         foreach (var (index, (report, item, output)) in candidates.Index())
         {
-            foreach (var problem in problems[index])
+            var isUnsupported = output is null && report.Outcome == MigrationOutcome.Unsupported;
+            foreach (var problem in problems[index].Where(problem => problem.IsError || !isUnsupported))
                 Record(report, output is null ? null : item, problem);
-            if (!problems[index].Any(problem => problem.IsError))
+            if (!isUnsupported && !problems[index].Any(problem => problem.IsError))
                 context.Accepted.Add(item);
             else if (output is not null)
                 report.Output.Remove(output);
@@ -112,20 +115,20 @@ public static class Migrator
     }
 
     /// <param name="output">The output object that has the problem, or null if the input object has it.</param>
-    private static void Record(ObjectReport report, InputObject? output, ValidationProblem problem)
+    private static void Record(ObjectReport report, InputObject? output, Diagnostic problem)
     {
         if (!problem.IsError)
         {
-            report.Notes.Add($"{output?.Title} {problem.Field}: {problem.Message}".TrimStart());
+            report.Notes.Add($"{output?.Title} {DiagnosticText.Format(problem, DiagnosticPrefix.Field)}".TrimStart());
         }
         else if (output is null)
         {
-            report.Lose(problem.Field, problem.Message, "", LossImpact.Invalid);
+            report.Lose(problem, LossImpact.Invalid);
         }
         else
         {
-            report.Lose("", $"{output.Title} is omitted because {problem.Field} would be rejected.", problem.Message,
-                LossImpact.Invalid);
+            report.Lose("", $"{output.Title} is omitted because {problem.Field} would be rejected. {problem.Message}",
+                problem.Fix, LossImpact.Invalid);
         }
     }
 }
@@ -137,5 +140,5 @@ public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadO
 {
     /// <summary>Whether an access control or a fixed IP would be lost, or a setting is invalid.</summary>
     public bool HasProblem =>
-        Objects.SelectMany(report => report.Lost).Any(setting => setting.Impact != LossImpact.Setting);
+        Objects.SelectMany(report => report.Lost).Any(setting => setting.Diagnostic.IsError);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Model.Legacy.Migration;
+using Clarion.Model.Validation;
 
 namespace Clarion.Migration;
 
@@ -35,8 +36,24 @@ public sealed class ObjectReport(InputObject input)
 
     public bool LosesAccessControl => Lost.Exists(setting => setting.Impact == LossImpact.AccessControl);
 
-    internal void Lose(string field, string reason, string alternative, LossImpact impact = LossImpact.Setting) =>
-        Lost.Add(new LostSetting(field, reason, alternative, impact));
+    /// <param name="field">The path of the setting, or an empty string for the whole object.</param>
+    /// <param name="detail">A sentence that states why the setting is lost.</param>
+    /// <param name="fix">A sentence that states what to do instead.</param>
+    internal void Lose(string field, string detail, string fix, LossImpact impact = LossImpact.Setting)
+    {
+        var isInvalid = impact == LossImpact.Invalid;
+        var reason = isInvalid ? ValidationReason.Malformed : ValidationReason.SettingIgnored;
+        var effect = isInvalid ? DiagnosticEffect.Rejected : DiagnosticEffect.Ignored;
+        var diagnostic = new Diagnostic(ValidationReasons.Catalog[reason], detail);
+        Lose(diagnostic with { Field = field, Fix = fix, Effect = effect }, impact);
+    }
+
+    internal void Lose(Diagnostic diagnostic, LossImpact impact = LossImpact.Setting)
+    {
+        var severity = impact == LossImpact.Setting ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
+        var subject = new ObjectId(input.Kind, input.Namespace, input.Name);
+        Lost.Add(new LostSetting(diagnostic with { Subject = subject, Severity = severity }, impact));
+    }
 
     /// <summary>Reports each field that is set and that the caller does not handle.</summary>
     internal void LoseOtherFields(JsonObject? value, string path, params IReadOnlyList<string> handled)
@@ -49,11 +66,8 @@ public sealed class ObjectReport(InputObject input)
     }
 }
 
-/// <summary>A setting that has no effect in Clarion.</summary>
-/// <param name="Field">The path of the setting in the input object, or an empty string for the whole object.</param>
-/// <param name="Reason">A sentence that states why the setting is lost.</param>
-/// <param name="Alternative">A sentence that states what to do instead. It is empty if the reason has the fix.</param>
-public sealed record LostSetting(string Field, string Reason, string Alternative, LossImpact Impact);
+/// <summary>A setting that has no effect in Clarion, with the category under which the report lists it.</summary>
+public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact);
 
 /// <summary>The consequence of losing a setting. Every impact except <see cref="Setting"/> fails the command.</summary>
 public enum LossImpact

@@ -17,7 +17,7 @@ namespace Clarion.Primitives;
 /// </param>
 public sealed record Diagnostic(ReasonText Reason, string? Detail = null)
 {
-    /// <summary>The reason code, such as <c>ReversedRange</c>.</summary>
+    /// <summary>The reason code, such as <c>InvalidAddresses</c>.</summary>
     public string Code => Reason.Code;
 
     /// <summary>The severity. The default is <see cref="DiagnosticSeverity.Error"/>.</summary>
@@ -25,6 +25,12 @@ public sealed record Diagnostic(ReasonText Reason, string? Detail = null)
 
     /// <summary>The object that has the problem. It is empty until code that knows the object sets it.</summary>
     public ObjectId Subject { get; init; }
+
+    /// <summary>
+    /// Another object that causes the problem or would resolve it, such as a missing Service. Only the known parts of
+    /// its identifier are set.
+    /// </summary>
+    public ObjectId Related { get; init; }
 
     /// <summary>The path of the field, such as <c>spec.addresses[1]</c>, or empty for the whole object.</summary>
     public string Field { get; init; } = "";

@@ -35,6 +35,9 @@ internal sealed class TranslationState
     private readonly ImmutableDictionary<RouteId, ImmutableArray<RouteParentStatus>>.Builder routeStatuses =
         ImmutableDictionary.CreateBuilder<RouteId, ImmutableArray<RouteParentStatus>>();
 
+    private readonly ImmutableDictionary<ObjectId, IReadOnlyList<Diagnostic>>.Builder diagnostics =
+        ImmutableDictionary.CreateBuilder<ObjectId, IReadOnlyList<Diagnostic>>();
+
     // What has changed since the last result.
     private readonly Dictionary<PartKey, SnapshotPart?> changedParts = [];
     private readonly HashSet<ObjectKey> changedGateways = [];
@@ -64,6 +67,8 @@ internal sealed class TranslationState
             Attach(state);
         UpdateStatuses([.. routes.Keys]);
         var ports = gateways.Values.SelectMany(AddGateway).ToList();
+        foreach (var policy in backends.Policies)
+            SetDiagnostics("BackendTLSPolicy", policy.Key, policy.Diagnostics);
         var previousParts = previous?.Result.Parts ?? PartitionedSnapshot.Empty;
         Result = new TranslationResult(
             previousParts.ReplaceAll(changedParts.Values.OfType<SnapshotPart>()),
@@ -78,7 +83,8 @@ internal sealed class TranslationState
             new RouteChangeLog())
         {
             TrafficPolicies = trafficPolicies.TakeChangedReports().ToImmutableDictionary(),
-            ForeignPolicies = trafficPolicies.Foreign.Notices,
+            ForeignPolicies = trafficPolicies.Foreign.Reports,
+            Diagnostics = diagnostics.ToImmutable(),
             ServiceSettings = gateways.ToImmutableDictionary(entry => entry.Key, entry => entry.Value.ServiceSettings),
             Ingresses = ingresses.Result,
             AllowsExternalNames = objects.AllowsExternalNames,
@@ -171,6 +177,7 @@ internal sealed class TranslationState
         shadowedStreams.Remove(state);
         healthChecks.Remove(state.Id);
         routeStatuses.Remove(state.Id);
+        SetDiagnostics(state.Id.Kind, state.Id.Key, []);
         if (state.Part is { } part)
             changedParts[part.Key] = null;
         foreach (var backend in state.Backends)
@@ -191,14 +198,27 @@ internal sealed class TranslationState
         changedRoutes.UnionWith(byIsIngress[false]);
         foreach (var id in changedRoutes.Where(routes.ContainsKey))
         {
-            RoutingError?[] policyWarnings = [AuthenticationConflicts.Find(routes[id]), healthChecks.FindWarning(id)];
-            routeStatuses[id] = routes[id].GetStatuses(parents, shadowedStreams, RoutingError.Combine(policyWarnings));
+            Diagnostic?[] policyWarnings = [AuthenticationConflicts.Find(routes[id]), healthChecks.FindWarning(id)];
+            routeStatuses[id] =
+                routes[id].GetStatuses(parents, shadowedStreams, [.. policyWarnings.OfType<Diagnostic>()]);
+            SetDiagnostics(id.Kind, id.Key, routes[id].Diagnostics);
         }
     }
 
-    /// <summary>Adds a Gateway's ports, policies, certificates and backends, and returns the ports.</summary>
+    private void SetDiagnostics(string kind, ObjectKey key, IReadOnlyList<Diagnostic> list)
+    {
+        if (list.Count > 0)
+            diagnostics[key.ToObjectId(kind)] = list;
+        else
+            diagnostics.Remove(key.ToObjectId(kind));
+    }
+
+    /// <summary>Adds a Gateway's diagnostics and its parts of the snapshot, and returns its ports.</summary>
     private List<GatewayPort> AddGateway(GatewayState gateway)
     {
+        SetDiagnostics("Gateway", gateway.Key, gateway.Diagnostics);
+        foreach (var (set, list) in gateway.ListenerSetDiagnostics)
+            SetDiagnostics("ListenerSet", set, list);
         var policyParts = gateway.PolicyParts.ToList();
         policyParts.ForEach(usedPolicies.AddUser);
         foreach (var backend in gateway.AuthBackends.Concat(policyParts.SelectMany(part => part.Backends)))
@@ -225,6 +245,8 @@ internal sealed class TranslationState
 
     private void UpdateResult(List<RouteId> changedRoutes)
     {
+        foreach (var policy in changedPolicies)
+            SetDiagnostics("BackendTLSPolicy", policy.Key, policy.Diagnostics);
         var touched = changedGateways.Select(key => gateways[key]).ToList();
         Result = Result with
         {
@@ -237,7 +259,8 @@ internal sealed class TranslationState
                 changedPolicies.Select(policy => KeyValuePair.Create(policy.Key, policy.Status))),
             TrafficPolicies = Result.TrafficPolicies.SetItems(trafficPolicies.TakeChangedReports()),
             Ingresses = ingresses.Result,
-            ForeignPolicies = trafficPolicies.Foreign.Notices,
+            ForeignPolicies = trafficPolicies.Foreign.Reports,
+            Diagnostics = diagnostics.ToImmutable(),
             RouteChanges = Result.RouteChanges.Append(changedRoutes),
         };
         ClearChanges();

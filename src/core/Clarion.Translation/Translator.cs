@@ -1,8 +1,10 @@
+using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Gateways;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 using Clarion.Translation.Routes;
 
@@ -32,7 +34,7 @@ namespace Clarion.Translation;
 /// (<see cref="ReferenceGrantValidator"/>).</item>
 /// <item>Invalid source ranges, external authorization or CA certificates fail closed: the affected traffic is
 /// rejected instead of being served without the check.</item>
-/// <item>Invalid configuration is reported in a condition (<see cref="Reasons.RoutingError"/>), not thrown.</item>
+/// <item>Invalid configuration is reported as a diagnostic and in a condition, not thrown.</item>
 /// </list>
 /// <para>An instance keeps its <see cref="TranslationState"/> between calls and is not thread-safe.</para>
 /// </remarks>
@@ -42,6 +44,14 @@ public sealed class Translator
 
     /// <summary>Translates the objects once, without a cache.</summary>
     public static TranslationResult Translate(GatewayObjects objects) => new Translator().Update(objects);
+
+    /// <summary>
+    /// Returns the errors in the rules of a route. A translation reports them only for a route that is attached, so
+    /// that a rejected route costs little.
+    /// </summary>
+    /// <param name="kind">The route's kind, such as <c>HTTPRoute</c>.</param>
+    public static IReadOnlyList<Diagnostic> ValidateRules(string kind, IRoute route) =>
+        RoutingDiagnostics.ForObject(kind, route.Metadata.Key, RuleReader.FindErrors(route));
 
     /// <summary>
     /// Translates the objects, and reuses the routes and backends that are unchanged since the previous call.

@@ -88,7 +88,7 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
         await VerifyMissingPermissionIsOnlyAWarningAsync();
 
         await RunKubectlAsync("annotate httproute wiki clarion-lb.dev/acknowledge-unsupported=SecurityPolicy/staff");
-        await WaitForReasonsAsync("Accepted ResolvedRefs ForeignPolicyAcknowledged");
+        await WaitForReasonsAsync("Accepted ResolvedRefs SettingAcknowledged");
         await RunKubectlAsync("label httproute wiki private-");
         await WaitForReasonsAsync("Accepted ResolvedRefs");
         Assert.Empty((await RunKubectlAsync("get securitypolicy staff -o jsonpath={.status}")).Trim());

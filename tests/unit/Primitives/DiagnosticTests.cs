@@ -1,3 +1,5 @@
+using Clarion.Primitives;
+
 namespace Clarion.Tests.Unit.Primitives;
 
 public sealed class DiagnosticTests

@@ -57,6 +57,27 @@ public sealed class ConditionMessageTests
             GetRouteMessage("Accepted"));
     }
 
+    [Fact]
+    public void Listener_serves_its_valid_certificates_and_names_every_invalid_one()
+    {
+        var missing = Enumerable.Range(0, 60).Select(number => new SecretObjectReference($"missing-{number}")).ToList();
+        var tls = new ListenerTls(
+            CertificateRefs: [new("foreign", Namespace: "b"), new("one"), .. missing, new("two")]);
+        cluster.ModifyListeners(listener => listener with { Protocol = "HTTPS", Tls = tls });
+        cluster.Certificates[new("a", "one")] = new("chain 1", "key 1");
+        cluster.Certificates[new("a", "two")] = new("chain 2", "key 2");
+
+        var result = cluster.Translate();
+
+        var conditions = result.Gateways[new("a", "front")].Listeners![0].Conditions;
+        Assert.Equal(["True", "False", "True"], conditions.Take(3).Select(condition => condition.Status));
+        Assert.All(
+            missing.Select(reference => $"a/{reference.Name} ").Append("b/foreign"),
+            name => Assert.Contains($"Secret {name}", conditions[1].Message, StringComparison.Ordinal));
+        Assert.Equal(["a/one", "a/two"], result.Snapshot.Ports[0].Listeners[0].Certificates!);
+        Assert.Equal(["a/one", "a/two"], result.Snapshot.Certificates.Keys);
+    }
+
     private static string? GetMessage(IEnumerable<Condition> conditions, string type) =>
         conditions.Single(condition => condition.Type == type).Message;
 

@@ -62,7 +62,7 @@ public sealed class ForeignPolicyTests
         Assert.Equal(reason == Blocks ? "80/0 80/1 81/0 81/1" : "", GetDeniedRules(result));
         Assert.Equal(reason, FindCondition(result)!.Reason);
         Assert.Contains($"add {kind}/login to", FindCondition(result)!.Message, StringComparison.Ordinal);
-        Assert.Equal(reason, Assert.Single(result.ForeignPolicies).Value.Reason.ToString());
+        Assert.Equal(reason, Assert.Single(result.ForeignPolicies).Value.Diagnostics[0].Code);
         var stored = JsonSerializer.Serialize(cluster.ForeignPolicies[0].Policy, ApiJson.Default.ForeignPolicy);
         Assert.DoesNotContain("hunter2", stored + FindCondition(result)!.Message, StringComparison.Ordinal);
     }
@@ -105,7 +105,7 @@ public sealed class ForeignPolicyTests
 
         Assert.Empty(result.Snapshot.Policies);
         Assert.Equal(
-            ["Accepted", "ResolvedRefs", "ForeignPolicyAcknowledged"],
+            ["Accepted", "ResolvedRefs", "SettingAcknowledged"],
             result.Routes[Admin][0].Conditions.Select(condition => condition.Reason));
     }
 

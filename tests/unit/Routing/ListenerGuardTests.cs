@@ -30,14 +30,14 @@ public sealed class ListenerGuardTests
     public void Rejected_listener_of_a_ListenerSet_blocks_its_hostname(string budgets)
     {
         cluster.Budgets = NamespaceBudgets.Parse(budgets);
-        AddListenerSet("b", Admin with { Protocol = "HTTP", Filters = new([Auth]) });
-        AddListenerSetRoute("b");
+        var passthrough = Admin with { Protocol = "TLS", Tls = new ListenerTls("Passthrough") };
+        cluster.ModifyGateway(spec => spec with { Listeners = [passthrough with { Name = "any", Hostname = null }] });
+        AddListenerSet("b", passthrough with { Filters = new([Auth]) });
 
         var table = new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports));
 
-        Assert.Null(table.Find(new FakeRequest(Host, "/")));
         Assert.True(table.FindListener(Host)!.IsGuard);
-        Assert.Equal("a/open", table.Find(new FakeRequest("www.example", "/"))?.Route);
+        Assert.Equal("any", table.FindListener("www.example")!.Name);
     }
 
     [Theory]

@@ -6,7 +6,6 @@ using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Commands.Explain;
 
@@ -249,9 +248,8 @@ internal static class IngressReport
     {
         { FailsClosed: true } => ((Cell)"fails closed").WithTone(Tone.Bad),
         { IsAcknowledged: true } => "ignored (acknowledged)",
-        _ when result.Problems.Any(reported => reported.Reason == RoutingReason.UnsupportedValue
-            && reported.Message.StartsWith(problem.Detail, StringComparison.Ordinal)) =>
-            ((Cell)"affects routing").WithTone(Tone.Bad),
+        _ when result.AnnotationProblems.Any(reported => reported.IsError && reported.Field == problem.Diagnostic.Field)
+            => ((Cell)"affects routing").WithTone(Tone.Bad),
         _ => ((Cell)"ignored").WithTone(Tone.Warning),
     };
 }

@@ -31,7 +31,7 @@ internal static class RouteReport
                 .SelectMany(gateway => UnmanagedServiceFindings.FindForGateway(dryRun, view, gateway)),
             .. GatewayFindings.FindStaleProxies(view, route),
             .. route.ParentRefs.SelectMany(parent => ParentFindings.Find(view, kind, route, parent))
-                .DistinctBy(finding => (finding.Subject, finding.Message)),
+                .Distinct(),
             .. GatewayFindings.FindForRoute(view, kind, route),
             .. TrafficPolicyFindings.FindForTarget(view, kind, route.Metadata.Key),
         ];

@@ -87,7 +87,8 @@ internal sealed class MigrateCommand : DocumentedCommand
         YamlText.TryParse(text, out var root, out var error) ? (root, null) : (null, error.ToString());
 
     /// <summary>Runs the checks of <c>clarion validate</c> on objects that have no file.</summary>
-    private static IEnumerable<ValidationProblem> Validate(IReadOnlyList<JsonObject> objects, string ns)
+    private static IEnumerable<(int Index, Diagnostic Diagnostic)> Validate(
+        IReadOnlyList<JsonObject> objects, string ns)
     {
         var indexes = new Dictionary<string, int>(StringComparer.Ordinal);
         var manifests = new List<ManifestObject>();
@@ -104,8 +105,8 @@ internal sealed class MigrateCommand : DocumentedCommand
 
         // A later source may still add the objects that these two warnings are about.
         return from finding in new ManifestValidator(ns).Validate(manifests)
-               where finding.Reason is not (ValidationReason.UnannouncedPool or ValidationReason.UnknownReference)
-               select new ValidationProblem(
-                   indexes[finding.File], finding.Field, CommandOutcome.ToSentence(finding.Detail), finding.IsError);
+               where finding.Diagnostic.Code
+                   is not (nameof(ValidationReason.UnannouncedPool) or nameof(ValidationReason.UnknownReference))
+               select (indexes[finding.File], finding.Diagnostic);
     }
 }

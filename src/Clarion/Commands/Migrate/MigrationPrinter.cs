@@ -117,8 +117,11 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
             yield return $"{Bullet}Note: {note}";
     }
 
-    private static string Describe(LostSetting setting) =>
-        $"{setting.Field}{(setting.Field.Length > 0 ? ": " : "")}{setting.Reason} {setting.Alternative}".TrimEnd();
+    private static string Describe(LostSetting setting)
+    {
+        var text = DiagnosticText.Format(setting.Diagnostic);
+        return setting.Diagnostic.Field.Length > 0 ? $"{setting.Diagnostic.Field}: {text}" : text;
+    }
 
     private static string GetLabel(LossImpact impact) => impact switch
     {
@@ -155,10 +158,10 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
 
     private static JsonObject ToJson(LostSetting setting) => new()
     {
-        ["field"] = setting.Field,
+        ["field"] = setting.Diagnostic.Field,
         ["impact"] = JsonNamingPolicy.CamelCase.ConvertName(setting.Impact.ToString()),
-        ["reason"] = setting.Reason,
-        ["alternative"] = setting.Alternative,
+        ["reason"] = setting.Diagnostic.Message,
+        ["alternative"] = setting.Diagnostic.Fix,
     };
 
     private int Count(MigrationOutcome outcome) => report.Objects.Count(item => item.Outcome == outcome);

@@ -51,7 +51,7 @@ internal static class PlanApplyCommand
     private static async Task<(List<ManifestObject> Objects, CommandOutcome? Failure)> ReadAsync(
         string[] files, string clarionNamespace, Terminal terminal, CancellationToken cancellationToken)
     {
-        var findings = new List<Validate.ValidationFinding>();
+        var findings = new List<Validate.ManifestDiagnostic>();
         var objects = new List<ManifestObject>();
         foreach (var file in files)
         {
@@ -70,10 +70,9 @@ internal static class PlanApplyCommand
         }
 
         findings.AddRange(new ManifestValidator(clarionNamespace).Validate(objects));
-        if (findings.Find(finding => finding.IsError) is not { } error)
+        if (findings.Find(finding => finding.Diagnostic.IsError) is not { } error)
             return (objects, null);
-        var message = $"{error.File}:{error.Line}: {error.Object} {error.Field}: {error.Detail}. "
-            + "Run \"clarion validate\" to list all errors.";
+        var message = $"{error.File}:{error.Line}: {error.Diagnostic} Run \"clarion validate\" to list all errors.";
         return (objects, CommandOutcome.Failed(message, ExitCode.ProblemFound));
     }
 

@@ -43,14 +43,15 @@ internal sealed class CrdValidator
         manifest.Kind == Kinds.TrafficPolicy.Kind && manifest.Group == Kinds.TrafficPolicy.Group;
 
     /// <summary>Validates one object without considering any other objects.</summary>
-    public IEnumerable<ValidationFinding> Validate(ManifestObject manifest)
+    public IEnumerable<ManifestDiagnostic> Validate(ManifestObject manifest)
     {
         if (schemas.TryGetValue((manifest.ApiVersion, manifest.Kind), out var schema))
             return ValidateName(manifest).Concat(SchemaFindings.Validate(manifest, schema));
         if (IsTrafficPolicy(manifest))
         {
             return [manifest.CreateError("apiVersion", ValidationReason.OutOfRange,
-                $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"; use {Kinds.TrafficPolicy.ApiVersion}")];
+                $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"",
+                $"Use {Kinds.TrafficPolicy.ApiVersion}.")];
         }
 
         var kinds = schemas.Keys.Where(key => key.ApiVersion.StartsWith(Group + "/", StringComparison.Ordinal))
@@ -59,14 +60,14 @@ internal sealed class CrdValidator
         [
             kinds.Contains(manifest.Kind)
                 ? manifest.CreateError("apiVersion", ValidationReason.OutOfRange,
-                    $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"; use metallb.io/v1beta1 "
-                    + "(v1beta2 for BGPPeer)")
+                    $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"",
+                    "Use metallb.io/v1beta1 (v1beta2 for BGPPeer).")
                 : manifest.CreateError("kind", ValidationReason.OutOfRange,
-                    $"unknown kind \"{manifest.Kind}\" in {Group}; use one of {string.Join(", ", kinds)}"),
+                    $"unknown kind \"{manifest.Kind}\" in {Group}", $"Use one of {string.Join(", ", kinds)}."),
         ];
     }
 
-    private static IEnumerable<ValidationFinding> ValidateName(ManifestObject manifest)
+    private static IEnumerable<ManifestDiagnostic> ValidateName(ManifestObject manifest)
     {
         if (manifest.Name.Length == 0)
         {
@@ -78,7 +79,7 @@ internal sealed class CrdValidator
 
         return StringFormats.Validate("dns1123Subdomain", manifest.Name).Take(1).Select(_ => manifest.CreateError(
             "metadata.name", ValidationReason.OutOfRange,
-            $"invalid name \"{manifest.Name}\"; use lowercase letters, digits, '-' and '.', and start and end with a "
-            + "letter or digit"));
+            $"invalid name \"{manifest.Name}\"",
+            "Use lowercase letters, digits, '-' and '.', and start and end with a letter or digit."));
     }
 }

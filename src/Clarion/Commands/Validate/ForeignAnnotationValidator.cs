@@ -11,14 +11,14 @@ namespace Clarion.Commands.Validate;
 /// <summary>Validates the annotations of other load balancers with the same parser as the controller.</summary>
 internal static class ForeignAnnotationValidator
 {
-    public static IEnumerable<ValidationFinding> Validate(
+    public static IEnumerable<ManifestDiagnostic> Validate(
         ManifestObject manifest, Service service, ServiceRequest request) =>
         Validate(manifest, service, request, "metadata");
 
     /// <summary>
     /// Validates the annotations that a Gateway passes to its Service. Other resources have no findings.
     /// </summary>
-    public static IEnumerable<ValidationFinding> ValidateGateway(ManifestObject manifest)
+    public static IEnumerable<ManifestDiagnostic> ValidateGateway(ManifestObject manifest)
     {
         if (manifest.Kind != Kinds.Gateway.Kind)
             return [];
@@ -35,7 +35,7 @@ internal static class ForeignAnnotationValidator
     }
 
     /// <param name="parent">The path of the field that contains the annotations.</param>
-    private static IEnumerable<ValidationFinding> Validate(
+    private static IEnumerable<ManifestDiagnostic> Validate(
         ManifestObject manifest, Service service, ServiceRequest request, string parent)
     {
         var annotations = service.Metadata.Annotations;
@@ -45,7 +45,9 @@ internal static class ForeignAnnotationValidator
             if (foreign.Error is { } error)
             {
                 var isOverridden = !request.RequestedAddresses.IsEmpty || request.RequestedPool is not null;
-                yield return manifest.CreateError(field, error.Reason, error.Detail) with { IsError = !isOverridden };
+                yield return isOverridden
+                    ? manifest.CreateWarning(field, error.Reason, error.Detail)
+                    : manifest.CreateError(field, error.Reason, error.Detail);
             }
 
             foreach (var address in foreign.Addresses.Except(request.RequestedAddresses)
@@ -53,7 +55,8 @@ internal static class ForeignAnnotationValidator
             {
                 yield return manifest.CreateWarning(field, ValidationReason.SettingIgnored,
                     $"\"{address}\" has no effect, because {Annotations.LoadBalancerIPs.Name} and spec.loadBalancerIP "
-                    + "take precedence; remove one of the requests");
+                    + "take precedence",
+                    "Remove one of the requests.");
             }
         }
 
@@ -68,7 +71,7 @@ internal static class ForeignAnnotationValidator
             if (ForeignAnnotations.FindProduct(name) is { } product && !ForeignAnnotations.IsSupported(name))
             {
                 yield return manifest.CreateWarning($"{parent}.annotations[{name}]", ValidationReason.SettingIgnored,
-                    $"the annotation configures {product} and has no effect in Clarion; remove it");
+                    $"the annotation configures {product} and has no effect in Clarion", "Remove it.");
             }
         }
     }

@@ -11,7 +11,7 @@ internal static class ForeignPolicyManifests
 {
     /// <summary>Returns the readable policies, and adds a finding for each of the others.</summary>
     public static List<(ForeignPolicyKind Kind, ForeignPolicy Policy)> Read(
-        IReadOnlyList<ManifestObject> objects, List<ValidationFinding> findings)
+        IReadOnlyList<ManifestObject> objects, List<ManifestDiagnostic> findings)
     {
         var policies = new List<(ForeignPolicyKind Kind, ForeignPolicy Policy)>();
         foreach (var kind in ForeignPolicyKind.All)

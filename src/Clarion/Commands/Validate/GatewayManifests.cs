@@ -8,7 +8,7 @@ using Clarion.Translation.Inputs;
 namespace Clarion.Commands.Validate;
 
 /// <summary>Deserializes the manifests that a translation needs, and remembers the location of each object.</summary>
-internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, List<ValidationFinding> findings)
+internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, List<ManifestDiagnostic> findings)
 {
     /// <summary>The namespace that is assumed for objects without one.</summary>
     public const string DefaultNamespace = "default";
@@ -38,6 +38,10 @@ internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, Li
     /// <summary>The manifests that have been passed to the translation or rejected.</summary>
     public HashSet<ManifestObject> Checked { get; } = [];
 
+    /// <summary>The manifests that have been deserialized, with the keys that the translation uses.</summary>
+    public IEnumerable<(ObjectKey Key, ManifestObject Manifest)> All =>
+        manifestsByKey.Select(entry => (entry.Key.Key, entry.Value));
+
     public ManifestObject? Find(string kind, ObjectKey key) => manifestsByKey.GetValueOrDefault((kind, key));
 
     /// <inheritdoc cref="ForeignPolicyManifests.Read"/>
@@ -54,7 +58,7 @@ internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, Li
         {
             // Services and Namespaces are only looked up here. Their own errors are reported elsewhere.
             var isReported = kind.Group.Length > 0;
-            var problems = new List<ValidationFinding>();
+            var problems = new List<ManifestDiagnostic>();
             if (Deserialize(manifest, kind, prepare, problems) is { } item)
             {
                 if (manifestsByKey.TryAdd((kind.Kind, item.Metadata.Key), manifest))
@@ -82,7 +86,7 @@ internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, Li
         ManifestObject manifest,
         ObjectKind<T> kind,
         Action<ManifestObject, JsonObject>? prepare,
-        List<ValidationFinding> problems)
+        List<ManifestDiagnostic> problems)
         where T : class, IObject
     {
         CheckRequiredFields(manifest, manifest.Json["spec"], "spec", [], problems);
@@ -106,7 +110,7 @@ internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, Li
     }
 
     private static void CheckRequiredFields(
-        ManifestObject manifest, JsonNode? node, string path, string[] required, List<ValidationFinding> problems)
+        ManifestObject manifest, JsonNode? node, string path, string[] required, List<ManifestDiagnostic> problems)
     {
         if (node is JsonObject mapping)
         {
@@ -125,7 +129,7 @@ internal sealed class GatewayManifests(IReadOnlyList<ManifestObject> objects, Li
                 if (item is null)
                 {
                     problems.Add(manifest.CreateError($"{path}[{index}]", ValidationReason.Malformed,
-                        "the list item is empty; add a value or remove the item"));
+                        "the list item is empty", "Add a value or remove the item."));
                 }
 
                 CheckRequiredFields(manifest, item, $"{path}[{index}]", required, problems);

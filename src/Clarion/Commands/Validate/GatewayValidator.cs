@@ -5,14 +5,11 @@ using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Inspection.Findings;
 using Clarion.Model.Ingresses;
 using Clarion.Model.Selectors;
-using Clarion.Model.Validation;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
@@ -20,10 +17,10 @@ using Clarion.Translation.Results;
 namespace Clarion.Commands.Validate;
 
 /// <summary>
-/// Runs the gateway controller's <see cref="Translator"/> on manifests, and reports the conditions that it would set.
+/// Runs the gateway controller's <see cref="Translator"/> on manifests, and reports its diagnostics.
 /// Referenced objects that are not in the files are assumed to be valid, and are listed as not checked.
 /// </summary>
-/// <remarks>To check another kind, add it to <see cref="ReadObjects"/> and <see cref="GetConditions"/>.</remarks>
+/// <remarks>To check another kind, add it to <see cref="ReadObjects"/>.</remarks>
 internal sealed class GatewayValidator
 {
     private const string DefaultClass = "clarion";
@@ -42,7 +39,7 @@ internal sealed class GatewayValidator
            "allowedRoutes": {"namespaces": {"from": "All"} } }]} }
         """;
 
-    private readonly List<ValidationFinding> findings;
+    private readonly List<ManifestDiagnostic> findings;
     private readonly NotCheckedList notChecked;
     private readonly GatewayManifests manifests;
     private readonly HashSet<ManifestObject> routesWithoutParent = [];
@@ -52,7 +49,7 @@ internal sealed class GatewayValidator
     private readonly Lazy<Service> assumedService = new(CreateServiceWithAllPorts);
 
     private GatewayValidator(
-        IReadOnlyList<ManifestObject> objects, List<ValidationFinding> findings, NotCheckedList notChecked)
+        IReadOnlyList<ManifestObject> objects, List<ManifestDiagnostic> findings, NotCheckedList notChecked)
     {
         this.findings = findings;
         this.notChecked = notChecked;
@@ -61,7 +58,7 @@ internal sealed class GatewayValidator
 
     /// <returns>The manifests that were checked.</returns>
     public static IReadOnlySet<ManifestObject> Validate(
-        IReadOnlyList<ManifestObject> objects, List<ValidationFinding> findings, NotCheckedList notChecked)
+        IReadOnlyList<ManifestObject> objects, List<ManifestDiagnostic> findings, NotCheckedList notChecked)
     {
         var validator = new GatewayValidator(objects, findings, notChecked);
         validator.Run();
@@ -78,32 +75,43 @@ internal sealed class GatewayValidator
             notChecked.Add("Gateway API", $"unknown fields and the rules of the CRDs; {DryRunHint}");
         if (manifests.Checked.Any(manifest => manifest.Group == Kinds.Ingress.Group))
             notChecked.Add("Ingress API", $"unknown fields and the rules of the API server; {DryRunHint}");
-        TranslationResult result;
+        if (Translate(objects) is not { } result)
+            return;
+        var missingGrants = GetDiagnostics(result).Where(entry => AssumedGrants.IsMissing(entry.Diagnostic)).ToList();
+        if (missingGrants.Count > 0)
+        {
+            var grants = missingGrants.Select(entry => AssumedGrants.Create(entry.Manifest.Group, entry.Diagnostic));
+            result = Translate(objects with { ReferenceGrants = [.. objects.ReferenceGrants, .. grants] }) ?? result;
+        }
+
+        ListUncheckedIngresses(objects, result);
+        // The translator reads the rules of a route only if the route is attached.
+        var ruleErrors =
+            from entry in objects.Routes
+            let key = entry.Route.Metadata.Key
+            where result.Routes.ContainsKey(new RouteId(entry.Kind, key))
+            from error in Translator.ValidateRules(entry.Kind, entry.Route)
+            select (manifests.Find(entry.Kind, key)!, error);
+        foreach (var (manifest, diagnostic) in GetDiagnostics(result).Union(ruleErrors).Union(missingGrants))
+            Report(manifest, diagnostic, hasGrants: objects.ReferenceGrants.Any());
+        ListUncheckedReferences(objects, result);
+    }
+
+    /// <returns>The result, or null after an error.</returns>
+    private TranslationResult? Translate(GatewayObjects objects)
+    {
         try
         {
-            result = Translator.Translate(objects);
+            return Translator.Translate(objects);
         }
         catch (Exception exception) when (exception is NullReferenceException or ArgumentException)
         {
             // The translator expects objects that conform to the CRDs, whose schemas are not available here.
-            findings.Add(new ValidationFinding(manifests.Checked.First().File, 1, "", "", ValidationReason.Required,
-                $"cannot translate the objects ({exception.Message}); run kubectl apply --dry-run=server "
-                + "to find a missing required field"));
-            return;
+            findings.Add(ManifestDiagnostic.CreateFileError(
+                manifests.Checked.First().File, 1, $"cannot translate the objects ({exception.Message})",
+                "Run kubectl apply --dry-run=server to find a missing required field."));
+            return null;
         }
-
-        foreach (var (kind, key, conditions) in GetConditions(result))
-        {
-            if (manifests.Find(kind, key) is not { } manifest)
-                continue;
-            // Programmed depends on addresses and proxies, which exist only in a cluster.
-            var problems = GatewayFindings.GetProblemConditions(conditions.Where(item => item.Type != "Programmed"));
-            foreach (var condition in problems.DistinctBy(condition => condition.Message))
-                Report(manifest, key, condition, objects);
-        }
-
-        ReportIngresses(objects, result);
-        ListUncheckedReferences(objects, result);
     }
 
     private GatewayObjects ReadObjects()
@@ -147,36 +155,13 @@ internal sealed class GatewayValidator
         };
     }
 
-    private IEnumerable<(string Kind, ObjectKey Key, IEnumerable<Condition> Conditions)> GetConditions(
-        TranslationResult result)
+    private IEnumerable<(ManifestObject Manifest, Diagnostic Diagnostic)> GetDiagnostics(TranslationResult result) =>
+        from entry in manifests.All
+        from diagnostic in result.GetDiagnostics(entry.Manifest.Kind, entry.Key)
+        select (entry.Manifest, diagnostic);
+
+    private void ListUncheckedIngresses(GatewayObjects objects, TranslationResult result)
     {
-        foreach (var gatewayClass in result.Classes)
-        {
-            var conditions = result.CreateClassConditions(gatewayClass);
-            yield return ("GatewayClass", gatewayClass.Metadata.Key, conditions);
-        }
-
-        foreach (var (key, status) in result.Gateways)
-            yield return ("Gateway", key, Combine(status.Conditions, status.Listeners));
-        foreach (var (key, status) in result.ListenerSets)
-            yield return ("ListenerSet", key, Combine(status.Conditions, status.Listeners));
-        foreach (var (route, parents) in result.Routes)
-            yield return (route.Kind, route.Key, parents.SelectMany(parent => parent.Conditions));
-        foreach (var (key, status) in result.Policies)
-            yield return ("BackendTLSPolicy", key, (status.Ancestors ?? []).SelectMany(item => item.Conditions));
-        foreach (var (key, report) in result.TrafficPolicies)
-            yield return (Kinds.TrafficPolicy.Kind, key, PolicyManifests.GetConditions(key, report, notChecked));
-    }
-
-    /// <summary>Reports the problems of Ingresses and their classes, which have no conditions.</summary>
-    private void ReportIngresses(GatewayObjects objects, TranslationResult result)
-    {
-        foreach (var (name, classResult) in result.Ingresses.Classes)
-        {
-            if (manifests.Find(Kinds.IngressClass.Kind, new ObjectKey("", name)) is { } manifest)
-                ReportProblems(manifest, classResult.Problems, objects);
-        }
-
         var selector = new IngressClassSelector(objects.Ingress.Classes);
         foreach (var ingress in objects.Ingress.Ingresses)
         {
@@ -194,90 +179,60 @@ internal sealed class GatewayValidator
                 possibleIngresses.Add(manifest);
                 notChecked.Add("Class of Ingress", key.ToString());
             }
-
-            ReportProblems(manifest, served.Problems, objects);
         }
     }
 
-    private void ReportProblems(ManifestObject manifest, IEnumerable<IngressProblem> problems, GatewayObjects objects)
+    private void Report(ManifestObject manifest, Diagnostic diagnostic, bool hasGrants)
     {
-        // The Service of a class exists only in a cluster.
-        foreach (var problem in problems.Where(problem => problem.Reason != RoutingReason.AddressNotAssigned))
+        if (IsIrrelevant(manifest, diagnostic))
+            return;
+        if (FindMissingInput(manifest, diagnostic, hasGrants) is var (kind, name))
         {
-            if (IngressManifests.FindMissingInput(problem) is { } input)
-            {
-                notChecked.Add(input, $"for {manifest.Title}");
-                continue;
-            }
-
-            var reason = problem.Reason.ToString();
-            var isIgnored = IngressFindings.IsIgnoredSetting(reason);
-            var condition = new Condition
-            {
-                Type = "Accepted",
-                Status = isIgnored ? "True" : "False",
-                Reason = reason,
-                Message = problem.Message,
-            };
-            Report(manifest, new ObjectKey(manifest.Namespace, manifest.Name), condition, objects);
-        }
-    }
-
-    private static IEnumerable<Condition> Combine(
-        IReadOnlyList<Condition>? conditions, IReadOnlyList<ListenerStatus>? listeners) =>
-        (conditions ?? []).Concat(
-            from listener in listeners ?? []
-            from condition in listener.Conditions
-            select condition with { Message = $"Listener {listener.Name}: {condition.Message}" });
-
-    private void Report(ManifestObject manifest, ObjectKey key, Condition condition, GatewayObjects objects)
-    {
-        var message = condition.Message ?? "";
-        RoutingReason? reason = Enum.TryParse<RoutingReason>(condition.Reason, out var parsed) ? parsed : null;
-        var hasNoParent = routesWithoutParent.Contains(manifest);
-        var needsGrant = reason == RoutingReason.RefNotPermitted
-            && message.Contains("ReferenceGrant", StringComparison.Ordinal);
-        switch (reason)
-        {
-            case RoutingReason.RouteShadowed or RoutingReason.Conflicted or RoutingReason.NoMatchingListenerHostname
-                when hasNoParent:
-                return;
-            case RoutingReason.PolicyNotEnforceable
-                when message.Contains("because TrafficPolicy ", StringComparison.Ordinal):
-                // The finding of the policy has the cause.
-                return;
-            case RoutingReason.BackendNotFound or RoutingReason.TargetNotFound when assumedServices.Any(
-                service => message.Contains($"Service {service} ", StringComparison.Ordinal)):
-                notChecked.Add("Service port", $"for {manifest.Title}");
-                return;
-            case RoutingReason.RefNotPermitted when needsGrant && !objects.ReferenceGrants.Any():
-                notChecked.Add("ReferenceGrant", $"for {manifest.Title}");
-                return;
-            case RoutingReason.NotAllowedByListeners or RoutingReason.NotAllowed
-                when assumedNamespaces.Contains(key.Namespace) || HasUnknownNamespace(manifest):
-                notChecked.Add("Namespace", $"of {manifest.Title}");
-                return;
+            notChecked.Add(kind, name);
+            return;
         }
 
         // The Gateway or class may belong to another controller, and the cluster may have more ReferenceGrants.
-        var isCertain = !hasNoParent && !possibleIngresses.Contains(manifest) && !needsGrant;
-        var finding = manifest.CreateError(
-            FindField(manifest, message), ValidationReason.OutOfRange, PolicyRedactor.RedactUrls(message));
-        findings.Add(finding with
+        var isUncertain = routesWithoutParent.Contains(manifest) || possibleIngresses.Contains(manifest)
+            || AssumedGrants.IsMissing(diagnostic);
+        findings.Add(manifest.Locate(PolicyRedactor.Redact(diagnostic) with
         {
-            IsError = isCertain && (condition.Status != "True" || condition.Type == "PartiallyInvalid"
-                || reason == RoutingReason.ForeignPolicyBlocksTraffic),
-            RoutingReason = reason is null ? null : RoutingReasons.Catalog[reason.Value],
-        });
+            Severity = isUncertain ? DiagnosticSeverity.Warning : diagnostic.Severity,
+            Field = diagnostic.Field.Length == 0 ? "spec" : diagnostic.Field,
+        }));
     }
 
-    /// <summary>Returns the path of the annotation that a message names first, or else <c>spec</c>.</summary>
-    private static string FindField(ManifestObject manifest, string message)
+    private bool IsIrrelevant(ManifestObject manifest, Diagnostic diagnostic) => diagnostic.Code switch
     {
-        var annotations = manifest.Json.GetObject("metadata").GetObject("annotations");
-        var name = message.Split(' ', ',').Select(word => word.TrimEnd('.'))
-            .FirstOrDefault(word => word.Contains('/') && annotations?.ContainsKey(word) == true);
-        return name is null ? "spec" : $"metadata.annotations[{name}]";
+        // Addresses and proxies exist only in a cluster.
+        nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable)
+            or nameof(RoutingReason.NoResources) => true,
+        // These problems can result from the stand-in Gateway.
+        nameof(RoutingReason.RouteShadowed) or nameof(RoutingReason.NoMatchingListenerHostname) =>
+            routesWithoutParent.Contains(manifest),
+        // The diagnostics of the policy have the cause.
+        nameof(RoutingReason.PolicyNotEnforceable) => diagnostic.Related.Kind == Kinds.TrafficPolicy.Kind,
+        // On an Ingress, a warning names each acknowledged annotation.
+        nameof(RoutingReason.SettingAcknowledged) => manifest.Kind != Kinds.Ingress.Kind,
+        _ => false,
+    };
+
+    /// <summary>Returns the input outside the files that could resolve a problem, or null if there is none.</summary>
+    private (string Kind, string Name)? FindMissingInput(ManifestObject manifest, Diagnostic diagnostic, bool hasGrants)
+    {
+        var related = diagnostic.Related;
+        if (AssumedGrants.IsMissing(diagnostic))
+            return hasGrants ? null : (related.Kind, $"for {manifest.Title}");
+        if (manifest.Kind == Kinds.TrafficPolicy.Kind && !related.IsEmpty
+            && diagnostic.Code == nameof(RoutingReason.TargetNotFound))
+            return ("Policy target", $"{related.Kind} {related.Namespace}/{related.Name}");
+        if (related.Kind == Kinds.Service.Kind
+            && assumedServices.Contains(new ObjectKey(related.Namespace, related.Name)))
+            return ("Service port", $"for {manifest.Title}");
+        if (diagnostic.Code is nameof(RoutingReason.NotAllowedByListeners) or nameof(RoutingReason.NotAllowed)
+            && (assumedNamespaces.Contains(diagnostic.Subject.Namespace) || HasUnknownNamespace(manifest)))
+            return ("Namespace", $"of {manifest.Title}");
+        return IngressManifests.FindMissingInput(diagnostic) is { } input ? (input, $"for {manifest.Title}") : null;
     }
 
     /// <summary>Returns whether a route's namespace is chosen later and could be the one that it refers to.</summary>
@@ -332,6 +287,8 @@ internal sealed class GatewayValidator
             notChecked.Add("ListenerSet", set.Metadata.Key.ToString());
         foreach (var (key, _) in result.Policies.Where(policy => policy.Value.Ancestors is not { Count: > 0 }))
             notChecked.Add("BackendTLSPolicy", key.ToString());
+        foreach (var (key, _) in result.TrafficPolicies.Where(policy => PolicyManifests.HasNoTarget(policy.Value)))
+            notChecked.Add("Policy target", $"the class that names {key}, which has no targetRefs");
     }
 
     private LabelSet GetNamespaceLabels(string name, Namespace? item)

@@ -3,7 +3,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
@@ -38,20 +37,14 @@ internal static class IngressManifests
         return new IngressObjects(classes, manifests.Read(Kinds.Ingress), PossibleClass);
     }
 
-    /// <summary>Returns the object outside the files that could resolve a problem, or null if there is none.</summary>
-    public static string? FindMissingInput(IngressProblem problem)
+    /// <summary>Returns the input outside the files that could resolve a problem, or null if there is none.</summary>
+    public static string? FindMissingInput(Diagnostic problem) => (problem.Related.Kind, problem.Code) switch
     {
-        return problem.Reason switch
-        {
-            RoutingReason.FieldIgnored when Mentions("Create the main Ingress") => "Main Ingress of a canary",
-            RoutingReason.FieldIgnored when Mentions("for which there is no rule") => "Rule of a TLS host",
-            RoutingReason.BackendNotFound when Mentions("No Ingress has a separate path") => "Ingress of auth-url",
-            RoutingReason.RefNotPermitted when Mentions("ingress.authServices") => "Helm value ingress.authServices",
-            _ => null,
-        };
-
-        bool Mentions(string text) => problem.Message.Contains(text, StringComparison.Ordinal);
-    }
+        ("Ingress" or "IngressClass", nameof(RoutingReason.RefNotPermitted)) => "Helm value ingress.authServices",
+        ("Ingress", nameof(RoutingReason.BackendNotFound)) => "Ingress of auth-url",
+        ("Ingress", _) => problem.Field == "spec.tls" ? "Rule of a TLS host" : "Main Ingress of a canary",
+        _ => null,
+    };
 
     private static IngressClass CreateClass(string name, bool servesNginx, bool isDefault) => new()
     {

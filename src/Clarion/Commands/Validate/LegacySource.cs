@@ -1,6 +1,8 @@
 using Clarion.Inputs;
 using Clarion.Kubernetes.Yaml;
+using Clarion.Primitives;
 using Clarion.Model.Legacy;
+using Clarion.Primitives;
 using Clarion.Model.Validation;
 using Clarion.Schemas;
 
@@ -32,7 +34,7 @@ internal sealed record LegacySource(ManifestObject Source, YamlLineMap? ConfigLi
     public bool HasExpectedName => Document.Name == LegacyConfigMap.Name;
 
     /// <summary>Converts a validation error or warning to a finding with its line in the file.</summary>
-    public ValidationFinding ToFinding(ValidationError error, bool isError)
+    public ManifestDiagnostic ToFinding(ValidationError error, bool isError)
     {
         long line;
         if (ConfigLines is null)
@@ -43,10 +45,11 @@ internal sealed record LegacySource(ManifestObject Source, YamlLineMap? ConfigLi
             line = Source.Lines.GetTextLineOffset(Source.GetDocumentPath(ConfigField))
                 + ConfigLines.GetLine(error.Field);
 
-        return new ValidationFinding(
-            Source.File, line, $"ConfigMap/{Document.Name}", error.Field, error.Reason, error.Detail)
+        return new(Source.File, line, new Diagnostic(ValidationReasons.Catalog[error.Reason], error.Detail)
         {
-            IsError = isError,
-        };
+            Subject = new ObjectId("ConfigMap", Document.Name),
+            Field = error.Field,
+            Severity = isError ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+        });
     }
 }

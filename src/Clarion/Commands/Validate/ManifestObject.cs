@@ -30,38 +30,56 @@ internal sealed record ManifestObject(string File, YamlLineMap Lines, string Pat
 
     public string Title => $"{Kind}/{Name}";
 
-    /// <summary>Creates an error finding for a field of this object.</summary>
-    public ValidationFinding CreateError(string field, ValidationReason reason, string detail) =>
-        new ValidationFinding(File, Lines.GetLine(GetDocumentPath(field)), Title, field, reason, detail);
+    /// <summary>Finds the line of a diagnostic about this object.</summary>
+    public ManifestDiagnostic Locate(Diagnostic diagnostic) => new(
+        File, Lines.GetLine(GetDocumentPath(diagnostic.Field)), diagnostic with { Subject = new ObjectId(Kind, Name) });
 
-    /// <summary>Creates a warning finding for a field of this object.</summary>
-    public ValidationFinding CreateWarning(string field, ValidationReason reason, string detail) =>
-        CreateError(field, reason, detail) with { IsError = false };
+    /// <summary>Creates an error for a field of this object.</summary>
+    /// <param name="fix">A complete sentence, or null if the catalog's remedy for the reason fits.</param>
+    public ManifestDiagnostic CreateError(string field, ValidationReason reason, string detail, string? fix = null) =>
+        Locate(new Diagnostic(ValidationReasons.Catalog[reason], detail)
+        {
+            Field = field,
+            Fix = fix,
+            Effect = DiagnosticEffect.Rejected,
+        });
+
+    /// <summary>Creates a warning for a field of this object.</summary>
+    /// <param name="fix">A complete sentence, or null if the catalog's remedy for the reason fits.</param>
+    public ManifestDiagnostic CreateWarning(string field, ValidationReason reason, string detail, string? fix = null) =>
+        Locate(new Diagnostic(ValidationReasons.Catalog[reason], detail)
+        {
+            Field = field,
+            Fix = fix,
+            Severity = DiagnosticSeverity.Warning,
+        });
 
     /// <summary>Converts a field path within this object to a path within the YAML document.</summary>
     public string GetDocumentPath(string field) => field.Length == 0 ? Path : FieldPath.AppendField(Path, field);
 }
 
-/// <summary>An error or warning at a location in a manifest file.</summary>
+/// <summary>A diagnostic with its location in a manifest file.</summary>
 /// <param name="File">The file name as given on the command line.</param>
 /// <param name="Line">The 1-based line number.</param>
-/// <param name="Object">The object as KIND/NAME, or an empty string if the text is not a valid object.</param>
-/// <param name="Field">The field path, or an empty string for the whole object.</param>
-/// <param name="Detail">The problem and its fix.</param>
-internal sealed record ValidationFinding(
-    string File, long Line, string Object, string Field, ValidationReason Reason, string Detail)
+/// <param name="Diagnostic">The problem. Its subject is empty if the text is not a valid object.</param>
+internal sealed record ManifestDiagnostic(string File, long Line, Diagnostic Diagnostic)
 {
     /// <summary>
-    /// Gets whether the finding is an error rather than a warning. An error keeps the object from taking effect.
-    /// </summary>
-    public bool IsError { get; init; } = true;
-
-    /// <summary>
-    /// Gets whether the finding comes from a CEL validation rule in the CRD. If Clarion's own validation reports an
-    /// error for the same field, that error replaces this finding.
+    /// Gets whether the diagnostic comes from a CEL validation rule in the CRD. If Clarion's own validation reports an
+    /// error for the same field, that error replaces it.
     /// </summary>
     public bool IsFromCelRule { get; init; }
 
-    /// <summary>Gets the reason of a finding from the translator. It replaces <see cref="Reason"/>.</summary>
-    public ReasonText? RoutingReason { get; init; }
+    /// <summary>Creates an error for text that is not a valid object.</summary>
+    public static ManifestDiagnostic CreateFileError(string file, long line, string detail, string fix) => new(
+        file,
+        line,
+        new Diagnostic(ValidationReasons.Catalog[ValidationReason.Malformed], detail)
+        {
+            Fix = fix,
+            Effect = DiagnosticEffect.Rejected,
+        });
+
+    /// <summary>Formats the diagnostic like that of a compiler, so that editors can jump to its location.</summary>
+    public override string ToString() => $"{File}:{Line}: {(Diagnostic.IsError ? "error" : "warning")}: {Diagnostic}";
 }

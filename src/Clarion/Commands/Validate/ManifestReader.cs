@@ -12,7 +12,7 @@ namespace Clarion.Commands.Validate;
 internal static class ManifestReader
 {
     /// <summary>Parses the text of a file into objects, and adds any parse errors to <c>findings</c>.</summary>
-    public static IReadOnlyList<ManifestObject> Read(string file, string text, List<ValidationFinding> findings)
+    public static IReadOnlyList<ManifestObject> Read(string file, string text, List<ManifestDiagnostic> findings)
     {
         var objects = new List<ManifestObject>();
         var documents = YamlText.ParseFile(text, out var error);
@@ -24,15 +24,14 @@ internal static class ManifestReader
             }
             else if (root is not null)
             {
-                findings.Add(new ValidationFinding(file, lines.GetLine(""), "", "", ValidationReason.Malformed,
-                    "the document is not a Kubernetes object; use a mapping with apiVersion, kind and metadata"));
+                findings.Add(ManifestDiagnostic.CreateFileError(
+                    file, lines.GetLine(""), "the document is not a Kubernetes object",
+                    "Use a mapping with apiVersion, kind and metadata."));
             }
         }
 
         if (error is not null)
-            findings.Add(
-                new ValidationFinding(
-                    file, error.Line, "", "", ValidationReason.Malformed, $"{error.Message}; fix the YAML"));
+            findings.Add(ManifestDiagnostic.CreateFileError(file, error.Line, error.Message, "Fix the YAML."));
         return objects;
     }
 
@@ -42,7 +41,8 @@ internal static class ManifestReader
     public static bool IsBareLegacyConfiguration(JsonObject root) =>
         root["kind"] is null && LegacyDocument.IsLegacy(root);
 
-    private static void Collect(ManifestObject manifest, List<ManifestObject> objects, List<ValidationFinding> findings)
+    private static void Collect(
+        ManifestObject manifest, List<ManifestObject> objects, List<ManifestDiagnostic> findings)
     {
         var missingField = FindMissingTypeField(manifest);
         if (manifest.Kind.EndsWith("List", StringComparison.Ordinal) && manifest.Json["items"] is JsonArray items)
@@ -60,8 +60,9 @@ internal static class ManifestReader
         }
         else
         {
-            findings.Add(manifest.CreateError(missingField, ValidationReason.Required,
-                $"required field \"{missingField}\" is missing, so the object's type is unknown") with { Object = "" });
+            var error = manifest.CreateError(missingField, ValidationReason.Required,
+                $"required field \"{missingField}\" is missing, so the object's type is unknown");
+            findings.Add(error with { Diagnostic = error.Diagnostic with { Subject = default } });
         }
     }
 

@@ -16,13 +16,13 @@ namespace Clarion.Commands.Validate;
 internal sealed class ManifestValidator(string clarionNamespace)
 {
     private readonly CrdValidator crdValidator = new();
-    private readonly List<ValidationFinding> findings = [];
+    private readonly List<ManifestDiagnostic> findings = [];
 
     /// <summary>The TrafficPolicies that the API server would reject. <see cref="Validate"/> finds them.</summary>
     public HashSet<ManifestObject> RejectedPolicies { get; } = [];
 
     /// <summary>Validates the objects as one configuration and returns the findings in no particular order.</summary>
-    public IReadOnlyList<ValidationFinding> Validate(IReadOnlyList<ManifestObject> objects)
+    public IReadOnlyList<ManifestDiagnostic> Validate(IReadOnlyList<ManifestObject> objects)
     {
         var configurationObjects = objects.Where(CrdValidator.IsInMetalLbGroup).ToList();
         var validObjects = configurationObjects.Where(ValidateSchema).ToList();
@@ -38,8 +38,8 @@ internal sealed class ManifestValidator(string clarionNamespace)
             ValidateService(service);
         findings.AddRange(objects.Where(manifest => manifest.Kind == Kinds.FrrConfiguration.Kind).Select(
             manifest => manifest.CreateWarning("spec", ValidationReason.SettingIgnored,
-                "Clarion ignores FRRConfigurations and does not install received routes; see "
-                + "docs/guides/migrate-from-metallb.md")));
+                "Clarion ignores FRRConfigurations and does not install received routes",
+                "See docs/guides/migrate-from-metallb.md.")));
         findings.AddRange(objects.SelectMany(ForeignAnnotationValidator.ValidateGateway));
         var secrets = objects.Where(manifest => manifest is { Kind: "Secret", ApiVersion: "v1" });
         findings.AddRange(ReferenceValidator.Validate([.. validObjects, .. secrets]));
@@ -62,35 +62,34 @@ internal sealed class ManifestValidator(string clarionNamespace)
     {
         var schemaFindings = crdValidator.Validate(manifest).ToList();
         findings.AddRange(schemaFindings);
-        return !schemaFindings.Any(finding => finding.IsError && !finding.IsFromCelRule);
+        return !schemaFindings.Any(finding => finding.Diagnostic.IsError && !finding.IsFromCelRule);
     }
 
     private void ValidatePolicySchema(ManifestObject policy)
     {
         var schemaFindings = crdValidator.Validate(policy).ToList();
         findings.AddRange(schemaFindings);
-        if (schemaFindings.Exists(finding => finding.IsError))
+        if (schemaFindings.Exists(finding => finding.Diagnostic.IsError))
             RejectedPolicies.Add(policy);
     }
 
     /// <summary>
     /// Returns whether a finding replaces a CEL rule violation. A non-CEL error at the same location does.
     /// </summary>
-    private static bool Supersedes(ValidationFinding candidate, ValidationFinding ruleViolation) =>
-        !candidate.IsFromCelRule && candidate.IsError
-        && candidate.File == ruleViolation.File
+    private static bool Supersedes(ManifestDiagnostic candidate, ManifestDiagnostic ruleViolation) =>
+        !candidate.IsFromCelRule && candidate.Diagnostic.IsError && candidate.File == ruleViolation.File
         && candidate.Line == ruleViolation.Line
-        && candidate.Field == ruleViolation.Field;
+        && candidate.Diagnostic.Field == ruleViolation.Diagnostic.Field;
 
     private bool IsInOtherNamespace(ManifestObject manifest) =>
         manifest.Namespace.Length > 0 && manifest.Namespace != clarionNamespace;
 
-    private ValidationFinding CreateNamespaceWarning(ManifestObject manifest) => manifest.CreateWarning(
+    private ManifestDiagnostic CreateNamespaceWarning(ManifestObject manifest) => manifest.CreateWarning(
         "metadata.namespace", ValidationReason.NamespaceNotWatched,
-        $"Clarion ignores configuration in namespace \"{manifest.Namespace}\"; use \"{clarionNamespace}\", "
-        + "or pass --clarion-namespace if Clarion is installed in another namespace");
+        $"Clarion ignores configuration in namespace \"{manifest.Namespace}\"",
+        $"Use \"{clarionNamespace}\", or pass --clarion-namespace if Clarion is installed in another namespace.");
 
-    private static IEnumerable<ValidationFinding> FindDuplicates(IEnumerable<ManifestObject> objects) =>
+    private static IEnumerable<ManifestDiagnostic> FindDuplicates(IEnumerable<ManifestObject> objects) =>
         from manifest in objects
         where manifest.Name.Length > 0
         group manifest by (manifest.Kind, manifest.Namespace, manifest.Name) into sameName
@@ -98,8 +97,8 @@ internal sealed class ManifestValidator(string clarionNamespace)
         from duplicate in sameName.Skip(1)
         select duplicate.CreateError("metadata.name", ValidationReason.Duplicate,
             $"{duplicate.Title} is already defined in {first.File} line "
-                + $"{first.Lines.GetLine(first.GetDocumentPath(""))} and would be "
-            + "overwritten; choose another name");
+                + $"{first.Lines.GetLine(first.GetDocumentPath(""))} and would be overwritten",
+            "Choose another name.");
 
     /// <summary>
     /// Passes the objects to the same <see cref="ConfigurationTracker"/> that the components use, and records its
@@ -140,18 +139,21 @@ internal sealed class ManifestValidator(string clarionNamespace)
         findings.AddRange(
             Annotations.GetUnknownServiceAnnotations(service.Metadata).Select(name => manifest.CreateWarning(
             $"metadata.annotations[{name}]", ValidationReason.UnknownAnnotation,
-            $"unknown annotation \"{name}\" has no effect; use metallb.io/address-pool, "
-            + "metallb.io/loadBalancerIPs, metallb.io/allow-shared-ip or clarion-lb.dev/weight")));
+            $"unknown annotation \"{name}\" has no effect",
+                "Use metallb.io/address-pool, metallb.io/loadBalancerIPs, metallb.io/allow-shared-ip or "
+                    + "clarion-lb.dev/weight.")));
     }
 
-    private static ValidationFinding ToFinding(
+    private static ManifestDiagnostic ToFinding(
         ValidationError error, List<ManifestObject> effectiveObjects, LegacySource? legacy, bool isError)
     {
         if (error.Source.Kind == "ConfigMap")
             return legacy!.ToFinding(error, isError);
         var manifest = effectiveObjects.First(
             other => other.Kind == error.Source.Kind && other.Name == error.Source.Name);
-        return manifest.CreateError(error.Field, error.Reason, error.Detail) with { IsError = isError };
+        return isError
+            ? manifest.CreateError(error.Field, error.Reason, error.Detail)
+            : manifest.CreateWarning(error.Field, error.Reason, error.Detail);
     }
 
     private ImmutableArray<T> DeserializeAll<T>(List<ManifestObject> objects, ObjectKind<T> kind)

@@ -5,7 +5,6 @@ using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Commands.Validate;
 
@@ -47,24 +46,7 @@ internal static class PolicyManifests
         return policies;
     }
 
-    /// <summary>Returns the conditions of a policy, and lists the targets that are not served as not checked.</summary>
-    public static IEnumerable<Condition> GetConditions(ObjectKey key, PolicyReport report, NotCheckedList notChecked)
-    {
-        var conditions = new List<Condition>();
-        foreach (var (target, _, targetConditions) in report.Status.Ancestors ?? [])
-        {
-            if (targetConditions is [{ Reason: nameof(RoutingReason.TargetNotFound) }])
-                notChecked.Add("Policy target", $"{target.Kind} {target.Namespace}/{target.Name}");
-            else
-                conditions.AddRange(targetConditions);
-        }
-
-        if (report.Status.Ancestors is [{ AncestorRef.Name: var name }]
-            && name.StartsWith(StandInPrefix, StringComparison.Ordinal))
-            notChecked.Add("Policy target", $"the class that names {key}, which has no targetRefs");
-
-        // Accepted repeats ResolvedRefs. Without the effect on each target, the messages of all targets are the same.
-        return conditions.Where(condition => condition.Type != "ResolvedRefs")
-            .Select(condition => condition with { Message = condition.Message?.Split(" Until then, ")[0] });
-    }
+    /// <summary>Returns whether the stand-in class is the only target of a policy.</summary>
+    public static bool HasNoTarget(PolicyReport report) => report.Status.Ancestors is [{ AncestorRef.Name: var name }]
+        && name.StartsWith(StandInPrefix, StringComparison.Ordinal);
 }

@@ -14,7 +14,7 @@ internal static class ReferenceValidator
     /// <summary>
     /// Returns warnings for unresolved references and unannounced pools, and errors for unusable BGP password Secrets.
     /// </summary>
-    public static IEnumerable<ValidationFinding> Validate(IReadOnlyList<ManifestObject> objects)
+    public static IEnumerable<ManifestDiagnostic> Validate(IReadOnlyList<ManifestObject> objects)
     {
         var referenceFindings = objects.SelectMany(manifest => manifest.Kind switch
         {
@@ -31,21 +31,23 @@ internal static class ReferenceValidator
             where pool.Kind == "IPAddressPool" && !objects.Any(manifest => MaySelectPool(manifest, pool))
             select pool.CreateWarning("", ValidationReason.UnannouncedPool,
                 $"no advertisement in these files selects pool \"{pool.Name}\", so its IPs would be allocated but not "
-                + "announced; add an advertisement unless the cluster already has one"));
+                + "announced",
+                "Add an advertisement unless the cluster already has one."));
     }
 
-    private static IEnumerable<ValidationFinding> FindUnresolvedNames(
+    private static IEnumerable<ManifestDiagnostic> FindUnresolvedNames(
         ManifestObject manifest, IReadOnlyList<ManifestObject> objects, string field, string kind) =>
         from entry in GetReferencedNames(manifest, field)
         where !objects.Any(candidate => candidate.Kind == kind && candidate.Name == entry.Name)
         select manifest.CreateWarning(entry.Field, ValidationReason.UnknownReference,
-            $"{kind} \"{entry.Name}\" not found in these files; correct the name unless it exists in the cluster");
+            $"{kind} \"{entry.Name}\" not found in these files",
+            "Correct the name unless it exists in the cluster.");
 
     /// <summary>
     /// Validates a peer's password Secret if the manifests contain it. A missing Secret is not reported, because
     /// Secrets are usually managed separately.
     /// </summary>
-    private static IEnumerable<ValidationFinding> ValidatePasswordSecret(
+    private static IEnumerable<ManifestDiagnostic> ValidatePasswordSecret(
         ManifestObject peer, IReadOnlyList<ManifestObject> objects) =>
         from secret in objects
         where secret.Kind == "Secret" && secret.Namespace == peer.Namespace
@@ -53,9 +55,10 @@ internal static class ReferenceValidator
             && (secret.Json.GetString("type") != Secret.BasicAuth || (secret.Json.GetObject("data")?["password"]
                 ?? secret.Json.GetObject("stringData")?["password"]) is null)
         select secret.CreateError("type", ValidationReason.OutOfRange,
-            $"{peer.Title} requires a Secret of type {Secret.BasicAuth} with the key \"password\"");
+            $"{peer.Title} requires a Secret of type {Secret.BasicAuth} with the key \"password\"",
+            "Correct the Secret's type or key.");
 
-    private static IEnumerable<ValidationFinding> FindUnresolvedCommunities(
+    private static IEnumerable<ManifestDiagnostic> FindUnresolvedCommunities(
         ManifestObject manifest, IReadOnlyList<ManifestObject> objects)
     {
         var aliases = objects.Where(candidate => candidate.Kind == "Community")
@@ -65,8 +68,8 @@ internal static class ReferenceValidator
         return from entry in GetReferencedNames(manifest, "communities")
                where !entry.Name.Contains(':') && !aliases.Contains(entry.Name)
                select manifest.CreateWarning(entry.Field, ValidationReason.UnknownReference,
-                   $"community alias \"{entry.Name}\" not found in these files; use a numeric community unless the "
-                   + "cluster defines the alias");
+                   $"community alias \"{entry.Name}\" not found in these files",
+                   "Use a numeric community unless the cluster defines the alias.");
     }
 
     /// <summary>

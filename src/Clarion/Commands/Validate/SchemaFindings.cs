@@ -10,20 +10,21 @@ namespace Clarion.Commands.Validate;
 internal static class SchemaFindings
 {
     /// <summary>Returns an error for each schema violation and a warning for each unknown field.</summary>
-    public static IEnumerable<ValidationFinding> Validate(ManifestObject manifest, SchemaNode schema)
+    public static IEnumerable<ManifestDiagnostic> Validate(ManifestObject manifest, SchemaNode schema)
     {
         // Pruning and defaulting modify the object, so work on a copy.
         var value = manifest.Json.DeepClone();
-        List<ValidationFinding> findings = [];
+        List<ManifestDiagnostic> findings = [];
         SchemaPruner.Prune(value, schema, "", (path, name, parentSchema) => findings.Add(
             manifest.CreateWarning(FieldPath.AppendField(path, name), ValidationReason.Malformed,
-                DescribeUnknownField(name, parentSchema))));
+                $"unknown field \"{name}\" has no effect", SuggestField(name, parentSchema))));
         SchemaDefaults.Apply(value, schema);
         return findings.Concat(
             from violation in SchemaValidator.Validate(value, null, schema)
             // Ignore the status: the components write it, and the API server drops it when an object is applied.
             where violation.Kind != ViolationKind.RulesSkipped && violation.Path.Split('.')[0] != "status"
-            select manifest.CreateError(violation.Path, GetReason(violation), DescribeViolation(violation)) with
+            let text = Describe(violation)
+            select manifest.CreateError(violation.Path, GetReason(violation), text.Detail, text.Fix) with
             {
                 IsFromCelRule = violation.Kind == ViolationKind.Rule,
             });
@@ -37,46 +38,51 @@ internal static class SchemaFindings
         _ => ValidationReason.OutOfRange,
     };
 
-    private static string DescribeViolation(SchemaViolation violation)
+    /// <returns>The detail, and the fix or null if the catalog's remedy fits.</returns>
+    private static (string Detail, string? Fix) Describe(SchemaViolation violation)
     {
         var value = violation.Value;
         var schema = violation.Schema;
         var count = value is JsonArray list ? list.Count : (value as JsonObject)?.Count;
         return violation.Kind switch
         {
-            ViolationKind.Type when value is null => "the list item is empty; add a value or remove the item",
-            ViolationKind.Type => $"\"{value}\" is not {DescribeExpectedType(schema)}",
-            ViolationKind.Required => $"required field \"{violation.Path.Split('.')[^1]}\" is missing",
-            ViolationKind.Duplicate => $"\"{value}\" is listed twice; remove the duplicate",
-            ViolationKind.Minimum => $"\"{value}\" is too small; use {schema.Minimum} or more",
-            ViolationKind.Maximum => $"\"{value}\" is too large; use {schema.Maximum} or less",
-            ViolationKind.MinItems => $"there are {count} items; use at least {schema.MinItems}",
-            ViolationKind.MaxItems => $"there are {count} items; use at most {schema.MaxItems}",
-            ViolationKind.MinLength => $"\"{value}\" is shorter than {schema.MinLength} characters",
-            ViolationKind.MaxLength => $"the value is longer than {schema.MaxLength} characters",
-            ViolationKind.AllowedValues => $"\"{value}\" is not one of {string.Join(", ", schema.AllowedValues)}",
-            ViolationKind.Pattern => $"\"{value}\" does not match {schema.PatternText}",
-            ViolationKind.Format => $"\"{value}\" does not have the format {schema.Format}",
-            _ => value is JsonValue ? $"\"{value}\" {violation.Detail}" : violation.Detail,
+            ViolationKind.Type when value is null => ("the list item is empty", "Add a value or remove the item."),
+            ViolationKind.Type => DescribeWrongType(value, schema),
+            ViolationKind.Required => ($"required field \"{violation.Path.Split('.')[^1]}\" is missing", null),
+            ViolationKind.Duplicate => ($"\"{value}\" is listed twice", "Remove the duplicate."),
+            ViolationKind.Minimum => ($"\"{value}\" is too small", $"Use {schema.Minimum} or more."),
+            ViolationKind.Maximum => ($"\"{value}\" is too large", $"Use {schema.Maximum} or less."),
+            ViolationKind.MinItems => ($"there are {count} items", $"Use at least {schema.MinItems}."),
+            ViolationKind.MaxItems => ($"there are {count} items", $"Use at most {schema.MaxItems}."),
+            ViolationKind.MinLength => ($"\"{value}\" is shorter than {schema.MinLength} characters", null),
+            ViolationKind.MaxLength => ($"the value is longer than {schema.MaxLength} characters", null),
+            ViolationKind.AllowedValues =>
+                ($"\"{value}\" is not one of {string.Join(", ", schema.AllowedValues)}", null),
+            ViolationKind.Pattern => ($"\"{value}\" does not match {schema.PatternText}", null),
+            ViolationKind.Format => ($"\"{value}\" does not have the format {schema.Format}", null),
+            _ => (value is JsonValue ? $"\"{value}\" {violation.Detail}" : violation.Detail, null),
         };
     }
 
-    private static string DescribeUnknownField(string name, SchemaNode parentSchema)
+    private static string SuggestField(string name, SchemaNode parentSchema)
     {
         var suggestion = parentSchema.Fields.Keys.FirstOrDefault(
             field => string.Equals(field, name, StringComparison.OrdinalIgnoreCase));
-        var remedy = suggestion is null
-            ? $"use one of {string.Join(", ", parentSchema.Fields.Keys)}"
-            : $"did you mean \"{suggestion}\"?";
-        return $"unknown field \"{name}\" has no effect; {remedy}";
+        return suggestion is null
+            ? $"Use one of {string.Join(", ", parentSchema.Fields.Keys)}."
+            : $"Did you mean \"{suggestion}\"?";
     }
 
-    private static string DescribeExpectedType(SchemaNode schema) => schema.TypeName switch
+    private static (string Detail, string Fix) DescribeWrongType(JsonNode value, SchemaNode schema)
     {
-        "object" => "a mapping",
-        "array" => "a list; write each item on its own line, starting with \"- \"",
-        "string" => "a string; put it in quotes",
-        "boolean" => "a boolean; write true or false without quotes",
-        _ => "an integer; write a whole number without quotes",
-    };
+        var (expected, fix) = schema.TypeName switch
+        {
+            "object" => ("a mapping", "Write each field on its own line, as \"name: value\"."),
+            "array" => ("a list", "Write each item on its own line, starting with \"- \"."),
+            "string" => ("a string", "Put it in quotes."),
+            "boolean" => ("a boolean", "Write true or false without quotes."),
+            _ => ("an integer", "Write a whole number without quotes."),
+        };
+        return ($"\"{value}\" is not {expected}", fix);
+    }
 }

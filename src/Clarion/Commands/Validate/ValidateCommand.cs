@@ -1,5 +1,3 @@
-using Clarion.Model.Validation;
-
 namespace Clarion.Commands.Validate;
 
 /// <summary>Implements <c>clarion validate</c>, which validates manifests without contacting a cluster.</summary>
@@ -49,7 +47,7 @@ internal sealed class ValidateCommand : DocumentedCommand
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var findings = new List<ValidationFinding>();
+        var findings = new List<ManifestDiagnostic>();
         var objects = new List<ManifestObject>();
         var fileNames = parsed.GetRequiredValue(files);
         foreach (var file in fileNames)
@@ -74,15 +72,15 @@ internal sealed class ValidateCommand : DocumentedCommand
     }
 
     private static CommandOutcome CreateReport(
-        List<ValidationFinding> findings, int objectCount, NotCheckedList notChecked)
+        List<ManifestDiagnostic> findings, int objectCount, NotCheckedList notChecked)
     {
-        var errorCount = findings.Count(finding => finding.IsError);
+        var errorCount = findings.Count(finding => finding.Diagnostic.IsError);
         var warningCount = findings.Count - errorCount;
         var summary = $"{Cell.FormatCount(objectCount, "object")}, {Cell.FormatCount(errorCount, "error")}, "
             + $"{Cell.FormatCount(warningCount, "warning")}.";
         return CommandOutcome.FromDocument(
             new Document(
-                new TextSection("lines", [.. findings.Select(FormatDiagnostic)]) { IsHumanReadableOnly = true },
+                new TextSection("lines", [.. findings.Select(CreateLine)]) { IsHumanReadableOnly = true },
                 new TableSection("findings", Columns, [.. findings.Select(CreateRow)]) { IsMachineReadableOnly = true },
                 notChecked.ToText(),
                 notChecked.ToData(),
@@ -101,23 +99,16 @@ internal sealed class ValidateCommand : DocumentedCommand
             hasProblem: errorCount > 0);
     }
 
-    /// <summary>Formats a finding like a compiler diagnostic, so that editors can jump to its location.</summary>
-    private static Cell FormatDiagnostic(ValidationFinding finding)
+    private static Cell CreateLine(ManifestDiagnostic finding) =>
+        ((Cell)finding.ToString()).WithTone(finding.Diagnostic.IsError ? Tone.Bad : Tone.Warning);
+
+    private static Cell[] CreateRow(ManifestDiagnostic finding)
     {
-        var subject = $"{finding.Object} {finding.Field}".Trim();
-        var text = $"{finding.File}:{finding.Line}: {GetSeverity(finding)}: "
-            + (subject.Length == 0 ? finding.Detail : $"{subject}: {finding.Detail}");
-        return ((Cell)text).WithTone(finding.IsError ? Tone.Bad : Tone.Warning);
+        var (file, line, diagnostic) = finding;
+        return
+        [
+            file, line, diagnostic.IsError ? "error" : "warning", diagnostic.Subject.ToString(), diagnostic.Field,
+            diagnostic.Code, diagnostic.Message, diagnostic.Fix,
+        ];
     }
-
-    private static Cell[] CreateRow(ValidationFinding finding) =>
-    [
-        finding.File, finding.Line, GetSeverity(finding), finding.Object, finding.Field, GetReason(finding).Code,
-        finding.Detail, GetReason(finding).Remedy,
-    ];
-
-    private static ReasonText GetReason(ValidationFinding finding) =>
-        finding.RoutingReason ?? ValidationReasons.Catalog[finding.Reason];
-
-    private static string GetSeverity(ValidationFinding finding) => finding.IsError ? "error" : "warning";
 }

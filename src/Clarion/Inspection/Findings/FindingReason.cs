@@ -16,16 +16,14 @@ internal enum FindingReason
     NoNodeSelected,
     NeighborRequestsDropped,
     KubeProxyDown,
-    GatewayPodsDown,
-    GatewayOutdated,
+    GatewayPodsNotReady,
+    GatewayNotReconciled,
     UnknownCondition,
     ParentNotFound,
-    BackendWithoutPods,
-    DeadEndpointRemovalMissesGateways,
-    ProxyNotReady,
+    BackendUnavailable,
+    GatewayNamespaceMismatch,
     IngressDisabled,
-    IngressClassWithoutAddress,
-    ServiceClassNotHandled,
+    ServiceClassMismatch,
 }
 
 /// <summary>The catalog of messages and remedies for <see cref="FindingReason"/>.</summary>
@@ -87,11 +85,11 @@ internal static class FindingReasons
 
     private static (string Sentence, string Remedy) GetGatewayText(FindingReason reason) => reason switch
     {
-        FindingReason.GatewayPodsDown => (
-            "The gateway controller or the proxy has no Ready pods. Gateways need the controller to apply changes and "
-                + "the proxies to serve traffic.",
+        FindingReason.GatewayPodsNotReady => (
+            "Pods of the gateway controller or the proxy are missing or not Ready. Gateways need the controller to "
+                + "apply changes and at least one proxy to serve traffic.",
             "Apply deploy/manifests/clarion-gateway.yaml, or run kubectl -n clarion-gateway describe pods."),
-        FindingReason.GatewayOutdated => (
+        FindingReason.GatewayNotReconciled => (
             "The gateway controller has not processed the current generation of the Gateway.",
             "Wait a few seconds. If this persists, run kubectl -n clarion-gateway logs deploy/gateway-controller."),
         FindingReason.UnknownCondition => (
@@ -100,22 +98,16 @@ internal static class FindingReasons
         FindingReason.ParentNotFound => (
             "The route refers to a Gateway that does not exist.",
             "Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route."),
-        FindingReason.BackendWithoutPods => (
+        FindingReason.BackendUnavailable => (
             "A backend has no ready endpoints, so its share of the requests fails with 503.",
             "Check the Service's selector and pods with kubectl get endpointslices."),
-        FindingReason.DeadEndpointRemovalMissesGateways => (
+        FindingReason.GatewayNamespaceMismatch => (
             "Dead endpoint removal does not cover the Gateway proxies and their backends.",
             "Set the Helm value gateway.external=true, and set gateway.namespace to the namespace of the proxies."),
-        FindingReason.ProxyNotReady => (
-            "A proxy is not Ready, so the other proxies serve its share of the traffic.",
-            "Run kubectl describe on the pod, and check its log."),
         FindingReason.IngressDisabled => (
             "The IngressClass names Clarion's controller, but the gateway controller runs without --ingress.",
             "Set the Helm value ingress.enabled=true, or delete the IngressClass."),
-        FindingReason.IngressClassWithoutAddress => (
-            "The Service of the IngressClass does not exist or has no IP.",
-            "Run clarion explain on the IngressClass, and check the gateway controller's log."),
-        FindingReason.ServiceClassNotHandled => (
+        FindingReason.ServiceClassMismatch => (
             "The Service of a Gateway or IngressClass has a loadBalancerClass that Clarion no longer handles.",
             "Delete the Service so that the gateway controller creates it again. For a Gateway, first remove the old "
                 + "class from its TrafficPolicies. The IP can change."),

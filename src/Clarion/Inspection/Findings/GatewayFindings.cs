@@ -1,3 +1,4 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
@@ -31,22 +32,19 @@ internal static class GatewayFindings
 
     private static IEnumerable<Finding> FindInGatewayApi(GatewayView view) =>
     [
-        .. from gatewayClass in view.Translation.Classes
-           from condition in GetProblemConditions(view.Translation.CreateClassConditions(gatewayClass))
-           select FromCondition($"GatewayClass/{gatewayClass.Metadata.Name}", condition),
+        .. view.Translation.Classes.SelectMany(entry => FromDiagnostics(
+            view, view.Translation.GetDiagnostics("GatewayClass", entry.Metadata.Key))),
         .. view.Gateways.SelectMany(gateway => FindForGateway(view, gateway)),
         .. view.Objects.Routes.OrderBy(entry => entry.Route.Metadata.Key).SelectMany(
             entry => FindForRoute(view, entry.Kind, entry.Route)),
-        .. from policy in view.Objects.BackendTlsPolicies
-           from condition in GetPolicyProblems(view, policy)
-           select FromCondition($"BackendTLSPolicy/{policy.Metadata.Key}", condition),
+        .. view.Objects.BackendTlsPolicies.SelectMany(policy => FindForBackendPolicy(view, policy)),
     ];
 
     public static IEnumerable<Finding> CheckPods(GatewayView view) =>
         from subject in Workloads
         let pods = view.Pods?.Where(pod => subject.EndsWith($"/{pod.Component}", StringComparison.Ordinal)).ToList()
         where pods?.Exists(pod => pod.IsReady) == false
-        select Finding.Create(FindingLevel.Problem, FindingReason.GatewayPodsDown, subject,
+        select Finding.Create(FindingLevel.Problem, FindingReason.GatewayPodsNotReady, subject,
             pods.Count == 0
                 ? "The workload has no pods"
                 : $"No pod is Ready ({string.Join("; ", pods.Select(pod => $"{pod.Name}: {pod.NotReadyReason}"))})");
@@ -59,7 +57,8 @@ internal static class GatewayFindings
             return [];
         return from pod in proxies
                where !pod.IsReady && pod.Object.Metadata.DeletionTimestamp is null
-               select Finding.Create(FindingLevel.Notice, FindingReason.ProxyNotReady, $"Pod/{pod.Object.Metadata.Key}",
+               select Finding.Create(FindingLevel.Notice, FindingReason.GatewayPodsNotReady,
+                   $"Pod/{pod.Object.Metadata.Key}",
                    $"The proxy on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})");
     }
 
@@ -73,7 +72,7 @@ internal static class GatewayFindings
             .Where(watchedNamespace => watchedNamespace != proxyNamespace)
             .Distinct()
             .Select(watchedNamespace => Finding.Create(
-                FindingLevel.Problem, FindingReason.DeadEndpointRemovalMissesGateways, "Deployment/controller",
+                FindingLevel.Problem, FindingReason.GatewayNamespaceMismatch, "Deployment/controller",
                 $"The controller looks for the proxies in namespace {watchedNamespace}, but they run in "
                     + $"{proxyNamespace}"));
     }
@@ -90,9 +89,9 @@ internal static class GatewayFindings
         return
         [
             .. isOutdated
-                ? [Finding.Create(FindingLevel.Problem, FindingReason.GatewayOutdated, subject, null)]
+                ? [Finding.Create(FindingLevel.Problem, FindingReason.GatewayNotReconciled, subject, null)]
                 : (Finding[])[],
-            // The CRD's default status has the reason Pending, which GatewayOutdated already reports.
+            // The CRD's default status has the reason Pending, which GatewayNotReconciled already reports.
             .. FromStatus(subject, gateway.Status.Conditions, gateway.Status.Listeners)
                 .Where(finding => !isOutdated || finding.Reason.Code != "Pending"),
             .. view.Objects.ListenerSets.Where(set => set.GetParentKey() == gateway.Metadata.Key)
@@ -123,20 +122,22 @@ internal static class GatewayFindings
                select Finding.Create(
                    FindingLevel.Problem, FindingReason.ParentNotFound, subject,
                    $"Parent Gateway \"{parent.Name}\" not found"),
-            .. view.Translation.Routes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key), [])
-                .SelectMany(parent => GetProblemConditions(parent.Conditions))
-                .Concat(GetRecordedForeignPolicies(route)).DistinctBy(condition => condition.Message)
-                .Where(condition => view.CanConfirm(condition.Reason))
+            .. FromDiagnostics(view, view.Translation.GetDiagnostics(kind, route.Metadata.Key).Where(IsReported)),
+            .. GetProblemConditions(GetRecordedConditions(view, kind, route))
                 .Select(condition => FromCondition(subject, condition)),
             .. FindBackendsWithoutEndpoints(view, subject),
         ];
+
+        // The findings of a TrafficPolicy have the cause. Only a stream route is not accepted because of the policy.
+        bool IsReported(Diagnostic diagnostic) => diagnostic.Code != nameof(RoutingReason.SettingAcknowledged)
+            && (route is StreamRoute || diagnostic.Related.Kind != Kinds.TrafficPolicy.Kind);
     }
 
     /// <param name="subject">A route or Ingress, as KIND/NAMESPACE/NAME.</param>
     public static IEnumerable<Finding> FindBackendsWithoutEndpoints(GatewayView view, string subject) =>
         from name in view.Backends[subject].SelectMany(rule => rule).Select(backend => backend.Name).Distinct()
         where name is not null && view.IsListed("EndpointSlice") && view.Translation.Snapshot.Endpoints[name].Count == 0
-        select Finding.Create(FindingLevel.Problem, FindingReason.BackendWithoutPods, subject,
+        select Finding.Create(FindingLevel.Problem, FindingReason.BackendUnavailable, subject,
             $"Backend Service {name} has no ready endpoints");
 
     /// <summary>Returns the conditions that indicate a problem, without repeating a message.</summary>
@@ -144,25 +145,32 @@ internal static class GatewayFindings
         .Where(condition => condition is { Type: "Accepted" or "ResolvedRefs" or "Programmed", Status: not "True" }
             or { Type: "PartiallyInvalid" or StatusConditions.SettingsIgnored, Status: "True" }
             or { Type: StatusConditions.CertificateNotValid, Status: "True" }
-            or { Type: StatusConditions.ForeignPolicy, Reason: not nameof(RoutingReason.ForeignPolicyAcknowledged) }
-            or { Reason: nameof(RoutingReason.AnnotationIgnored) })
+            or { Type: StatusConditions.ForeignPolicy, Reason: not nameof(RoutingReason.SettingAcknowledged) })
         .DistinctBy(condition => (condition.Reason, condition.Message));
 
-    /// <summary>Reads the controller's report, for users who may not list the policies of other products.</summary>
-    private static IEnumerable<Condition> GetRecordedForeignPolicies(IRoute route) => GetProblemConditions(
-        from parent in route.Status.Parents ?? []
-        where parent.ControllerName == ControllerNames.Gateway
-        from condition in parent.Conditions ?? []
-        where condition.Type == StatusConditions.ForeignPolicy
-        select condition);
+    /// <summary>
+    /// Returns the conditions of a route that the CLI's translation cannot reproduce. Only the controller knows the
+    /// budgets, and the user may be unable to list the policies of other products.
+    /// </summary>
+    private static IEnumerable<Condition> GetRecordedConditions(GatewayView view, string kind, IRoute route)
+    {
+        var conditions = RecordedBudgetVerdicts.GetParentStatuses(route).SelectMany(parent => parent.Conditions);
+        if (!RecordedBudgetVerdicts.IsWithinBudget(route))
+            return conditions;
+        return view.Translation.ForeignPolicies.ContainsKey(new PolicyTarget(kind, route.Metadata.Key))
+            ? []
+            : conditions.Where(condition => condition.Type == StatusConditions.ForeignPolicy);
+    }
 
-    private static IEnumerable<Condition> GetPolicyProblems(GatewayView view, BackendTlsPolicy policy)
+    /// <summary>Reads the policy's status, because the CLI does not read the CA certificates.</summary>
+    private static IEnumerable<Finding> FindForBackendPolicy(GatewayView view, BackendTlsPolicy policy)
     {
         var statuses = (policy.Status.Ancestors ?? [])
             .Where(status => status.ControllerName == ControllerNames.Gateway).ToList();
-        if (statuses.Count > 0)
-            return statuses.SelectMany(status => GetProblemConditions(status.Conditions));
-        return view.IsListed("Service") ? MissingPolicyTargets.CreateConditions(policy, view.Objects) : [];
+        if (statuses.Count == 0 && view.IsListed("Service"))
+            return FromDiagnostics(view, MissingPolicyTargets.Find(policy, view.Objects));
+        return statuses.SelectMany(status => GetProblemConditions(status.Conditions))
+            .Select(condition => FromCondition($"BackendTLSPolicy/{policy.Metadata.Key}", condition));
     }
 
     /// <summary>
@@ -193,16 +201,26 @@ internal static class GatewayFindings
                 condition.Message);
         }
 
-        return FromMessage(subject, reason, condition.Message ?? "");
+        return FromRecordedText(subject, reason, condition.Message ?? "");
     }
 
-    public static Finding FromMessage(string subject, RoutingReason reason, string message)
-    {
-        var text = RoutingReasons.Catalog[reason];
-        return new Finding(FindingLevel.Problem, subject, text, PolicyRedactor.RedactUrls(message))
+    /// <summary>Converts the message of a condition or an Event, which ends with its own fix.</summary>
+    public static Finding FromRecordedText(string subject, RoutingReason reason, string message) =>
+        new(FindingLevel.Problem, subject, RoutingReasons.Catalog[reason], PolicyRedactor.RedactUrls(message))
         {
-            // A condition's message ends with its own fix. Only a bare catalog sentence needs the generic remedy.
-            MessageIncludesRemedy = message.Length > 0 && !message.EndsWith(text.Sentence, StringComparison.Ordinal),
+            MessageIncludesRemedy = message.Length > 0,
         };
-    }
+
+    /// <summary>
+    /// Converts the diagnostics of the CLI's translation that do not result from a failed list request. In a cluster,
+    /// every setting that does not work as configured is a problem, unless it is acknowledged.
+    /// </summary>
+    public static IEnumerable<Finding> FromDiagnostics(GatewayView view, IEnumerable<Diagnostic> diagnostics) => (
+        from original in diagnostics
+        where view.CanConfirm(original.Code)
+        let diagnostic = PolicyRedactor.Redact(original)
+        let isAcknowledged = diagnostic.Code == nameof(RoutingReason.SettingAcknowledged)
+        select new Finding(
+            isAcknowledged ? FindingLevel.Notice : FindingLevel.Problem, diagnostic.Subject.ToString(),
+            diagnostic.Reason with { Remedy = diagnostic.Fix }, diagnostic.Message)).Distinct();
 }

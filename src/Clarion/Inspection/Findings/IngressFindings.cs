@@ -22,15 +22,17 @@ internal static class IngressFindings
         var subject = $"IngressClass/{ingressClass.Metadata.Name}";
         if (!view.Translation.Ingresses.Classes.TryGetValue(ingressClass.Metadata.Name, out var result))
             return [Finding.Create(FindingLevel.Problem, FindingReason.IngressDisabled, subject, null)];
-        var findings = FromProblems(view, subject, result.Problems).ToList();
-        var isExplained = result.Problems.Any(problem => problem.Reason == RoutingReason.AddressNotAssigned);
+        var findings = GatewayFindings.FromDiagnostics(view, result.Problems).ToList();
+        var isExplained = result.Problems.Any(problem => problem.Code == nameof(RoutingReason.AddressNotAssigned));
         if (result.Addresses.Count == 0 && !isExplained && view.IsListed("Service"))
         {
             var detail = view.Objects.FindService(result.Service.Key) is null
                 ? $"Service {result.Service.Key} does not exist, so the Ingresses of the class have no IP"
                 : $"Service {result.Service.Key} has no IP, so the Ingresses of the class have none";
-            findings.Add(
-                Finding.Create(FindingLevel.Problem, FindingReason.IngressClassWithoutAddress, subject, detail));
+            var error = RoutingReason.AddressNotAssigned.ToDiagnostic(
+                detail, "Run clarion explain on the IngressClass, and check the gateway controller's log.");
+            findings.AddRange(GatewayFindings.FromDiagnostics(
+                view, [error with { Subject = new ObjectId("IngressClass", ingressClass.Metadata.Name) }]));
         }
 
         return findings;
@@ -41,34 +43,27 @@ internal static class IngressFindings
         var subject = $"{IngressNames.Kind}/{result.Ingress.Metadata.Key}";
         return
         [
-            .. FromProblems(view, subject, result.Problems),
+            .. GatewayFindings.FromDiagnostics(view, result.Problems),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
             .. FindBudgetEvent(view, subject, result.Ingress.Metadata),
         ];
     }
 
     /// <summary>Returns whether a reason code stands for a setting that is skipped while the rest is served.</summary>
-    public static bool IsIgnoredSetting(string code) => code is nameof(RoutingReason.AnnotationIgnored)
-        or nameof(RoutingReason.AnnotationAcknowledged) or nameof(RoutingReason.FieldIgnored);
+    public static bool IsIgnoredSetting(string code) =>
+        code is nameof(RoutingReason.SettingIgnored) or nameof(RoutingReason.SettingAcknowledged);
 
     /// <summary>Returns the findings that count against the state of an Ingress.</summary>
     public static IEnumerable<Finding> FindUnacknowledged(GatewayView view, IngressResult result) =>
         FindForIngress(view, result)
-            .Where(finding => finding.Reason.Code != nameof(RoutingReason.AnnotationAcknowledged));
-
-    private static IEnumerable<Finding> FromProblems(
-        GatewayView view, string subject, IEnumerable<IngressProblem> problems) =>
-        from problem in problems
-        where view.CanConfirm(problem.Reason.ToString())
-        let level = problem.Reason == RoutingReason.AnnotationAcknowledged ? FindingLevel.Notice : FindingLevel.Problem
-        select GatewayFindings.FromMessage(subject, problem.Reason, problem.Message) with { Level = level };
+            .Where(finding => finding.Reason.Code != nameof(RoutingReason.SettingAcknowledged));
 
     /// <summary>
     /// Only the gateway controller knows the budgets. Its Event outlasts the problem, so the finding is a notice.
     /// </summary>
     private static IEnumerable<Finding> FindBudgetEvent(GatewayView view, string subject, ObjectMeta metadata) =>
         view.FindEvents(metadata).Where(item => item.Reason == nameof(RoutingReason.BudgetExceeded)).Take(1).Select(
-            item => GatewayFindings.FromMessage(
+            item => GatewayFindings.FromRecordedText(
                     subject, RoutingReason.BudgetExceeded, $"A recent Event reports: {item.Message}") with
                 {
                     Level = FindingLevel.Notice,

@@ -25,10 +25,11 @@ internal static class ParentFindings
         var selected = (set?.Spec.Listeners ?? gateway.Spec.Listeners).Where(listener =>
             (parent.SectionName ?? listener.Name) == listener.Name && (parent.Port ?? listener.Port) == listener.Port);
         var listeners = KeepAttached(view, kind, route, gateway, set, [.. selected]);
+        var gatewayTarget = new PolicyTarget("Gateway", gateway.Metadata.Key);
         PolicyTarget[] path =
         [
             new PolicyTarget("GatewayClass", new ObjectKey("", gateway.Spec.GatewayClassName)),
-            new PolicyTarget("Gateway", gateway.Metadata.Key),
+            gatewayTarget,
             owner,
             .. listeners.Select(listener => owner with { Section = listener.Name }),
         ];
@@ -40,7 +41,14 @@ internal static class ParentFindings
             from condition in status.Conditions ?? []
             where StopsTraffic(listener, condition)
             select GatewayFindings.FromCondition(GetSubject(owner), condition);
-        return FindDenials(view, gateway, path).Concat(listenerFindings).DistinctBy(finding => finding.Message);
+        var listenerFields = (set?.Spec.Listeners ?? gateway.Spec.Listeners).Index()
+            .Where(entry => listeners.Contains(entry.Item))
+            .Select(entry => RoutingDiagnostics.GetListenerField(entry.Index)).ToList();
+        var foreignDenials = set is null
+            ? FindForeignDenials(view, owner, gateway.Status.Conditions, listenerFields)
+            : FindForeignDenials(view, gatewayTarget, gateway.Status.Conditions, [])
+                .Concat(FindForeignDenials(view, owner, set.Status.Conditions, listenerFields));
+        return FindPolicyDenials(view, gateway, path).Concat(foreignDenials).Concat(listenerFindings).Distinct();
     }
 
     private static string GetSubject(PolicyTarget target) => $"{target.Kind}/{target.Key}";
@@ -79,22 +87,37 @@ internal static class ParentFindings
             && listener.Streams?.Any(rule => rule.Route == name) == true;
     }
 
-    /// <summary>Returns the findings about the policies that make a target on the route's path fail closed.</summary>
-    /// <remarks>
-    /// The Gateway's status is also used, because the user may be unable to read the policies or their Secrets. Only
-    /// the message of a condition identifies the blocked listener.
-    /// </remarks>
-    private static IEnumerable<Finding> FindDenials(GatewayView view, Api.Gateways.Gateway gateway, PolicyTarget[] path)
+    /// <summary>
+    /// Returns the findings about the TrafficPolicies that make a target on the route's path fail closed. The Gateway's
+    /// status stands in for them if the user cannot read the policies.
+    /// </summary>
+    private static List<Finding> FindPolicyDenials(GatewayView view, Api.Gateways.Gateway gateway, PolicyTarget[] path)
     {
-        var findings = new List<Finding>();
-        foreach (var target in path.Where(target => target.Section is null).Distinct())
-        {
-            findings.AddRange(TrafficPolicyFindings.FindForTarget(view, target.Kind, target.Key));
-            if (view.Translation.ForeignPolicies.TryGetValue(target, out var notice))
-                findings.Add(GatewayFindings.FromMessage(GetSubject(target), notice.Reason, notice.Message));
-        }
-
-        return findings.Concat(GatewayFindings.FindForGateway(view, gateway)).Where(finding => path.Any(target =>
-            finding.Message.Contains($"all traffic of {target} is rejected", StringComparison.OrdinalIgnoreCase)));
+        var findings = TrafficPolicyFindings.FindDenials(view, path).ToList();
+        if (findings.Count > 0)
+            return findings;
+        var target = new PolicyTarget("Gateway", gateway.Metadata.Key);
+        return [.. FindRecorded(target, gateway.Status.Conditions, RoutingReason.PolicyNotEnforceable)];
     }
+
+    /// <summary>Returns the findings about other products' policies that block a Gateway or ListenerSet.</summary>
+    /// <param name="recorded">
+    /// The object's conditions, which are used if the CLI found no policies. They do not identify a blocked listener.
+    /// </param>
+    /// <param name="listenerFields">The fields of the object's listeners that serve the route.</param>
+    private static IEnumerable<Finding> FindForeignDenials(
+        GatewayView view, PolicyTarget target, IReadOnlyList<Condition>? recorded, List<string> listenerFields)
+    {
+        if (!view.Translation.ForeignPolicies.TryGetValue(target, out var report))
+            return FindRecorded(target, recorded, RoutingReason.ForeignPolicyBlocksTraffic);
+        return GatewayFindings.FromDiagnostics(view, report.Diagnostics.Where(diagnostic =>
+            diagnostic.Effect == DiagnosticEffect.FailsClosed
+            && (diagnostic.Field.Length == 0 || listenerFields.Contains(diagnostic.Field))));
+    }
+
+    private static IEnumerable<Finding> FindRecorded(
+        PolicyTarget target, IReadOnlyList<Condition>? conditions, RoutingReason reason) =>
+        from condition in conditions ?? []
+        where condition.Reason == reason.ToString()
+        select GatewayFindings.FromCondition(GetSubject(target), condition);
 }

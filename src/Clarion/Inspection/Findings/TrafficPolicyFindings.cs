@@ -2,6 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
+using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection.Findings;
@@ -22,6 +23,19 @@ internal static class TrafficPolicyFindings
             policy,
             GetTargets(view, policy).Where(target => target.AncestorRef.Kind == kind
                 && new ObjectKey(target.AncestorRef.Namespace ?? "", target.AncestorRef.Name) == key)));
+
+    /// <summary>Returns the findings of the policies because of which one of the targets fails closed.</summary>
+    public static IEnumerable<Finding> FindDenials(GatewayView view, IReadOnlyList<PolicyTarget> targets) =>
+        from policy in view.Objects.TrafficPolicies.OrderBy(policy => policy.Metadata.Key)
+        from status in GetTargets(view, policy)
+        let reference = status.AncestorRef
+        let target = new PolicyTarget(
+            reference.Kind ?? "", new ObjectKey(reference.Namespace ?? "", reference.Name), reference.SectionName)
+        where view.Translation.TrafficPolicies[policy.Metadata.Key].FindProtectedScope(target) is { } scope
+            && targets.Contains(scope)
+        from condition in status.Conditions
+        where condition is { Type: "Accepted", Status: "False" }
+        select GatewayFindings.FromCondition($"TrafficPolicy/{policy.Metadata.Key}", condition);
 
     /// <summary>
     /// Returns the result for each target. A current status takes precedence over the CLI's translation, because the
@@ -62,6 +76,6 @@ internal static class TrafficPolicyFindings
         TrafficPolicy policy, IEnumerable<PolicyAncestorStatus> targets) => targets
         .SelectMany(target => GatewayFindings.GetProblemConditions(target.Conditions))
         .Where(condition => condition.Type != "ResolvedRefs")
-        .DistinctBy(condition => condition.Message)
-        .Select(condition => GatewayFindings.FromCondition($"TrafficPolicy/{policy.Metadata.Key}", condition));
+        .Select(condition => GatewayFindings.FromCondition($"TrafficPolicy/{policy.Metadata.Key}", condition))
+        .Distinct();
 }

@@ -42,7 +42,7 @@ internal static class UnmanagedServiceFindings
                let isRequested = requestedClass is not null && serviceClass == requestedClass
                select Finding.Create(
                    isRequested ? FindingLevel.Notice : FindingLevel.Problem,
-                   FindingReason.ServiceClassNotHandled,
+                   FindingReason.ServiceClassMismatch,
                    subject,
                    $"Clarion no longer announces the IP of Service {service.Metadata.Key}, because the Service has "
                        + $"{DescribeClass(serviceClass)} and Clarion handles Services with "

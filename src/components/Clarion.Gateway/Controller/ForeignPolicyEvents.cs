@@ -1,6 +1,6 @@
 using Clarion.Api;
 using Clarion.Api.Core;
-using Clarion.Translation.Ingresses;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 
 namespace Clarion.Gateway.Controller;
@@ -9,9 +9,8 @@ namespace Clarion.Gateway.Controller;
 internal static class ForeignPolicyEvents
 {
     /// <param name="result">The leader's result, or null if there is none yet.</param>
-    public static IEnumerable<(ObjectReference Target, IngressProblem Problem)> Find(TranslationResult? result) =>
+    public static IEnumerable<(ObjectReference Target, Diagnostic Problem)> Find(TranslationResult? result) =>
         from entry in result?.ForeignPolicies ?? []
-        where entry.Value.IsWarning
         let target = new ObjectReference
         {
             ApiVersion = Kinds.Gateway.ApiVersion,
@@ -20,5 +19,7 @@ internal static class ForeignPolicyEvents
             Name = entry.Key.Key.Name,
             Uid = entry.Value.Uid,
         }
-        select (target, new IngressProblem(entry.Value.Reason, entry.Value.Message));
+        from diagnostic in entry.Value.Diagnostics
+        where diagnostic.Code != nameof(RoutingReason.SettingAcknowledged)
+        select (target, diagnostic);
 }

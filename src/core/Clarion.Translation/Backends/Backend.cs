@@ -1,5 +1,4 @@
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Backends;
 
@@ -19,7 +18,7 @@ internal sealed record Backend(
 /// <summary>The result of resolving a backend reference.</summary>
 /// <param name="Backend">The backend, or null if the reference cannot be resolved.</param>
 /// <param name="Error">The reason why the reference cannot be resolved, or null.</param>
-internal readonly record struct BackendResolution(Backend? Backend, RoutingError? Error = null);
+internal readonly record struct BackendResolution(Backend? Backend, Diagnostic? Error = null);
 
 /// <summary>Names the places where a backend reference can appear, so that a message points to the right one.</summary>
 internal static class ReferenceFields

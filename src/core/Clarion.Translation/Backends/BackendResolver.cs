@@ -185,7 +185,7 @@ internal sealed class BackendResolver
     }
 
     private static BackendResolution CreateFailure(RoutingReason reason, string detail, string remedy) =>
-        new BackendResolution(null, new RoutingError(reason, detail, remedy));
+        new BackendResolution(null, reason.ToDiagnostic(detail, remedy));
 
     /// <param name="port">The referenced port, which the Service need not list.</param>
     private BackendResolution ResolveExternalName(string name, Service service, ServicePort port, string field)

@@ -54,15 +54,14 @@ public static class ExternalNames
     /// <param name="subject">The start of a sentence that names the source of the host.</param>
     /// <param name="field">The location of the reference, for the remedy.</param>
     /// <returns>The reason why the endpoint cannot be a backend, or null if it can.</returns>
-    internal static RoutingError? Validate(ExternalEndpoint endpoint, bool isEnabled, string subject, string field)
+    internal static Diagnostic? Validate(ExternalEndpoint endpoint, bool isEnabled, string subject, string field)
     {
         var source = $"{subject} {UserText.Quote(endpoint.Host)}";
 
         // The author of the name can make the proxies connect to any host that they can reach (CVE-2021-25740).
         if (!isEnabled)
         {
-            return new RoutingError(
-                RoutingReason.InvalidKind,
+            return RoutingReason.InvalidKind.ToDiagnostic(
                 $"{source}, but backends by DNS name are disabled.",
                 "Ask the cluster operator to set the Helm value gateway.allowExternalNames (--allow-external-names), "
                     + "or use a Service without a selector and an EndpointSlice with the server's address.");
@@ -70,16 +69,15 @@ public static class ExternalNames
 
         if (endpoint.Port is < 1 or > ushort.MaxValue)
         {
-            return new RoutingError(
-                RoutingReason.BackendNotFound, $"{source}, but the reference has no valid port.",
+            return RoutingReason.BackendNotFound.ToDiagnostic(
+                $"{source}, but the reference has no valid port.",
                 $"Set a port from 1 to 65535 in {field}.");
         }
 
         var isAddress = IPAddress.TryParse(endpoint.Host, out var address);
         if (isAddress && ForbiddenAddresses.IsForbidden(address!))
         {
-            return new RoutingError(
-                RoutingReason.RefNotPermitted,
+            return RoutingReason.RefNotPermitted.ToDiagnostic(
                 $"{source}, which is a loopback, link-local, multicast or metadata address.",
                 "Use the name or address of another server.");
         }
@@ -88,8 +86,8 @@ public static class ExternalNames
         var isValid = isAddress ? IpAddress.TryParse(endpoint.Host, out _) : IsDnsName(endpoint.Host);
         return isValid
             ? null
-            : new RoutingError(
-                RoutingReason.BackendNotFound, $"{source}, which is neither a DNS name nor an IP address.",
+            : RoutingReason.BackendNotFound.ToDiagnostic(
+                $"{source}, which is neither a DNS name nor an IP address.",
                 "Use a fully qualified name such as www.example.com.");
     }
 

@@ -31,15 +31,14 @@ internal sealed class PolicyState
 
     /// <summary>The number of uses by each Gateway's UDP or TLS passthrough listeners, which ignore it.</summary>
     private readonly Dictionary<(ObjectKey Gateway, PortProtocol Protocol), int> bypasses = [];
-    private readonly List<RoutingError> missingServices = [];
-    private readonly RoutingError? referenceError;
-    private readonly RoutingError? budgetError;
+    private readonly List<Diagnostic> missingServices = [];
+    private readonly List<Diagnostic> referenceErrors = [];
+    private readonly Diagnostic? budgetError;
 
     /// <param name="account">The account of the older policies in the same namespace.</param>
     public PolicyState(BackendTlsPolicy policy, GatewayObjects objects, BudgetAccount account)
     {
         this.policy = policy;
-        var errors = new List<RoutingError>();
         var validation = policy.Spec.Validation;
         budgetError = account.TryAdd("BackendTLSPolicy",
         [
@@ -53,19 +52,19 @@ internal sealed class PolicyState
         foreach (var reference in validation.CaCertificateRefs ?? [])
         {
             if (GatewayObjects.GetCaCertificateKey(reference with { Namespace = null }, Key.Namespace) is not { } key)
-                errors.Add(CaCertificateErrors.CreateUnsupportedKind(RoutingReason.InvalidKind, reference));
+                referenceErrors.Add(CaCertificateErrors.CreateUnsupportedKind(RoutingReason.InvalidKind, reference));
             else if (objects.FindCaCertificates(key) is { } pem)
                 caCertificates.Add(pem);
             else
-                errors.Add(CaCertificateErrors.CreateNotFound(key, objects));
+                referenceErrors.Add(CaCertificateErrors.CreateNotFound(key, objects));
         }
 
         missingServices.AddRange(MissingPolicyTargets.Find(policy, objects));
         MissingPorts = [.. Targets.Where(target => IsMissingPort(objects.FindService(target.Service), target.Port))];
-        errors.AddRange(MissingPorts.Select(target => new RoutingError(
-            RoutingReason.TargetNotFound, $"Service {target.Service} has no port named \"{target.Port}\".",
-            "Set sectionName to the name of a port, or omit it to target all ports.")));
-        referenceError = RoutingError.Combine(errors);
+        referenceErrors.AddRange(MissingPorts.Select(target => RoutingReason.TargetNotFound.ToDiagnostic(
+            $"Service {target.Service} has no port named \"{target.Port}\".",
+            "Set sectionName to the name of a port, or omit it to target all ports.")
+            .WithRelated("Service", target.Service).AtField("spec.targetRefs")));
 
         if (caCertificates.Count > 0 || validation.WellKnownCACertificates is "System")
         {
@@ -95,6 +94,15 @@ internal sealed class PolicyState
     /// <summary>An older policy that has the same target and takes precedence, or null if there is none.</summary>
     public ObjectKey? ConflictingPolicy { get; set; }
 
+    /// <summary>The problems of the policy. As in its status, there are none unless a Gateway uses it.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics => ancestors.Count == 0 ? [] : RoutingDiagnostics.ForObject(
+        "BackendTLSPolicy",
+        Key,
+        [
+            .. FindAcceptanceErrors(), .. referenceErrors,
+            .. ancestors.Keys.Take(MaxAncestors).SelectMany(FindBypasses), .. FindIgnoredSettings(), .. missingServices,
+        ]);
+
     public PolicyStatus Status
     {
         get
@@ -102,10 +110,11 @@ internal sealed class PolicyState
             var generation = policy.Metadata.Generation;
             Condition[] conditions =
             [
-                StatusConditions.Create("Accepted", generation, FindAcceptanceError()),
-                StatusConditions.Create("ResolvedRefs", generation, referenceError),
+                StatusConditions.Create("Accepted", generation, FindAcceptanceErrors().FirstOrDefault()),
+                StatusConditions.Create("ResolvedRefs", generation, referenceErrors),
             ];
-            var ignoredSettings = RoutingError.Combine(FindIgnoredSettings().Concat(missingServices));
+            var ignoredSettings = StatusConditions.CreateWarning(
+                StatusConditions.SettingsIgnored, generation, [.. FindIgnoredSettings(), .. missingServices]);
             return new PolicyStatus(
             [
                 .. ancestors.Keys.Take(MaxAncestors).Select(gateway => new PolicyAncestorStatus(
@@ -114,7 +123,7 @@ internal sealed class PolicyState
                     [
                         .. conditions,
                         .. StatusConditions.CreateSettingsIgnored(
-                            generation, RoutingError.Combine(FindBypasses(gateway)), ignoredSettings),
+                            generation, [.. FindBypasses(gateway)], ignoredSettings),
                     ])),
             ]);
         }
@@ -142,12 +151,11 @@ internal sealed class PolicyState
     private static bool IsMissingPort(Service? service, string? name) =>
         name is not null && service is not null && service.Spec.Ports?.Any(port => port.Name == name) != true;
 
-    private IEnumerable<RoutingError> FindBypasses(ObjectKey gateway)
+    private IEnumerable<Diagnostic> FindBypasses(ObjectKey gateway)
     {
         if (bypasses.GetValueOrDefault((gateway, PortProtocol.Udp)) > 0)
         {
-            yield return new RoutingError(
-                RoutingReason.FieldIgnored,
+            yield return RoutingReason.SettingIgnored.ToDiagnostic(
                 $"BackendTLSPolicy {Key} does not apply to the UDP traffic of Gateway {gateway}, which is forwarded "
                     + "without TLS.",
                 "Select a TCP port with sectionName in targetRefs, or delete the policy.");
@@ -155,49 +163,49 @@ internal sealed class PolicyState
 
         if (bypasses.GetValueOrDefault((gateway, PortProtocol.Tls)) > 0)
         {
-            yield return new RoutingError(
-                RoutingReason.FieldIgnored,
+            yield return RoutingReason.SettingIgnored.ToDiagnostic(
                 $"BackendTLSPolicy {Key} does not apply to the TLS passthrough traffic of Gateway {gateway}, for which "
                     + "only the client can verify the backend.",
                 "Use tls.mode Terminate, or use a Service port that the policy does not target.");
         }
     }
 
-    private IEnumerable<RoutingError> FindIgnoredSettings()
+    private IEnumerable<Diagnostic> FindIgnoredSettings()
     {
         var options =
             from option in (policy.Spec.Options?.AsEnumerable() ?? [])
                 .OrderBy(entry => entry.Key, StringComparer.Ordinal)
             where option is not { Key: VerifyOption, Value: "none" }
-            select new RoutingError(
-                RoutingReason.FieldIgnored,
+            select RoutingReason.SettingIgnored.ToDiagnostic(
                 $"Option {UserText.Quote(option.Key)} with value {UserText.Quote(option.Value)} has no effect.",
                 $"Remove it. The only supported option is {VerifyOption}: none.");
         var targets =
             from target in policy.Spec.TargetRefs
             where target is not { Group: null or "", Kind: "Service" }
-            select new RoutingError(
-                RoutingReason.FieldIgnored,
+            select RoutingReason.SettingIgnored.ToDiagnostic(
                 $"Target \"{target.Name}\" has unsupported kind \"{target.Kind}\" in group \"{target.Group}\".",
                 "Reference only Services in targetRefs.");
         return IgnoredAnnotations.Find("BackendTLSPolicy", policy.Metadata).Concat(options).Concat(targets);
     }
 
-    private RoutingError? FindAcceptanceError()
+    private IEnumerable<Diagnostic> FindAcceptanceErrors()
     {
         if (ConflictingPolicy is { } older)
         {
-            return new RoutingError(
-                RoutingReason.Conflicted,
+            yield return RoutingReason.Conflicted.ToDiagnostic(
                 $"The older BackendTLSPolicy {older} has the same target and takes precedence.");
         }
 
-        if (Settings is not null || budgetError is not null)
-            return budgetError;
-        return new RoutingError(
-            RoutingReason.NoValidCACertificate,
-            $"BackendTLSPolicy {Key} has no valid CA certificate, so requests to its targets fail.",
-            "Reference valid CA certificates in validation.caCertificateRefs, or set wellKnownCACertificates to "
-                + "System.");
+        if (budgetError is not null)
+        {
+            yield return budgetError;
+        }
+        else if (Settings is null)
+        {
+            yield return RoutingReason.NoValidCACertificate.ToDiagnostic(
+                $"BackendTLSPolicy {Key} has no valid CA certificate, so requests to its targets fail.",
+                "Reference valid CA certificates in validation.caCertificateRefs, or set wellKnownCACertificates to "
+                    + "System.");
+        }
     }
 }

@@ -49,7 +49,7 @@ internal sealed class BudgetAccount(string ns, NamespaceBudgets budgets)
     /// <summary>Adds the charges if they all fit. The account must not be exceeded already.</summary>
     /// <param name="kind">The kind of the object, for the message.</param>
     /// <returns>The error for the first budget that the charges exceed, or null if they were added.</returns>
-    public RoutingError? TryAdd(string kind, IReadOnlyList<Charge> charges)
+    public Diagnostic? TryAdd(string kind, IReadOnlyList<Charge> charges)
     {
         Add(charges);
         if (!IsExceeded)
@@ -65,14 +65,13 @@ internal sealed class BudgetAccount(string ns, NamespaceBudgets budgets)
     /// Creates the error. The usage is a percentage, because an exact number would change the status of every rejected
     /// object whenever an older object changes.
     /// </summary>
-    private RoutingError CreateError(string kind, Charge charge, long needed)
+    private Diagnostic CreateError(string kind, Charge charge, long needed)
     {
         var limit = budgets.GetLimit(ns, charge.Budget);
         var percent = GetTotal(charge) * 100 / Math.Max(limit, 1);
         var scope = charge.Scope is null ? "" : $" for {charge.Scope}";
         var usage = GetTotal(charge) == 0 ? "" : $" and older objects use {percent}% of it";
-        return new RoutingError(
-            RoutingReason.BudgetExceeded,
+        return RoutingReason.BudgetExceeded.ToDiagnostic(
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"The {kind} needs {needed:N0} of the {charge.Budget} budget of namespace {ns}, but the limit{scope} "

@@ -1,5 +1,4 @@
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Budgets;
 
@@ -19,4 +18,4 @@ internal sealed record BudgetDemand(IReadOnlyList<Charge> Charges, long GuardByt
 
 /// <summary>The verdict for an object that is over budget.</summary>
 /// <param name="HasGuard">Whether the object's protected traffic is blocked by a guard.</param>
-internal sealed record BudgetRejection(RoutingError Error, bool HasGuard);
+internal sealed record BudgetRejection(Diagnostic Error, bool HasGuard);

@@ -126,11 +126,11 @@ internal sealed class RouteLedger(NamespaceBudgets budgets)
         return rejections;
     }
 
-    private static RoutingError CreateSuspensionError(string ns, RouteId cause) => new(
-        RoutingReason.BudgetExceeded,
-        $"No route in namespace {ns} is served, because the routes that are over budget have too many access controls "
-            + $"to enforce, starting with {cause.Kind} {cause.Key}.",
-        "Delete the routes that are over budget.");
+    private static Diagnostic CreateSuspensionError(string ns, RouteId cause) =>
+        RoutingReason.BudgetExceeded.ToDiagnostic(
+            $"No route in namespace {ns} is served, because the routes that are over budget have too many access "
+                + $"controls to enforce, starting with {cause.Kind} {cause.Key}.",
+            "Delete the routes that are over budget.");
 
     /// <param name="Requested">The sum of all demands, including the rejected ones.</param>
     private sealed record NamespaceEntry(BudgetAccount Requested)

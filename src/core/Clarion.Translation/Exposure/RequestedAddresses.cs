@@ -36,24 +36,22 @@ internal sealed class RequestedAddresses(Gateway gateway)
     ];
 
     /// <summary>Returns an error for the first address with an unsupported type or routability, or null.</summary>
-    public RoutingError? Validate()
+    public Diagnostic? Validate()
     {
         foreach (var (index, address) in gateway.Spec.Addresses.Index())
         {
             if (address.Type is not (null or "IPAddress"))
             {
-                return new RoutingError(
-                    RoutingReason.UnsupportedAddress,
+                return RoutingReason.UnsupportedAddress.ToDiagnostic(
                     $"addresses[{index}] has unsupported type \"{address.Type}\".",
-                    "Use type IPAddress.");
+                    "Use type IPAddress.").AtField($"spec.addresses[{index}].type");
             }
 
             if (address.Routability is not (null or "" or Cluster))
             {
-                return new RoutingError(
-                    RoutingReason.UnsupportedAddress,
+                return RoutingReason.UnsupportedAddress.ToDiagnostic(
                     $"addresses[{index}] has unsupported routability \"{address.Routability}\".",
-                    "Use routability Cluster or omit the field.");
+                    "Use routability Cluster or omit the field.").AtField($"spec.addresses[{index}].routability");
             }
         }
 

@@ -10,36 +10,39 @@ internal static class ClientValidationReader
 {
     /// <returns>
     /// The settings and all errors. The settings are null if validation is not configured or no CA is usable. If
-    /// both values are set, only some of the CA references were resolved.
+    /// there are both settings and errors, only some of the CA references were resolved.
     /// </returns>
-    public static (ClientValidation? Value, RoutingError? Error) Read(
+    public static (ClientValidation? Value, IReadOnlyList<Diagnostic> Errors) Read(
         Gateway gateway, int port, GatewayObjects objects)
     {
         if (FindValidation(gateway, port) is not { } validation)
-            return (null, null);
+            return (null, []);
 
         var caCertificates = new List<string>();
-        var errors = new List<RoutingError?>();
+        var errors = new List<Diagnostic>();
         foreach (var reference in validation.CaCertificateRefs ?? [])
         {
             var (pem, error) = ResolveCaReference(gateway, reference, objects);
-            errors.Add(error);
+            if (error is not null)
+                errors.Add(error);
             if (pem is not null)
                 caCertificates.Add(pem);
         }
 
-        var combinedError = RoutingError.Combine(errors);
         if (caCertificates.Count == 0)
         {
-            combinedError ??= new RoutingError(
-                RoutingReason.InvalidCACertificateRef,
-                $"The tls.frontend validation for port {port} has no caCertificateRefs.",
-                "Reference a ConfigMap or a ClusterTrustBundle that contains the CA certificates.");
-            return (null, combinedError);
+            if (errors.Count == 0)
+            {
+                errors.Add(RoutingReason.InvalidCACertificateRef.ToDiagnostic(
+                    $"The tls.frontend validation for port {port} has no caCertificateRefs.",
+                    "Reference a ConfigMap or a ClusterTrustBundle that contains the CA certificates."));
+            }
+
+            return (null, errors);
         }
 
         var allowsInsecureFallback = validation.Mode == "AllowInsecureFallback";
-        return (new ClientValidation(string.Join('\n', caCertificates), allowsInsecureFallback), combinedError);
+        return (new ClientValidation(string.Join('\n', caCertificates), allowsInsecureFallback), errors);
     }
 
     /// <summary>Returns the settings that apply to a port, or null if clients are not validated.</summary>
@@ -50,7 +53,7 @@ internal static class ClientValidationReader
         return tls?.Validation;
     }
 
-    private static (string? Pem, RoutingError? Error) ResolveCaReference(
+    private static (string? Pem, Diagnostic? Error) ResolveCaReference(
         Gateway gateway, CaCertificateReference reference, GatewayObjects objects)
     {
         var ns = gateway.Metadata.Namespace ?? "";

@@ -3,7 +3,6 @@ using Clarion.Api.Meta;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Gateways;
 
@@ -18,7 +17,7 @@ public sealed class GatewayAdmission
 
     private readonly GatewayObjects objects;
     private readonly Dictionary<ObjectKey, Gateway> gateways;
-    private readonly Dictionary<(string Kind, ObjectKey Key), RoutingError> errors = [];
+    private readonly Dictionary<(string Kind, ObjectKey Key), Diagnostic> errors = [];
     private readonly Dictionary<string, int> guardCounts = new(StringComparer.Ordinal);
 
     /// <summary>The ports of the admitted Gateways and ListenerSets.</summary>
@@ -124,7 +123,7 @@ public sealed class GatewayAdmission
         // As in PolicyBinding, a policy for a missing listener protects the whole ListenerSet.
         var protectsAll = protectedSections.Except(set.Spec.Listeners.Select(listener => listener.Name)).Any();
         var guards = set.Spec.Listeners
-            .Where(listener => UnenforceableControls.HasOwnControls(listener, set)
+            .Where(listener => UnenforceableControls.HasOwnControls(listener)
                 || protectsAll || protectedSections.Contains(listener.Name))
             .Where(listener => admittedPorts.Contains((gateway, listener.Port, listener.Protocol == "UDP")))
             .Take(MaxGuardListeners - guardCounts.GetValueOrDefault(ns))

@@ -66,10 +66,10 @@ internal sealed class GatewayPolicies
 
     public GatewayServiceSettings ServiceSettings { get; }
 
-    /// <summary>Returns the report on other products' policies for the Gateway or a ListenerSet, or null.</summary>
+    /// <summary>Returns the effects of other products' policies on the Gateway or a ListenerSet.</summary>
     /// <param name="set">The ListenerSet, or null for the Gateway.</param>
-    public ForeignPolicyNotice? FindForeignNotice(ListenerSet? set) =>
-        set is null ? own.ForeignNotice : sets.GetValueOrDefault(set.Metadata.Key)?.ForeignNotice;
+    public IReadOnlyList<Diagnostic> GetForeignDiagnostics(ListenerSet? set) =>
+        set is null ? own.ForeignDiagnostics : sets.GetValueOrDefault(set.Metadata.Key)?.ForeignDiagnostics ?? [];
 
     /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
     public ListenerPolicies GetForListener(Listener listener, ListenerSet? set)
@@ -105,7 +105,7 @@ internal sealed class GatewayPolicies
     /// Returns a warning if the existing Service has another <c>loadBalancerClass</c>, which is immutable. The warning
     /// is also added to the status of a policy that targets the Gateway.
     /// </summary>
-    public RoutingError? CheckLoadBalancerClass(Service service)
+    public Diagnostic? CheckLoadBalancerClass(Service service)
     {
         var requested = ServiceSettings.LoadBalancerClass;
         if (requested is null || service.Spec.Type != "LoadBalancer" || service.Spec.LoadBalancerClass == requested)
@@ -114,8 +114,7 @@ internal sealed class GatewayPolicies
         var subject = binding is null
             ? $"The default loadBalancerClass {UserText.Quote(requested)}"
             : $"spec.service.loadBalancerClass {UserText.Quote(requested)} of TrafficPolicy {binding.Policy.Key}";
-        var warning = new RoutingError(
-            RoutingReason.FieldIgnored,
+        var warning = RoutingReason.SettingIgnored.ToDiagnostic(
             $"{subject} has no effect, because the class of the existing Service {service.Metadata.Key} cannot be "
                 + "changed.",
             "Delete the Service so that it is created again, which can change the Gateway's IP.");

@@ -2,7 +2,6 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
-using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Gateways;
 
@@ -13,33 +12,30 @@ namespace Clarion.Translation.Gateways;
 internal static class GatewaySettings
 {
     /// <summary>Returns the error that disables a Gateway regardless of its class, or null.</summary>
-    public static RoutingError? Validate(Gateway gateway)
+    public static Diagnostic? Validate(Gateway gateway)
     {
         if (gateway.Spec.Infrastructure?.ParametersRef is null)
             return null;
-        return new RoutingError(
-            RoutingReason.InvalidParameters,
+        return RoutingReason.InvalidParameters.ToDiagnostic(
             $"Gateway {gateway.Metadata.Key} sets infrastructure.parametersRef, which Clarion does not support.",
-            "Remove the field.");
+            "Remove the field.").AtField("spec.infrastructure.parametersRef");
     }
 
     /// <summary>Returns the error that disables all Gateways of a class, or null.</summary>
-    public static RoutingError? ValidateClass(GatewayClass gatewayClass, Func<ObjectKey, bool> policyExists)
+    public static Diagnostic? ValidateClass(GatewayClass gatewayClass, Func<ObjectKey, bool> policyExists)
     {
         var name = gatewayClass.Metadata.Name;
         var policy = PolicyIndex.FindClassDefault(gatewayClass);
         if (policy is null && gatewayClass.Spec.ParametersRef is not null)
         {
-            return new RoutingError(
-                RoutingReason.InvalidParameters,
+            return RoutingReason.InvalidParameters.ToDiagnostic(
                 $"The parametersRef of GatewayClass {name} does not refer to a TrafficPolicy.",
                 "Use group clarion-lb.dev and kind TrafficPolicy, with a name and a namespace.");
         }
 
         if (policy is { } key && !policyExists(key))
         {
-            return new RoutingError(
-                RoutingReason.InvalidParameters,
+            return RoutingReason.InvalidParameters.ToDiagnostic(
                 $"TrafficPolicy {key}, the default of GatewayClass {name}, was not found.",
                 "Create the policy or correct parametersRef.");
         }

@@ -12,17 +12,20 @@ namespace Clarion.Translation.Gateways;
 /// <summary>Holds the state of a Clarion-managed Gateway during one translation.</summary>
 internal sealed class GatewayState
 {
+    private const string BackendCertificateField = "spec.tls.backend.clientCertificateRef";
+
     private readonly Gateway gateway;
-    private readonly RoutingError? budgetError;
-    private readonly RoutingError? settingsError;
+    private readonly Diagnostic? budgetError;
+    private readonly Diagnostic? settingsError;
+    private readonly Diagnostic? classError;
     private readonly GatewayPolicies policies;
-    private readonly RoutingError? serviceWarning;
+    private readonly Diagnostic? serviceWarning;
     private readonly RequestedAddresses requestedAddresses;
     private readonly IReadOnlyList<GatewayAddress> addresses = [];
     private readonly Func<ObjectKey, int, int?> findProxyPort;
     private readonly ListenerCertificate? backendClientCertificate;
-    private readonly RoutingError? backendClientCertificateError;
-    private readonly RoutingError? backendClientCertificateWarning;
+    private readonly Diagnostic? backendClientCertificateError;
+    private readonly Diagnostic? backendClientCertificateWarning;
     private readonly ILookup<(int Port, PortProtocol Protocol), ListenerState> guardedListeners;
 
     /// <summary>The reason why the Gateway's Service cannot be created, or null if none is known.</summary>
@@ -35,7 +38,8 @@ internal sealed class GatewayState
         findProxyPort = objects.FindProxyPort;
         requestedAddresses = new RequestedAddresses(gateway);
         var gatewayClass = objects.Classes.First(candidate => candidate.Metadata.Name == gateway.Spec.GatewayClassName);
-        settingsError = GatewaySettings.Validate(gateway) ?? GatewaySettings.ValidateClass(gatewayClass, binder.Exists);
+        settingsError = GatewaySettings.Validate(gateway);
+        classError = GatewaySettings.ValidateClass(gatewayClass, binder.Exists);
         policies = new GatewayPolicies(gateway, objects, binder);
         Listeners =
         [
@@ -141,12 +145,10 @@ internal sealed class GatewayState
             var generation = gateway.Metadata.Generation;
             var acceptanceError = FindAcceptanceError();
             var programmingError = acceptanceError ?? FindMissingResource();
-            var denial = PolicyBinding.FindDenial(policies.Inherited);
-            var accepted = StatusConditions.Create("Accepted", generation, acceptanceError);
-            if (Listeners.Any(listener => listener.Error is not null))
-                accepted = accepted.WithWarning(CreateInvalidListenersError());
-            else if (denial is { } warning)
-                accepted = accepted.WithWarning(warning);
+            var denials = PolicyBinding.FindDenials(policies.Inherited);
+            var hasInvalidListeners = Listeners.Any(listener => listener.Error is not null);
+            var accepted = StatusConditions.Create("Accepted", generation, acceptanceError)
+                .WithWarnings(hasInvalidListeners ? [CreateInvalidListenersError()] : denials);
 
             List<Condition> conditions =
                 [accepted, StatusConditions.Create("Programmed", generation, programmingError)];
@@ -163,22 +165,51 @@ internal sealed class GatewayState
                 });
             }
 
-            var ignored = IgnoredGatewayFields.Find(gateway, [.. AllListeners.Select(entry => entry.Spec)], addresses);
-            // The Accepted condition has no room for this warning while it reports an error.
-            if (denial is not null && accepted.Message != denial.Message)
-                ignored = ignored.Append(denial);
-            if (serviceWarning is not null)
-                ignored = ignored.Append(serviceWarning);
-            conditions.AddRange(StatusConditions.CreateSettingsIgnored(generation, ignored));
+            // The Accepted condition has no room for the denials while it reports another problem.
+            var ignored = FindIgnoredSettings();
+            if (acceptanceError is not null || hasInvalidListeners)
+                ignored.AddRange(denials);
             conditions.AddRange(
-                StatusConditions.CreateCertificateNotValid(generation, backendClientCertificateWarning));
-            conditions.AddRange(StatusConditions.CreateForeignPolicy(generation, policies.FindForeignNotice(null)));
+            [
+                .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, ignored),
+                .. StatusConditions.CreateWarning(
+                    StatusConditions.CertificateNotValid, generation,
+                    RoutingDiagnostics.ToList(backendClientCertificateWarning)),
+                .. StatusConditions.CreateWarning(
+                    StatusConditions.ForeignPolicy, generation, policies.GetForeignDiagnostics(null)),
+            ]);
 
             return new GatewayStatus(
                 addresses,
                 conditions,
                 [.. Listeners.Select(listener => listener.CreateStatus(generation, programmingError, Listeners))],
                 gateway.Spec.AllowedListeners is null ? null : ListenerSets.Count(set => set.IsAttached));
+        }
+    }
+
+    /// <summary>The problems of the Gateway and its own listeners. They do not depend on any route.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics => RoutingDiagnostics.ForObject(
+        "Gateway",
+        Key,
+        [
+            budgetError, settingsError, classError, requestedAddresses.Validate(),
+            FindAcceptanceError() ?? FindMissingResource(),
+            backendClientCertificateError?.AtField(BackendCertificateField),
+            backendClientCertificateWarning?.AtField(BackendCertificateField),
+            .. PolicyBinding.FindDenials(policies.Inherited),
+            .. FindIgnoredSettings(),
+            .. policies.GetForeignDiagnostics(null),
+            .. ListenerState.GetDiagnostics(Listeners),
+        ]);
+
+    /// <summary>The problems of each ListenerSet that references the Gateway.</summary>
+    public IEnumerable<(ObjectKey Set, IReadOnlyList<Diagnostic> Diagnostics)> ListenerSetDiagnostics
+    {
+        get
+        {
+            var isAccepted = FindAcceptanceError() is null;
+            var missingResource = FindMissingResource();
+            return ListenerSets.Select(set => (set.Key, set.GetDiagnostics(Key, isAccepted, missingResource)));
         }
     }
 
@@ -213,16 +244,22 @@ internal sealed class GatewayState
             .ExceptBy(served.Select(listener => listener.Hostname), listener => listener.Hostname)
             .Select(listener => listener.ToGuard());
 
+    private List<Diagnostic> FindIgnoredSettings() =>
+    [
+        .. IgnoredGatewayFields.Find(gateway, [.. AllListeners.Select(entry => entry.Spec)], addresses),
+        .. RoutingDiagnostics.ToList(serviceWarning),
+    ];
+
     /// <summary>Returns the error that disables the whole Gateway, or null if the Gateway is accepted.</summary>
-    private RoutingError? FindAcceptanceError()
+    private Diagnostic? FindAcceptanceError()
     {
-        if ((budgetError ?? settingsError ?? requestedAddresses.Validate()) is { } error)
+        if ((budgetError ?? settingsError ?? classError ?? requestedAddresses.Validate()) is { } error)
             return error;
         return AllListeners.All(listener => listener.Error is not null) ? CreateInvalidListenersError() : null;
     }
 
     /// <summary>Returns an error for an address or proxy port that the Gateway still lacks, or null.</summary>
-    private RoutingError? FindMissingResource()
+    private Diagnostic? FindMissingResource()
     {
         if (requestedAddresses.FindUnassigned(addresses) is { } address)
         {
@@ -235,8 +272,8 @@ internal sealed class GatewayState
 
         if (ServedListeners.FirstOrDefault(listener => findProxyPort(Key, listener.Port) is null) is { } unserved)
         {
-            return new RoutingError(
-                RoutingReason.NoResources, $"No proxy port is available for port {unserved.Port} of Gateway {Key}.");
+            return RoutingReason.NoResources.ToDiagnostic(
+                $"No proxy port is available for port {unserved.Port} of Gateway {Key}.");
         }
 
         return null;
@@ -246,19 +283,19 @@ internal sealed class GatewayState
     /// Creates an error for a missing address. If the Service could not be created, that root cause is reported
     /// instead.
     /// </summary>
-    private RoutingError CreateAddressError(RoutingReason reason, string detail)
+    private Diagnostic CreateAddressError(RoutingReason reason, string detail)
     {
         if (serviceError is { } error)
-            return new RoutingError(reason, error.Detail, error.Remedy);
-        return new RoutingError(
-            reason, detail, $"Run 'clarion explain gateway/{Key.Name} -n {Key.Namespace}' to see why.");
+            return reason.ToDiagnostic(error.Detail, error.Remedy);
+        return reason.ToDiagnostic(
+            detail, $"Run 'clarion explain gateway/{Key.Name} -n {Key.Namespace}' to see why.");
     }
 
-    private RoutingError CreateInvalidListenersError()
+    private Diagnostic CreateInvalidListenersError()
     {
         var names = Listeners.Where(listener => listener.Error is not null).Select(listener => listener.Name);
-        return new RoutingError(
-            RoutingReason.ListenersNotValid, $"Gateway {Key} has invalid listeners: {string.Join(", ", names)}.");
+        return RoutingReason.ListenersNotValid.ToDiagnostic(
+            $"Gateway {Key} has invalid listeners: {string.Join(", ", names)}.");
     }
 
     /// <summary>
@@ -288,19 +325,18 @@ internal sealed class GatewayState
 
             yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable(), setError)
             {
-                ForeignNotice = policies.FindForeignNotice(set),
+                ForeignDiagnostics = policies.GetForeignDiagnostics(set),
             };
         }
     }
 
-    private static RoutingError? FindConflict(Listener listener, IReadOnlyList<Listener> listeners)
+    private static Diagnostic? FindConflict(Listener listener, IReadOnlyList<Listener> listeners)
     {
         var onSamePort = listeners.Where(other => !ReferenceEquals(other, listener) && other.Port == listener.Port
             && (other.Protocol == "UDP") == (listener.Protocol == "UDP")).ToList();
         if (onSamePort.Find(other => GetProtocolFamily(other) != GetProtocolFamily(listener)) is { } incompatible)
         {
-            return new RoutingError(
-                RoutingReason.ProtocolConflict,
+            return RoutingReason.ProtocolConflict.ToDiagnostic(
                 $"Listeners \"{listener.Name}\" ({listener.Protocol}) and \"{incompatible.Name}\" "
                     + $"({incompatible.Protocol}) use incompatible protocols on port {listener.Port}.");
         }
@@ -312,8 +348,7 @@ internal sealed class GatewayState
             return null;
 
         var description = hostname.Length == 0 ? "no hostname" : $"hostname \"{hostname}\"";
-        return new RoutingError(
-            RoutingReason.HostnameConflict,
+        return RoutingReason.HostnameConflict.ToDiagnostic(
             $"Listeners \"{listener.Name}\" and \"{duplicate.Name}\" both use port {listener.Port} with "
                 + $"{description}.");
     }

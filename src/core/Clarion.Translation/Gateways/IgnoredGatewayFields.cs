@@ -12,7 +12,7 @@ internal static class IgnoredGatewayFields
 {
     /// <param name="listeners">The listeners of the Gateway and of its ListenerSets.</param>
     /// <param name="assigned">The addresses that the Gateway has.</param>
-    public static IEnumerable<RoutingError> Find(
+    public static IEnumerable<Diagnostic> Find(
         Gateway gateway, IReadOnlyList<Listener> listeners, IReadOnlyList<GatewayAddress> assigned)
     {
         var spec = gateway.Spec;
@@ -30,7 +30,7 @@ internal static class IgnoredGatewayFields
         if (assigned.Count > 0 && spec.Addresses.Count > assigned.Count)
         {
             yield return Create(
-                $"addresses has {spec.Addresses.Count} entries, but the Gateway has only {assigned.Count} of them.",
+                $"spec.addresses has {spec.Addresses.Count} entries, but the Gateway has only {assigned.Count}.",
                 "Request at most one address for each IP family and routability, and give each entry a value.");
         }
 
@@ -39,7 +39,7 @@ internal static class IgnoredGatewayFields
     }
 
     /// <param name="gateway">The Gateway that serves the listener.</param>
-    public static IEnumerable<RoutingError> Find(Listener listener, Gateway gateway)
+    public static IEnumerable<Diagnostic> Find(Listener listener, Gateway gateway)
     {
         foreach (var name in (listener.Tls?.Options?.Keys ?? []).Order(StringComparer.Ordinal))
             yield return Create($"TLS option {UserText.Quote(name)} is not supported.", "Remove tls.options.");
@@ -61,7 +61,7 @@ internal static class IgnoredGatewayFields
             yield return selectorWarning;
     }
 
-    private static IEnumerable<RoutingError> FindInFrontendTls(FrontendTls? frontend, IReadOnlyList<Listener> listeners)
+    private static IEnumerable<Diagnostic> FindInFrontendTls(FrontendTls? frontend, IReadOnlyList<Listener> listeners)
     {
         var httpsPorts = listeners.Where(listener => listener.Protocol == "HTTPS")
             .Select(listener => listener.Port).ToHashSet();
@@ -83,7 +83,7 @@ internal static class IgnoredGatewayFields
         }
     }
 
-    private static IEnumerable<RoutingError> FindInInfrastructure(Gateway gateway)
+    private static IEnumerable<Diagnostic> FindInInfrastructure(Gateway gateway)
     {
         if (gateway.Spec.Infrastructure is not { } infrastructure)
             yield break;
@@ -101,11 +101,12 @@ internal static class IgnoredGatewayFields
         }
     }
 
-    private static IEnumerable<RoutingError> FindOverridden(
+    private static IEnumerable<Diagnostic> FindOverridden(
         string field, IReadOnlyDictionary<string, string>? requested, IReadOnlyDictionary<string, string>? actual) =>
         from name in (requested?.Keys ?? []).Order(StringComparer.Ordinal)
         where actual?.GetValueOrDefault(name) != requested![name]
         select Create($"{name} in infrastructure.{field} is ignored, because Clarion sets it.", "Remove the entry.");
 
-    private static RoutingError Create(string detail, string remedy) => new(RoutingReason.FieldIgnored, detail, remedy);
+    private static Diagnostic Create(string detail, string remedy) =>
+        RoutingReason.SettingIgnored.ToDiagnostic(detail, remedy);
 }

@@ -26,7 +26,7 @@ internal sealed class ListenerAuth
         {
             if (ValidateFilter(filter) is { } violation)
             {
-                DenyAll(violation.ToError($"Listener \"{listener.Name}\" rejects all requests with 500 because it"));
+                DenyAll(violation.Complete($"Listener \"{listener.Name}\" rejects all requests with 500 because it"));
                 continue;
             }
 
@@ -41,14 +41,14 @@ internal sealed class ListenerAuth
 
     public List<Backend> Backends { get; } = [];
 
-    /// <summary>The errors of the servers that cannot be called, or null if all servers were resolved.</summary>
-    public RoutingError? Error { get; private set; }
+    /// <summary>The errors of the servers that cannot be called.</summary>
+    public List<Diagnostic> Errors { get; } = [];
 
-    private static RuleViolation? ValidateFilter(HttpRouteFilter filter)
+    private static Diagnostic? ValidateFilter(HttpRouteFilter filter)
     {
         if (filter.Type == "ExternalAuth")
             return RuleValidator.Validate(filter);
-        return new RuleViolation(
+        return RuleDiagnostics.Create(
             $"has unsupported filter type \"{filter.Type}\"", "Use only ExternalAuth filters in filters.requests.");
     }
 
@@ -56,7 +56,7 @@ internal sealed class ListenerAuth
     {
         if (resolution.Backend is not { } backend)
         {
-            DenyAll(resolution.Error);
+            DenyAll(resolution.Error!);
             return;
         }
 
@@ -64,9 +64,9 @@ internal sealed class ListenerAuth
         Servers.Add(new AuthServer(backend.Name, settings, backend.UsesH2c));
     }
 
-    private void DenyAll(RoutingError? error)
+    private void DenyAll(Diagnostic error)
     {
-        Error = RoutingError.Combine([Error, error]);
+        Errors.Add(error.AsFailingClosed());
         Servers.Add(DenyAllServer);
     }
 }

@@ -10,20 +10,20 @@ namespace Clarion.Translation.Gateways;
 /// <param name="listeners">The set's listeners. Empty if the set is not allowed.</param>
 /// <param name="budgetError">The error if the set is over budget. Its listeners then only block traffic.</param>
 internal sealed class ListenerSetState(
-    ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners, RoutingError? budgetError)
+    ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners, Diagnostic? budgetError)
 {
     public ObjectKey Key => set.Metadata.Key;
 
     public ImmutableArray<ListenerState> Listeners => listeners;
 
-    /// <summary>The report on other products' policies for the set, or null if there are none.</summary>
-    public ForeignPolicyNotice? ForeignNotice { get; init; }
+    /// <summary>The effects of other products' policies on the set.</summary>
+    public IReadOnlyList<Diagnostic> ForeignDiagnostics { get; init; } = [];
 
     /// <summary>Whether the set adds at least one usable listener to the Gateway.</summary>
     public bool IsAttached => budgetError is null && listeners.Any(listener => listener.CanServe);
 
     /// <param name="missingResource">The address or proxy port that the Gateway still lacks, or null.</param>
-    public ListenerSetStatus CreateStatus(ObjectKey gateway, bool isGatewayAccepted, RoutingError? missingResource)
+    public ListenerSetStatus CreateStatus(ObjectKey gateway, bool isGatewayAccepted, Diagnostic? missingResource)
     {
         var generation = set.Metadata.Generation;
         var acceptanceError = FindAcceptanceError(gateway, isGatewayAccepted);
@@ -33,28 +33,40 @@ internal sealed class ListenerSetState(
             [
                 StatusConditions.Create("Accepted", generation, acceptanceError),
                 StatusConditions.Create("Programmed", generation, programmingError),
-                .. StatusConditions.CreateSettingsIgnored(
-                    generation, IgnoredAnnotations.Find("ListenerSet", set.Metadata)),
-                .. StatusConditions.CreateForeignPolicy(generation, ForeignNotice),
+                .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, FindIgnoredSettings()),
+                .. StatusConditions.CreateWarning(StatusConditions.ForeignPolicy, generation, ForeignDiagnostics),
             ],
             [.. reportedListeners.Select(listener => listener.CreateStatus(generation, programmingError, listeners))]);
     }
 
-    private RoutingError? FindAcceptanceError(ObjectKey gateway, bool isGatewayAccepted)
+    /// <inheritdoc cref="CreateStatus"/>
+    public IReadOnlyList<Diagnostic> GetDiagnostics(
+        ObjectKey gateway, bool isGatewayAccepted, Diagnostic? missingResource) => RoutingDiagnostics.ForObject(
+        "ListenerSet",
+        Key,
+        [
+            FindAcceptanceError(gateway, isGatewayAccepted) ?? missingResource,
+            .. FindIgnoredSettings(),
+            .. ForeignDiagnostics,
+            .. ListenerState.GetDiagnostics(budgetError is null ? listeners : []),
+        ]);
+
+    private List<Diagnostic> FindIgnoredSettings() => [.. IgnoredAnnotations.Find("ListenerSet", set.Metadata)];
+
+    private Diagnostic? FindAcceptanceError(ObjectKey gateway, bool isGatewayAccepted)
     {
         if (!isAllowed)
         {
-            return new RoutingError(
-                RoutingReason.NotAllowed,
+            return RoutingReason.NotAllowed.ToDiagnostic(
                 $"Gateway {gateway} does not allow ListenerSets from namespace {Key.Namespace}.");
         }
 
         if (budgetError is not null)
             return budgetError;
         if (!isGatewayAccepted)
-            return new RoutingError(RoutingReason.ParentNotAccepted, $"Parent Gateway {gateway} is not accepted.");
+            return RoutingReason.ParentNotAccepted.ToDiagnostic($"Parent Gateway {gateway} is not accepted.");
         if (!IsAttached)
-            return new RoutingError(RoutingReason.ListenersNotValid, $"ListenerSet {Key} has no valid listeners.");
+            return RoutingReason.ListenersNotValid.ToDiagnostic($"ListenerSet {Key} has no valid listeners.");
         return null;
     }
 }

@@ -18,8 +18,11 @@ internal sealed class ListenerState
     private readonly Gateway gateway;
     private readonly NamespaceRule allowedNamespaces;
     private readonly ClientValidation? clientValidation;
-    private readonly RoutingError? referenceError;
-    private readonly RoutingError? validityWarning;
+    private readonly List<Diagnostic> referenceErrors = [];
+    private readonly IReadOnlyList<Diagnostic> validityWarnings;
+
+    /// <summary>The errors that prevent the listener from being accepted. The status has only the first.</summary>
+    private readonly List<Diagnostic> acceptanceErrors = [];
 
     /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
     /// <param name="conflict">The listener's protocol or hostname conflict with another listener, or null.</param>
@@ -27,7 +30,7 @@ internal sealed class ListenerState
         Listener listener,
         Gateway gateway,
         ListenerSet? set,
-        RoutingError? conflict,
+        Diagnostic? conflict,
         GatewayObjects objects,
         BackendResolver backends,
         ListenerPolicies policies)
@@ -48,36 +51,35 @@ internal sealed class ListenerState
         var requestedKinds = (listener.AllowedRoutes?.Kinds ?? [])
             .Select(kind => kind with { Group = kind.Group ?? Kinds.GatewayGroup }).ToList();
         SupportedKinds = requestedKinds.Count == 0 ? protocolKinds : [.. protocolKinds.Where(requestedKinds.Contains)];
+        referenceErrors.AddRange(requestedKinds.Except(protocolKinds).Select(
+            invalidKind => RoutingReason.InvalidRouteKinds.ToDiagnostic(
+                $"Route kind \"{invalidKind.Kind}\" in group \"{invalidKind.Group}\" is not supported on a listener "
+                    + $"with protocol {listener.Protocol}.")));
         if (IsTls && !IsPassthrough)
-            (Certificates, referenceError) = ListenerCertificate.ResolveAll(owner, listener, objects);
-        validityWarning = RoutingError.Combine(
-            Certificates.Select(certificate => certificate.FindValidityWarning(objects.Now)));
+        {
+            (Certificates, var certificateErrors) = ListenerCertificate.ResolveAll(owner, listener, objects);
+            referenceErrors.AddRange(certificateErrors);
+        }
 
-        var kindErrors = requestedKinds.Except(protocolKinds).Select(invalidKind => new RoutingError(
-            RoutingReason.InvalidRouteKinds,
-            $"Route kind \"{invalidKind.Kind}\" in group \"{invalidKind.Group}\" is not supported on a listener "
-                + $"with protocol {listener.Protocol}."));
-        referenceError = RoutingError.Combine([.. kindErrors, referenceError]);
+        validityWarnings =
+            [.. Certificates.Select(certificate => certificate.FindValidityWarning(objects.Now)).OfType<Diagnostic>()];
 
-        Error = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : conflict;
+        var protocolError = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : null;
         var controlError = UnenforceableControls.Find(listener, gateway) ?? policies.FindUnenforceable(listener);
-        Error ??= controlError;
+        acceptanceErrors.AddRange(new[] { protocolError, conflict, controlError }.OfType<Diagnostic>());
         NeedsGuard = controlError is not null
             || (Error is not null && (policies.HasOwnControls || UnenforceableControls.HasOwnControls(listener)));
         if (listener.Protocol != "HTTPS")
             return;
-
-        (clientValidation, var caError) = ClientValidationReader.Read(gateway, Port, objects);
-        referenceError = RoutingError.Combine([referenceError, caError]);
-
+        (clientValidation, var caErrors) = ClientValidationReader.Read(gateway, Port, objects);
+        referenceErrors.AddRange(caErrors);
         // Fail closed: without a CA, the listener would accept clients that have no certificate.
-        if (caError is not null && clientValidation is null)
+        if (caErrors.Count > 0 && clientValidation is null)
         {
             NeedsGuard = true;
-            Error ??= new RoutingError(
-                RoutingReason.NoValidCACertificate,
+            acceptanceErrors.Add(RoutingReason.NoValidCACertificate.ToDiagnostic(
                 $"Client certificate validation on port {Port} has no valid CA certificate, so the listener is not "
-                    + "served.");
+                    + "served."));
         }
     }
 
@@ -99,7 +101,7 @@ internal sealed class ListenerState
     public ListenerPolicies Policies { get; }
 
     /// <summary>The error that prevents the listener from being accepted, or null.</summary>
-    public RoutingError? Error { get; }
+    public Diagnostic? Error => acceptanceErrors.FirstOrDefault();
 
     /// <summary>
     /// Whether the listener has an access control but is not accepted. Without a guard, its clients would reach a less
@@ -177,27 +179,38 @@ internal sealed class ListenerState
     public bool Allows(string kind, string ns, Func<string, LabelSet?> getNamespaceLabels) =>
         SupportsKind(kind) && allowedNamespaces.Allows(ns, getNamespaceLabels);
 
+    /// <summary>Returns the problems of the listeners of one Gateway or ListenerSet.</summary>
+    public static IEnumerable<Diagnostic> GetDiagnostics(IEnumerable<ListenerState> listeners) =>
+        from entry in listeners.Index()
+        from diagnostic in entry.Item.GetDiagnostics()
+        select diagnostic.AtField(RoutingDiagnostics.GetListenerField(entry.Index));
+
     /// <param name="parentError">The reason why the Gateway or ListenerSet is not programmed, or null.</param>
     /// <param name="siblings">All listeners of the same Gateway or ListenerSet.</param>
     public ListenerStatus CreateStatus(
-        long? generation, RoutingError? parentError, IReadOnlyCollection<ListenerState> siblings)
+        long? generation, Diagnostic? parentError, IReadOnlyCollection<ListenerState> siblings)
     {
-        var conflict = Error?.Reason is RoutingReason.HostnameConflict or RoutingReason.ProtocolConflict ? Error : null;
-        var accepted = StatusConditions.Create("Accepted", generation, Error);
+        var isConflict =
+            Error?.Code is nameof(RoutingReason.HostnameConflict) or nameof(RoutingReason.ProtocolConflict);
+        var conflict = isConflict ? Error : null;
+        var programmingErrors =
+            Error is null && !CanServe ? referenceErrors : RoutingDiagnostics.ToList(Error ?? parentError);
         List<Condition> conditions =
         [
-            PolicyBinding.FindDenial(Policies.Own) is { } denial ? accepted.WithWarning(denial) : accepted,
-            StatusConditions.Create("ResolvedRefs", generation, RoutingError.Combine([referenceError, Auth.Error])),
-            StatusConditions.Create("Programmed", generation, Error ?? (CanServe ? parentError : referenceError)),
+            StatusConditions.Create("Accepted", generation, Error)
+                .WithWarnings(PolicyBinding.FindDenials(Policies.Own)),
+            StatusConditions.Create("ResolvedRefs", generation, [.. referenceErrors, .. Auth.Errors]),
+            StatusConditions.Create("Programmed", generation, programmingErrors),
             new Condition
             {
                 Type = "Conflicted",
                 Status = conflict is null ? "False" : "True",
-                Reason = conflict?.Reason.ToString() ?? "NoConflicts",
-                Message = conflict?.Message ?? "",
+                Reason = conflict?.Code ?? "NoConflicts",
+                Message = conflict is null ? "" : DiagnosticText.Format(conflict),
                 ObservedGeneration = generation,
             },
-            .. StatusConditions.CreateSettingsIgnored(generation, IgnoredGatewayFields.Find(listener, gateway)),
+            .. StatusConditions.CreateWarning(
+                StatusConditions.SettingsIgnored, generation, [.. IgnoredGatewayFields.Find(listener, gateway)]),
             .. siblings.Where(Overlaps).Take(1).Select(other => new Condition
             {
                 Type = "OverlappingTLSConfig",
@@ -207,27 +220,31 @@ internal sealed class ListenerState
                     + "wrong listener receives a 421 response, which makes browsers open a new connection.",
                 ObservedGeneration = generation,
             }),
-            .. StatusConditions.CreateCertificateNotValid(generation, validityWarning),
+            .. StatusConditions.CreateWarning(StatusConditions.CertificateNotValid, generation, validityWarnings),
         ];
         return new ListenerStatus(
             Name, SupportedKinds, AttachedRouteCount, StatusConditions.Shorten(conditions, siblings.Count));
     }
 
-    private static RoutingError CreateUnsupportedProtocolError(Listener listener)
+    private static Diagnostic CreateUnsupportedProtocolError(Listener listener)
     {
         if (listener.Protocol == "HTTPS")
         {
-            return new RoutingError(
-                RoutingReason.UnsupportedProtocol,
+            return RoutingReason.UnsupportedProtocol.ToDiagnostic(
                 $"Protocol HTTPS does not support tls.mode \"{listener.Tls?.Mode}\".",
                 "Use tls.mode Terminate, or protocol TLS for passthrough.");
         }
 
-        return new RoutingError(
-            RoutingReason.UnsupportedProtocol,
+        return RoutingReason.UnsupportedProtocol.ToDiagnostic(
             $"Protocol \"{listener.Protocol}\" is not supported.",
             "Use HTTP, HTTPS, TLS, TCP or UDP.");
     }
+
+    private IEnumerable<Diagnostic> GetDiagnostics() =>
+    [
+        .. acceptanceErrors, .. referenceErrors, .. Auth.Errors, .. PolicyBinding.FindDenials(Policies.Own),
+        .. IgnoredGatewayFields.Find(listener, gateway), .. validityWarnings,
+    ];
 
     private bool SupportsKind(string kind)
     {

@@ -1,6 +1,5 @@
 using Clarion.Api.Gateways;
 using Clarion.Translation.Reasons;
-using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Gateways;
 
@@ -13,7 +12,7 @@ internal static class UnenforceableControls
     public static bool HasOwnControls(Listener listener) => listener.Filters?.Requests?.Count > 0;
 
     /// <returns>The error that keeps the listener from being served, or null.</returns>
-    public static RoutingError? Find(Listener listener, Gateway gateway)
+    public static Diagnostic? Find(Listener listener, Gateway gateway)
     {
         var isHttp = listener.Protocol is "HTTP" or "HTTPS";
         if (!isHttp && listener.Filters?.Requests?.Count > 0)
@@ -33,6 +32,7 @@ internal static class UnenforceableControls
         return null;
     }
 
-    private static RoutingError Create(Listener listener, string cause, string remedy) => new(
-        RoutingReason.UnsupportedValue, $"Listener \"{listener.Name}\" is not served because {cause}.", remedy);
+    private static Diagnostic Create(Listener listener, string cause, string remedy) =>
+        RoutingReason.UnsupportedValue.ToDiagnostic(
+            $"Listener \"{listener.Name}\" is not served because {cause}.", remedy).AsFailingClosed();
 }

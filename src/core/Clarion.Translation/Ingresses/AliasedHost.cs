@@ -54,7 +54,7 @@ internal sealed class AliasedHost
     /// <summary>The listeners, or null if the hostname is not served.</summary>
     public HostPart? Part { get; }
 
-    public Dictionary<ObjectKey, List<RoutingError>> Errors { get; } = [];
+    public Dictionary<ObjectKey, List<Diagnostic>> Errors { get; } = [];
 
     /// <summary>Returns the Ingresses with a rule for a host, including canaries.</summary>
     private static IEnumerable<IngressState> FindRules(IngressHost? host) =>
@@ -65,7 +65,7 @@ internal sealed class AliasedHost
     private void Report(IngressState ingress, string detail)
     {
         Errors.TryAdd(ingress.Key, []);
-        Errors[ingress.Key].Add(new RoutingError(RoutingReason.IngressConflict, detail, "Use another host."));
+        Errors[ingress.Key].Add(RoutingReason.IngressConflict.ToDiagnostic(detail, "Use another host."));
     }
 
     /// <returns>A clause with the reason why an alias cannot take effect, or null.</returns>

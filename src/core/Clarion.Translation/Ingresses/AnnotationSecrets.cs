@@ -42,7 +42,7 @@ internal sealed class AnnotationSecrets
     /// <summary>Whether all Secrets are usable. Otherwise the Ingress must fail closed.</summary>
     public bool AreUsable { get; private set; } = true;
 
-    public List<RoutingError> Errors { get; } = [];
+    public List<Diagnostic> Errors { get; } = [];
 
     public BasicAuthRule? BasicAuth { get; }
 
@@ -77,14 +77,18 @@ internal sealed class AnnotationSecrets
                 $"Secret {key} in {field} has {content.Size} bytes.", $"Use a Secret with at most {MaxSize} bytes.");
         }
 
-        var result = context.Error is null ? read(new NamedSecret(context, key, field, content)) : null;
-        if (context.Error is not { } error)
+        var result = context.Errors.Count == 0 ? read(new NamedSecret(context, key, field, content)) : null;
+        if (context.Errors.Count == 0)
             return result;
         AreUsable = false;
 
         // A pending Secret is loaded within moments, so it is not worth an Event.
         if (content != ObjectContent.Pending)
-            Errors.Add(IngressErrors.AddDenial(error));
+        {
+            Errors.AddRange(context.Errors.Select(
+                error => IngressErrors.AddDenial(error).AtAnnotation(NginxAnnotations.Prefix + annotation)));
+        }
+
         return null;
     }
 

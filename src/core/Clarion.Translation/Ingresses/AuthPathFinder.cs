@@ -1,3 +1,4 @@
+using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
@@ -31,7 +32,7 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
             : [];
 
     /// <returns>Either the server, or the reason why there is none.</returns>
-    public (AuthServer? Server, RoutingError? Error) Find(IngressState ingress)
+    public (AuthServer? Server, Diagnostic? Error) Find(IngressState ingress)
     {
         var auth = ingress.AuthUrl!;
         var target = auth.Url.PathAndQuery;
@@ -47,8 +48,7 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
             return (null, CreateTrustError(best, service, hosts.First(shared => shared.Host == best.Host)));
         if (isServedPort && auth.Url.Host is not null && FindOtherReceiver(ingress, hosts) is { } receiver)
         {
-            return (null, new RoutingError(
-                RoutingReason.RefNotPermitted,
+            return (null, RoutingReason.RefNotPermitted.ToDiagnostic(
                 $"Host {auth.Url.Host} in {IngressAuthUrl.Field} is not resolved with DNS, because Ingress "
                     + $"{receiver.Key} has a rule or an alias for it and could receive the authorization requests.",
                 $"Remove the host from that Ingress, or use a URL such as {ServiceUrl}."));
@@ -56,11 +56,10 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
 
         if (auth.CreateDirectServer() is { } server)
             return (server, null);
-        return (null, auth.Error ?? new RoutingError(
-            RoutingReason.BackendNotFound,
+        return (null, auth.Error ?? RoutingReason.BackendNotFound.ToDiagnostic(
             $"No Ingress has a separate path for {UserText.Quote(target)} of {IngressAuthUrl.Field} on "
                 + $"{host.Description}.",
-            $"Create an Ingress for that path, or use a URL such as {ServiceUrl}."));
+            $"Create an Ingress for that path, or use a URL such as {ServiceUrl}.").NeedsOtherIngress());
     }
 
     /// <summary>
@@ -72,18 +71,22 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
             .Concat(shared.WithAliases))
         .MinBy(other => other.Key);
 
-    private static RoutingError CreateTrustError(Match match, ObjectKey service, SharedHost shared)
+    private static Diagnostic CreateTrustError(Match match, ObjectKey service, SharedHost shared)
     {
         // Manifests have no creation time, so only the names would determine their owner.
         var ownerCreated = shared.Owner?.Ingress.Metadata.CreationTimestamp;
         var isClearOwner = shared.IsOfOwner(match.Ingress) && !shared.WithRules.Exists(
             other => !shared.IsOfOwner(other) && other.Ingress.Metadata.CreationTimestamp == ownerCreated);
-        var origin = isClearOwner ? "another namespace" : IngressErrors.NamespaceWithoutHost;
-        return new RoutingError(
-            RoutingReason.RefNotPermitted,
+        var origin = isClearOwner ? "another namespace" : "another namespace that is not known to own the host";
+        // An Ingress of another namespace than the owner may have taken over the path. Otherwise, the class only has to
+        // list the Service.
+        var related = isClearOwner
+            ? new ObjectId(Kinds.IngressClass.Kind, match.Ingress.Class.Name)
+            : match.Ingress.Key.ToObjectId(IngressNames.Kind);
+        return RoutingReason.RefNotPermitted.ToDiagnostic(
             $"The URL in {IngressAuthUrl.Field} is served by Ingress {match.Ingress.Key} in {origin}.",
             $"{IngressAuthUrl.GetTrustRemedy(service)} Otherwise, name your authorization server in a URL such as "
-                + $"{ServiceUrl}.");
+                + $"{ServiceUrl}.") with { Related = related };
     }
 
     /// <summary>Returns the paths that match, from the highest precedence to the lowest.</summary>
@@ -122,7 +125,7 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
             && !ingress.Hosts.Any(spec => spec.HasRule && spec.Host == match.Host);
     }
 
-    private static (AuthServer? Server, RoutingError? Error) CreateServer(IngressAuthUrl auth, Match match)
+    private static (AuthServer? Server, Diagnostic? Error) CreateServer(IngressAuthUrl auth, Match match)
     {
         // The authorization request bypasses the filters of the path, so none of them may decide the result.
         var (_, owner, path) = match;
@@ -135,8 +138,7 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
                 or { RegexRedirect: not null } or { RegexRewrite: not null });
         if (!owner.IsUsable || decidesItself || path.Backend?.Name is null)
         {
-            return (null, new RoutingError(
-                RoutingReason.BackendNotFound,
+            return (null, RoutingReason.BackendNotFound.ToDiagnostic(
                 $"The URL in {IngressAuthUrl.Field} is served by Ingress {owner.Key}, which has an error, a redirect "
                     + "or its own authentication.",
                 "Serve the URL with an Ingress that only forwards requests."));

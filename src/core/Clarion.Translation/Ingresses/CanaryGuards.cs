@@ -18,7 +18,7 @@ internal static class CanaryGuards
     public static List<HttpRule> Create(
         SharedHost shared,
         List<(IngressState Ingress, PathSpec Path)> servedPaths,
-        Dictionary<string, RoutingError> closedNamespaces)
+        Dictionary<string, Diagnostic> closedNamespaces)
     {
         if (shared.Canaries.Count == 0)
             return [];
@@ -42,33 +42,29 @@ internal static class CanaryGuards
                 // A higher precedence would let the guard block the paths of the host's owner.
                 if (guard.PrefixPrecedence < path.Pattern.Length)
                     closedNamespaces.TryAdd(canary.Key.Namespace, CreateClosingError(shared, canary, path));
-                shared.Report(
-                    canary, RoutingReason.FieldIgnored,
+                shared.Report(canary, CanaryRouting.CreateMissingMainWarning(
                     $"Requests for path {UserText.Quote(path.Path)} are rejected for {shared.Description}, because "
-                        + "the canary may have an access control and the path has no main Ingress.",
-                    CanaryRouting.MissingMainRemedy);
+                        + "the canary may have an access control and the path has no main Ingress."));
             }
 
             // The requests for a host with an owner never reach a wildcard host.
             if (spec.HasRule && shared is { Owner: null, Host.Length: > 0 } && canary.DefaultBackend is { } fallback)
             {
                 guards.Add(CreateGuard(shared, canary, fallback, isRegex: false));
-                shared.Report(
-                    canary, RoutingReason.FieldIgnored,
+                shared.Report(canary, CanaryRouting.CreateMissingMainWarning(
                     $"Requests for spec.defaultBackend are rejected for {shared.Description}, because the canary may "
-                        + "have an access control and the host has no main Ingress.",
-                    CanaryRouting.MissingMainRemedy);
+                        + "have an access control and the host has no main Ingress."));
             }
         }
 
         return guards;
     }
 
-    private static RoutingError CreateClosingError(SharedHost shared, IngressState canary, PathSpec path) => new(
-        RoutingReason.IngressConflict,
-        $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Pattern)} of canary "
-            + $"{canary.Key}, which has no main Ingress on {shared.Description}.",
-        "Create the main Ingress for that path, or delete the canary.");
+    private static Diagnostic CreateClosingError(SharedHost shared, IngressState canary, PathSpec path) =>
+        RoutingReason.IngressConflict.ToDiagnostic(
+            $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Pattern)} of canary "
+                + $"{canary.Key}, which has no main Ingress on {shared.Description}.",
+            "Create the main Ingress for that path, or delete the canary.");
 
     private static HttpRule CreateGuard(SharedHost shared, IngressState canary, PathSpec path, bool isRegex)
     {

@@ -13,8 +13,6 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 internal sealed class CanaryRouting
 {
-    public const string MissingMainRemedy = "Create the main Ingress, or remove the canary annotations.";
-
     private readonly SharedHost shared;
     private readonly ILookup<PathId, (IngressState Ingress, PathSpec Path)> canaries;
     private readonly HashSet<PathId> usedPaths = [];
@@ -29,6 +27,10 @@ internal sealed class CanaryRouting
             select (entry.Ingress, Path: path);
         canaries = paths.ToLookup(entry => GetId(entry.Ingress, entry.Path));
     }
+
+    /// <summary>Creates the warning for a canary path that has no main Ingress.</summary>
+    public static Diagnostic CreateMissingMainWarning(string detail) => RoutingReason.SettingIgnored
+        .ToDiagnostic(detail, "Create the main Ingress, or remove the canary annotations.").NeedsOtherIngress();
 
     /// <summary>The backends of the canaries, with the TLS settings of their main Ingresses.</summary>
     public List<Backend> Backends { get; } = [];
@@ -86,11 +88,9 @@ internal sealed class CanaryRouting
     {
         foreach (var (canary, path) in canaries.Where(paths => !usedPaths.Contains(paths.Key)).SelectMany(all => all))
         {
-            shared.Report(
-                canary, RoutingReason.FieldIgnored,
+            shared.Report(canary, CreateMissingMainWarning(
                 $"Canary path {UserText.Quote(path.Path)} is not served for {shared.Description}, because no "
-                    + $"Ingress in namespace {canary.Key.Namespace} serves the same path with the same type.",
-                MissingMainRemedy);
+                    + $"Ingress in namespace {canary.Key.Namespace} serves the same path with the same type."));
         }
     }
 
@@ -156,7 +156,7 @@ internal sealed class CanaryRouting
         if (ownAnnotations.Count > 0)
         {
             shared.Report(
-                canary, RoutingReason.AnnotationIgnored,
+                canary, RoutingReason.SettingIgnored,
                 $"The canary uses the settings of Ingress {main.Key}, so these annotations have no effect: "
                     + $"{string.Join(", ", ownAnnotations.Select(info => info.Name))}.",
                 "Remove them, or set them on that Ingress.");

@@ -24,7 +24,7 @@ internal sealed class HostRules
     /// <summary>
     /// The error of each namespace whose Ingresses fail closed because a protected path is not served.
     /// </summary>
-    private readonly Dictionary<string, RoutingError> closedNamespaces = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Diagnostic> closedNamespaces = new(StringComparer.Ordinal);
 
     /// <param name="findHost">Returns a host of the class with all its Ingresses.</param>
     public HostRules(SharedHost shared, Func<string, SharedHost> findHost)
@@ -139,8 +139,7 @@ internal sealed class HostRules
     {
         if (!ingress.ControlsAccess || !(shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
             return;
-        closedNamespaces.TryAdd(ingress.Key.Namespace, new RoutingError(
-            RoutingReason.IngressConflict,
+        closedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "
                 + $"{ingress.Key}, which conflicts with the older Ingress {winner.Key} on {shared.Description}.",
             "Remove that path from one of the two Ingresses."));
@@ -202,8 +201,7 @@ internal sealed class HostRules
         else if ((ingress.ValidatesClients || !isSolver) && LacksClientValidation(ingress))
         {
             var rival = shared.ClientValidator ?? shared.Owner!;
-            Deny(ingress, new RoutingError(
-                RoutingReason.IngressConflict,
+            Deny(ingress, RoutingReason.IngressConflict.ToDiagnostic(
                 $"The auth-tls annotations cannot apply to {shared.Description}, because the older Ingress {rival.Key} "
                     + "has other settings for client certificates.",
                 "Use the same auth-tls annotations on all Ingresses of the host, or use another host."));
@@ -214,7 +212,7 @@ internal sealed class HostRules
             var (server, error) = new AuthPathFinder(findHost(shared.Host), findHost).Find(ingress);
             if (error is not null)
             {
-                Deny(ingress, error);
+                Deny(ingress, error.AtAnnotation(IngressAuthUrl.Annotation));
                 return;
             }
 
@@ -232,7 +230,7 @@ internal sealed class HostRules
             && (shared.ClientValidator is not { } active || validator.ClientValidation != active.ClientValidation);
     }
 
-    private void Deny(IngressState ingress, RoutingError error)
+    private void Deny(IngressState ingress, Diagnostic error)
     {
         shared.Report(ingress, IngressErrors.AddDenial(error));
         hostPolicies.Add(ingress, IngressNames.DenyAllPolicy);
@@ -260,7 +258,7 @@ internal sealed class HostRules
             if (path.Match.Type == MatchTypes.StringPrefix && path.Path.AsSpan().ContainsAny("*(|[^"))
             {
                 shared.Report(
-                    ingress, RoutingReason.FieldIgnored,
+                    ingress, RoutingReason.SettingIgnored,
                     $"Path {UserText.Quote(path.Path)} looks like a pattern, but is matched literally.",
                     $"Use pathType Prefix without wildcards, or set {NginxAnnotations.Prefix}use-regex.");
             }

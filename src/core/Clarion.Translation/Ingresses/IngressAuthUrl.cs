@@ -1,3 +1,4 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
@@ -16,7 +17,8 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 internal sealed class IngressAuthUrl
 {
-    public const string Field = $"annotation {NginxAnnotations.Prefix}auth-url";
+    public const string Annotation = $"{NginxAnnotations.Prefix}auth-url";
+    public const string Field = $"annotation {Annotation}";
 
     private readonly NginxExternalAuth auth;
 
@@ -36,9 +38,9 @@ internal sealed class IngressAuthUrl
         if (!ingress.Class.AuthServices.Contains(service)
             && ReferenceGrantValidator.Validate(objects, owner, "Service", service) is not null)
         {
-            Error = new RoutingError(
-                RoutingReason.RefNotPermitted, $"Service {service} in {Field} is in another namespace.",
-                GetTrustRemedy(service));
+            Error = RoutingReason.RefNotPermitted.ToDiagnostic(
+                $"Service {service} in {Field} is in another namespace.",
+                GetTrustRemedy(service)).WithRelated(Kinds.IngressClass.Kind, new ObjectKey("", ingress.Class.Name));
             return;
         }
 
@@ -53,7 +55,7 @@ internal sealed class IngressAuthUrl
     public Backend? Backend { get; }
 
     /// <summary>The reason why there is no <see cref="Backend"/>, or null.</summary>
-    public RoutingError? Error { get; }
+    public Diagnostic? Error { get; }
 
     /// <summary>Whether the URL names a Service, so that the server does not depend on other Ingresses.</summary>
     public bool NamesService => Url.Service is not null;

@@ -24,7 +24,7 @@ public sealed class IngressClassService
 
     private const int MaxNameLength = 63;
 
-    private readonly List<RoutingError> errors = [];
+    private readonly List<Diagnostic> errors = [];
     private readonly string externalTrafficPolicy = "Local";
 
     /// <param name="ns">The namespace of the proxies.</param>
@@ -70,7 +70,7 @@ public sealed class IngressClassService
     public Gateway StandIn { get; }
 
     /// <summary>The errors of the annotations that configure the Service.</summary>
-    internal IReadOnlyList<RoutingError> Errors => errors;
+    internal IReadOnlyList<Diagnostic> Errors => errors;
 
     /// <summary>Returns an instance for each of Clarion's classes.</summary>
     public static IEnumerable<IngressClassService> CreateAll(IngressObjects objects)
@@ -107,11 +107,10 @@ public sealed class IngressClassService
 
     internal string? FindAnnotation(string name) => Class.Metadata.Annotations?.GetValueOrDefault(name);
 
-    internal RoutingError CreateAnnotationError(string name, string remedy) => new(
-        RoutingReason.AnnotationIgnored,
+    internal Diagnostic CreateAnnotationError(string name, string remedy) => RoutingReason.SettingIgnored.ToDiagnostic(
         $"Annotation {name} of IngressClass {Class.Metadata.Name} is ignored because it has the invalid value "
             + $"{UserText.Quote(FindAnnotation(name) ?? "")}.",
-        remedy);
+        remedy).AtAnnotation(name);
 
     private ObjectMeta AssignToClass(ObjectMeta metadata)
     {

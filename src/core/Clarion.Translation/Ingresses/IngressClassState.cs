@@ -1,3 +1,4 @@
+using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
@@ -17,7 +18,7 @@ namespace Clarion.Translation.Ingresses;
 internal sealed class IngressClassState
 {
     private readonly IngressClassService service;
-    private readonly List<RoutingError> errors;
+    private readonly List<Diagnostic> errors;
     private readonly Dictionary<int, int> proxyPorts = [];
     private readonly bool deniesAll;
 
@@ -37,13 +38,12 @@ internal sealed class IngressClassState
         DefaultCertificate = ReadDefaultCertificate(objects);
         AuthServices = ReadAuthServices();
         ValidateAnnotations(selector);
-        if (Policies.Denial is { } denial)
-            errors.Add(denial);
+        errors.AddRange(Policies.Denials);
         if (ValidateParameters(binder) is { } error)
         {
             // Fail closed: the parameters could contain an access control.
             deniesAll = true;
-            errors.Add(error);
+            errors.Add(error.AsFailingClosed().AtField("spec.parameters"));
         }
 
         foreach (var port in IngressClassService.Ports.Select(port => port.Number))
@@ -51,7 +51,7 @@ internal sealed class IngressClassState
             if (objects.FindProxyPort(service.PortOwner, port) is { } proxyPort)
                 proxyPorts.Add(port, proxyPort);
             else
-                errors.Add(new RoutingError(RoutingReason.NoResources, $"No proxy port is available for port {port}."));
+                errors.Add(RoutingReason.NoResources.ToDiagnostic($"No proxy port is available for port {port}."));
         }
 
         if (objects.AllowsExternalNames)
@@ -62,7 +62,8 @@ internal sealed class IngressClassState
         }
 
         var addresses = ReadAddresses(objects);
-        Result = new IngressClassResult(service, addresses, proxyPorts, IngressProblem.Create(errors));
+        var problems = RoutingDiagnostics.ForObject(Kinds.IngressClass.Kind, service.Class.Metadata.Key, errors);
+        Result = new IngressClassResult(service, addresses, proxyPorts, problems);
     }
 
     public string Name => service.Class.Metadata.Name;
@@ -120,22 +121,22 @@ internal sealed class IngressClassState
     private PortSettings? FindPortSettings(PolicyField field) =>
         PolicyBinding.FindWinner(Policies.ForObject, field)?.PortSettings;
 
-    private RoutingError? ValidateParameters(PolicyBinder binder)
+    private Diagnostic? ValidateParameters(PolicyBinder binder)
     {
         if (service.Class.Spec.Parameters is not { } parameters)
             return null;
         var prefix = $"IngressClass {Name} rejects all requests because spec.parameters references";
         if (PolicyIndex.FindClassDefault(service.Class) is not { } policy)
         {
-            return new RoutingError(
-                RoutingReason.InvalidParameters, $"{prefix} unsupported {parameters.Kind} {parameters.Name}.",
+            return RoutingReason.InvalidParameters.ToDiagnostic(
+                $"{prefix} unsupported {parameters.Kind} {parameters.Name}.",
                 "Reference a TrafficPolicy with apiGroup clarion-lb.dev, scope Namespace and a namespace.");
         }
 
         return binder.Exists(policy)
             ? null
-            : new RoutingError(
-                RoutingReason.InvalidParameters, $"{prefix} TrafficPolicy {policy}, which does not exist.",
+            : RoutingReason.InvalidParameters.ToDiagnostic(
+                $"{prefix} TrafficPolicy {policy}, which does not exist.",
                 "Create the policy, or remove spec.parameters.");
     }
 
@@ -165,10 +166,9 @@ internal sealed class IngressClassState
             return fromPolicy;
         if (fromPolicy is not null)
         {
-            errors.Add(new RoutingError(
-                RoutingReason.AnnotationIgnored,
+            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
                 $"Annotation {Annotation} is ignored because the class's policy sets spec.tls.defaultCertificateRef.",
-                "Remove the annotation."));
+                "Remove the annotation.").AtAnnotation(Annotation));
             return fromPolicy;
         }
 
@@ -183,7 +183,7 @@ internal sealed class IngressClassState
             ("IngressClass", ns), new SecretObjectReference(name), $"annotation {Annotation}",
             RoutingReason.InvalidCertificateRef, objects);
         if ((error ?? certificate?.FindValidityWarning(objects.Now)) is { } problem)
-            errors.Add(problem);
+            errors.Add(problem.AtAnnotation(Annotation));
         return certificate;
     }
 
@@ -201,16 +201,16 @@ internal sealed class IngressClassState
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))
-            .Select(name => new RoutingError(RoutingReason.AnnotationIgnored, $"Annotation {name} is unknown.")));
+            .Select(name => RoutingReason.SettingIgnored.ToDiagnostic($"Annotation {name} is unknown.")
+                .AtAnnotation(name)));
 
         var nginxServer = selector.Find(IngressClassSelector.NginxClassName)?.Metadata.Name;
         if (service.FindAnnotation(IngressClassAnnotations.ServeNginxClass) == "true" && nginxServer != Name)
         {
-            errors.Add(new RoutingError(
-                RoutingReason.AnnotationIgnored,
+            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
                 $"Annotation {IngressClassAnnotations.ServeNginxClass} is ignored because IngressClass {nginxServer} "
                     + "already serves the class nginx.",
-                "Remove the annotation."));
+                "Remove the annotation.").AtAnnotation(IngressClassAnnotations.ServeNginxClass));
         }
     }
 
@@ -219,8 +219,7 @@ internal sealed class IngressClassState
         var existing = objects.FindService(service.Key);
         if (objects.FindServiceWriteError(service.Key) is { } apiError)
         {
-            errors.Add(new RoutingError(
-                RoutingReason.AddressNotAssigned,
+            errors.Add(RoutingReason.AddressNotAssigned.ToDiagnostic(
                 $"Cannot write Service {service.Key} for IngressClass {Name}: {apiError.TrimEnd('.')}.",
                 "Resolve that error, and the controller writes the Service on its next attempt."));
         }
@@ -233,8 +232,7 @@ internal sealed class IngressClassState
             return [.. (existing.Status.LoadBalancer.Ingress ?? []).Select(entry => entry.Ip).OfType<string>()];
         }
 
-        errors.Add(new RoutingError(
-            RoutingReason.AddressNotAssigned,
+        errors.Add(RoutingReason.AddressNotAssigned.ToDiagnostic(
             $"IngressClass {Name} cannot get an address because another Service {service.Key} already exists.",
             "Delete that Service."));
         return [];
@@ -245,8 +243,7 @@ internal sealed class IngressClassState
     {
         if (requested is null || existing.Spec.Type != "LoadBalancer" || existing.Spec.LoadBalancerClass == requested)
             return;
-        errors.Add(new RoutingError(
-            RoutingReason.FieldIgnored,
+        errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
             $"The default loadBalancerClass {UserText.Quote(requested)} has no effect, because the class of the "
                 + $"existing Service {service.Key} cannot be changed.",
             $"Delete the Service so that it is created again, which can change the IP of IngressClass {Name}."));

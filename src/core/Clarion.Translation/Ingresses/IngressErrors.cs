@@ -1,14 +1,21 @@
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses;
 
-/// <summary>The wording that several errors of Ingresses share.</summary>
-public static class IngressErrors
+/// <summary>Completes the diagnostics of Ingresses.</summary>
+internal static class IngressErrors
 {
-    /// <summary>The phrase that marks a problem with an <c>auth-url</c> whose path may have been taken over.</summary>
-    public const string NamespaceWithoutHost = "another namespace that is not known to own the host";
+    /// <summary>Marks an error because of which an Ingress fails closed.</summary>
+    public static Diagnostic AddDenial(Diagnostic error) =>
+        AddConsequence(error.AsFailingClosed(), "the requests of the Ingress are rejected");
 
-    /// <summary>Extends the message of an error because of which an Ingress fails closed.</summary>
-    internal static RoutingError AddDenial(RoutingError error) =>
-        error.Append("Until then, the requests of the Ingress are rejected.");
+    /// <summary>Adds to the fix what happens until it is applied.</summary>
+    /// <param name="consequence">A clause without a period.</param>
+    public static Diagnostic AddConsequence(Diagnostic error, string consequence) =>
+        error with { Fix = $"{error.Fix} Until then, {consequence}." };
+
+    /// <summary>Marks a problem that a further Ingress would resolve.</summary>
+    public static Diagnostic NeedsOtherIngress(this Diagnostic diagnostic) =>
+        diagnostic with { Related = new ObjectId(IngressNames.Kind, "") };
 }

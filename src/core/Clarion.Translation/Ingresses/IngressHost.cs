@@ -134,7 +134,7 @@ internal sealed class IngressHost
             else if (Host.Length == 0 || FindRootPath(ingress, Host) is null)
             {
                 Shared.Report(
-                    ingress, RoutingReason.AnnotationIgnored, $"{Passthrough} is not used for {Shared.Description}.",
+                    ingress, RoutingReason.SettingIgnored, $"{Passthrough} is not used for {Shared.Description}.",
                     "Add a rule with a host and the path \"/\".");
             }
             else
@@ -207,10 +207,10 @@ internal sealed class IngressHost
         {
             if (Shared.Owner is null)
             {
-                Shared.Report(
-                    ingress, RoutingReason.FieldIgnored,
+                Shared.Report(ingress, RoutingReason.SettingIgnored.ToDiagnostic(
                     $"spec.tls lists {Shared.Description}, for which there is no rule.",
-                    "Add a rule for the host, or remove the host from spec.tls.");
+                    "Add a rule for the host, or remove the host from spec.tls.")
+                    .NeedsOtherIngress().AtField("spec.tls"));
             }
             else if (Shared.IsOfOwner(ingress))
             {
@@ -247,7 +247,7 @@ internal sealed class IngressHost
             if (names.Count == MaxCertificates)
             {
                 Shared.Report(
-                    ingress, RoutingReason.FieldIgnored,
+                    ingress, RoutingReason.SettingIgnored,
                     $"Only the first {MaxCertificates} certificates in spec.tls are used for {Shared.Description}.",
                     "Use fewer Secrets, or add a separate rule for each host.");
                 return;

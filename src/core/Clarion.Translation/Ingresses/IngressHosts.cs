@@ -1,7 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Reasons;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -23,7 +22,7 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
     private readonly IngressIndex<HostId> aliasDependents = new();
 
     private readonly Dictionary<HostId, IngressHost> hosts = [];
-    private readonly Dictionary<HostId, Dictionary<ObjectKey, List<RoutingError>>> errors = [];
+    private readonly Dictionary<HostId, Dictionary<ObjectKey, List<Diagnostic>>> errors = [];
     private HashSet<HostId> changedHosts = [];
     private HashSet<HostId> changedAliases = [];
 
@@ -33,7 +32,7 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
     public void Remove(IngressState state) => Update(state, (index, keys) => index.Remove(keys, state));
 
     /// <summary>Returns the errors of an Ingress that result from the hosts that it names.</summary>
-    public IEnumerable<RoutingError> GetErrors(IngressState state) => GetHosts(state).Union(GetAliases(state))
+    public IEnumerable<Diagnostic> GetErrors(IngressState state) => GetHosts(state).Union(GetAliases(state))
         .SelectMany(host => errors.GetValueOrDefault(host)?.GetValueOrDefault(state.Key) ?? []);
 
     /// <summary>Updates the parts of the hosts that the added and removed Ingresses affect.</summary>

@@ -54,7 +54,7 @@ internal sealed class IngressPolicies
         }
     }
 
-    public List<RoutingError> Errors { get; } = [];
+    public List<Diagnostic> Errors { get; } = [];
 
     public IEnumerable<SnapshotPart> Parts =>
         byName.Select(entry => new SnapshotPart(new PartKey(PartKind.Policy, entry.Key), Policy: entry.Value));
@@ -137,10 +137,9 @@ internal sealed class IngressPolicies
         };
         if (error is not null)
         {
-            Errors.Add(new RoutingError(
-                RoutingReason.UnsupportedValue,
+            Errors.Add(RoutingReason.UnsupportedValue.ToDiagnostic(
                 $"The requests to which annotation {NginxAnnotations.Prefix}{annotation} applies are rejected.",
-                error));
+                error).AsFailingClosed().AtField("metadata.annotations"));
             byName.Add(name, ProxyPolicy.DenyAll);
         }
         else if (policy != NoSettings)

@@ -1,3 +1,4 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
@@ -57,16 +58,18 @@ internal sealed class IngressReader
 
     public HashSet<Backend> Backends { get; } = [];
 
-    public List<RoutingError> Errors { get; } = [];
+    public List<Diagnostic> Errors { get; } = [];
 
     /// <summary>Resolves the first TCP port of a Service in the Ingress's namespace.</summary>
+    /// <param name="annotation">The complete name of the annotation that names the Service.</param>
     /// <returns>The backend, or null after an error.</returns>
-    public Backend? ResolveFirstPort(ObjectKey key, string field)
+    public Backend? ResolveFirstPort(ObjectKey key, string annotation)
     {
+        var field = $"annotation {annotation}";
         var port = references.FindService(key)?.Spec.Ports?.FirstOrDefault(entry => entry.Protocol is null or "TCP");
         var (backend, error) = ResolveService(key, new IngressServicePort(Number: port?.Port), field);
         if (error is not null)
-            Errors.Add(error);
+            Errors.Add(error.AtAnnotation(annotation));
         return backend;
     }
 
@@ -84,10 +87,10 @@ internal sealed class IngressReader
                 candidate => candidate.Name == portName && candidate.Protocol is null or "TCP")?.Port;
             if (port is null)
             {
-                return Fail(
-                    RoutingReason.BackendNotFound,
+                var error = RoutingReason.BackendNotFound.ToDiagnostic(
                     $"Service {key} has no TCP port named {UserText.Quote(portName)}.",
                     $"Use one of the Service's ports in {field}.");
+                return new BackendResolution(null, error.WithRelated(Kinds.Service.Kind, key));
             }
         }
 
@@ -97,14 +100,14 @@ internal sealed class IngressReader
             return result;
         return result with
         {
-            Error = new RoutingError(
-                RoutingReason.NoValidCACertificate, $"Service {key.Name} in {field} has an unusable BackendTLSPolicy.",
+            Error = RoutingReason.NoValidCACertificate.ToDiagnostic(
+                $"Service {key.Name} in {field} has an unusable BackendTLSPolicy.",
                 "Correct the validation settings of the policy."),
         };
     }
 
     private static BackendResolution Fail(RoutingReason reason, string detail, string remedy) =>
-        new(null, new RoutingError(reason, detail, remedy));
+        new(null, reason.ToDiagnostic(detail, remedy));
 
     /// <summary>Percent-encodes the characters that a client cannot send literally in a path.</summary>
     /// <param name="isPattern">Whether a question mark is an operator.</param>
@@ -146,10 +149,9 @@ internal sealed class IngressReader
             !usesRegex && UnreachableSegments.Any(segment => value.Contains(segment, StringComparison.Ordinal));
         if (value[0] != '/' || isUnreachable)
         {
-            Errors.Add(new RoutingError(
-                RoutingReason.UnsupportedValue,
+            Errors.Add(RoutingReason.UnsupportedValue.ToDiagnostic(
                 $"{field} is not served because path {UserText.Quote(value)} is not a normalized absolute path.",
-                "Start the path with a slash, and remove empty and dot segments."));
+                "Start the path with a slash, and remove empty and dot segments.").AtField(field));
             return null;
         }
 
@@ -173,7 +175,7 @@ internal sealed class IngressReader
                 $"{field} references unsupported resource {backend?.Resource?.Kind} {backend?.Resource?.Name}.",
                 "Reference a Service.");
         if (error is not null)
-            Errors.Add(error);
+            Errors.Add(error.AtField(field));
         if (resolved is not null)
             Backends.Add(resolved);
         return resolved;

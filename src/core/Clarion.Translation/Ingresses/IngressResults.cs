@@ -1,6 +1,5 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Translation.Reasons;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -29,19 +28,15 @@ public sealed record IngressClassResult(
     IngressClassService Service,
     IReadOnlyList<string> Addresses,
     IReadOnlyDictionary<int, int> ProxyPorts,
-    IReadOnlyList<IngressProblem> Problems);
+    IReadOnlyList<Diagnostic> Problems);
 
 /// <summary>The result for an Ingress that Clarion serves.</summary>
 /// <param name="Ingress">The translated version of the Ingress.</param>
 /// <param name="ClassName">The key in <see cref="IngressResults.Classes"/>.</param>
 /// <param name="WritesStatus">False if the status is left to ingress-nginx.</param>
 public sealed record IngressResult(
-    Ingress Ingress, string ClassName, bool WritesStatus, IReadOnlyList<IngressProblem> Problems);
-
-/// <summary>A problem of an Ingress or IngressClass. These resources have no conditions to report it in.</summary>
-/// <param name="Message">A sentence that names the field and the value, followed by a fix.</param>
-public sealed record IngressProblem(RoutingReason Reason, string Message)
+    Ingress Ingress, string ClassName, bool WritesStatus, IReadOnlyList<Diagnostic> Problems)
 {
-    internal static IReadOnlyList<IngressProblem> Create(IEnumerable<RoutingError> errors) =>
-        [.. errors.Select(error => new IngressProblem(error.Reason, error.Message)).Distinct()];
+    /// <summary>The entries of <see cref="Problems"/> that the parser of the annotations has found.</summary>
+    public IReadOnlyList<Diagnostic> AnnotationProblems { get; init; } = [];
 }

@@ -30,7 +30,7 @@ internal sealed class IngressState
     private readonly bool needsGuard;
     private readonly bool writesStatus;
     private AnnotationSecrets? annotationSecrets;
-    private List<RoutingError> errors = [];
+    private List<Diagnostic> errors = [];
 
     /// <param name="requestedClass">The class name that the Ingress requests, which can be <c>nginx</c>.</param>
     public IngressState(
@@ -65,7 +65,7 @@ internal sealed class IngressState
         {
             Aliases = HostAlias.CreateAll(Settings, Hosts);
             if (Settings.DefaultBackend is { } service)
-                Fallback = spec.ResolveFirstPort(service, $"annotation {NginxAnnotations.Prefix}default-backend");
+                Fallback = spec.ResolveFirstPort(service, $"{NginxAnnotations.Prefix}default-backend");
             if (Settings.ExternalAuth is { } auth)
                 AuthUrl = new IngressAuthUrl(auth, this, spec, objects, backends);
         }
@@ -184,7 +184,7 @@ internal sealed class IngressState
         else
         {
             Mode = IngressMode.Served;
-            errors = [.. Settings.Problems.Select(CreateError)];
+            errors = [.. GetAnnotationErrors()];
             ResolveAnnotations(objects);
             errors.AddRange(spec.Errors);
             if (!IsCanary)
@@ -201,23 +201,34 @@ internal sealed class IngressState
     }
 
     /// <param name="externalErrors">The errors that result from other Ingresses and routes.</param>
-    public IngressResult CreateResult(IEnumerable<RoutingError> externalErrors) =>
-        new(Ingress, Class.Name, writesStatus, IngressProblem.Create(errors.Concat(externalErrors)));
-
-    private RoutingError CreateError(AnnotationProblem problem)
+    public IngressResult CreateResult(IEnumerable<Diagnostic> externalErrors)
     {
-        var error = new RoutingError(RoutingReason.UnsupportedValue, problem.Detail, problem.Fix);
+        var problems = RoutingDiagnostics.ForObject(IngressNames.Kind, Key, errors.Concat(externalErrors));
+        return new IngressResult(Ingress, Class.Name, writesStatus, problems)
+        {
+            AnnotationProblems = RoutingDiagnostics.ForObject(IngressNames.Kind, Key, GetAnnotationErrors()),
+        };
+    }
+
+    private IEnumerable<Diagnostic> GetAnnotationErrors() =>
+        Mode == IngressMode.Served ? Settings.Problems.Select(CreateError) : [];
+
+    /// <summary>Adds to the parser's warning the effect that the annotation has on this Ingress.</summary>
+    private Diagnostic CreateError(AnnotationProblem problem)
+    {
+        var warning = problem.Diagnostic;
+        var error = RoutingReason.UnsupportedValue.ToDiagnostic(warning.Message, warning.Fix).AtField(warning.Field);
         if (problem.FailsClosed)
             return IngressErrors.AddDenial(error);
         if (problem.IsAcknowledged)
         {
-            return new RoutingError(
-                RoutingReason.AnnotationAcknowledged, $"{problem.Detail} It is acknowledged and is not enforced.");
+            return RoutingReason.SettingAcknowledged
+                .ToDiagnostic($"{warning.Message} It is acknowledged and is not enforced.").AtField(warning.Field);
         }
 
         return FindEffect(problem) is { } effect
-            ? error.Append($"Until then, {effect}.")
-            : new RoutingError(RoutingReason.AnnotationIgnored, problem.Detail, problem.Fix);
+            ? IngressErrors.AddConsequence(error with { Effect = DiagnosticEffect.Degraded }, effect)
+            : warning;
     }
 
     /// <returns>A clause with the effect that an annotation has despite its problem, or null if it has none.</returns>
@@ -240,8 +251,7 @@ internal sealed class IngressState
     private void ResolveAnnotations(GatewayObjects objects)
     {
         IsUsable = !Settings.FailsClosed;
-        if (TrafficPolicies.Denial is { } denial)
-            errors.Insert(0, denial);
+        errors.InsertRange(0, TrafficPolicies.Denials);
         if (IsCanary)
             return;
         annotationSecrets = new AnnotationSecrets(Settings, Ingress.Metadata, objects, backends);
@@ -250,7 +260,7 @@ internal sealed class IngressState
         if (AuthUrl is { NamesService: true, Error: { } error })
         {
             IsUsable = false;
-            errors.Insert(0, IngressErrors.AddDenial(error));
+            errors.Insert(0, IngressErrors.AddDenial(error).AtAnnotation(IngressAuthUrl.Annotation));
         }
 
         var globalAuth =
@@ -258,18 +268,16 @@ internal sealed class IngressState
         if (AnnotationSyntax.ParseBoolean(globalAuth) == false
             && Class.Policies.ForObject.Any(binding => binding.Part!.Policy.ExternalAuth is not null))
         {
-            errors.Add(new RoutingError(
-                RoutingReason.AnnotationIgnored,
+            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
                 $"Annotation {NginxAnnotations.Prefix}enable-global-auth cannot exempt the Ingress from the "
                     + $"externalAuth of IngressClass {Class.Name}.",
-                "Use another IngressClass."));
+                "Use another IngressClass.").AtAnnotation($"{NginxAnnotations.Prefix}enable-global-auth"));
         }
 
         var hasNamedHost = Hosts.Any(host => host is { HasRule: true, Host.Length: > 0 });
         if (!hasNamedHost && (Settings.ServerAliases.Count > 0 || Settings.Redirects.RedirectsWww))
         {
-            errors.Add(new RoutingError(
-                RoutingReason.AnnotationIgnored,
+            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
                 "The annotations server-alias and from-to-www-redirect have no effect, because no rule has a host.",
                 "Set the host of a rule."));
         }
@@ -288,7 +296,7 @@ internal sealed class IngressState
             // A pending Secret is loaded within moments, so it is not worth an Event.
             var problem = error ?? certificate?.FindValidityWarning(now);
             if (problem is not null && !references.IsTlsSecretPending(secret))
-                errors.Add(problem);
+                errors.Add(problem.AtField("spec.tls"));
         }
     }
 
@@ -296,8 +304,8 @@ internal sealed class IngressState
     {
         if (Ingress.Metadata.Unreadable is not { } field)
             return null;
-        var error = new RoutingError(
-            RoutingReason.UnsupportedValue, $"Ingress {Key} is not served because {field} cannot be read.",
+        var error = RoutingReason.UnsupportedValue.ToDiagnostic(
+            $"Ingress {Key} is not served because {field} cannot be read.",
             "Correct the type of that field's value.");
         return new BudgetRejection(error, needsGuard);
     }

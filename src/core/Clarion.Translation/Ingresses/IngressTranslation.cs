@@ -7,7 +7,6 @@ using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
-using Clarion.Translation.Reasons;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -138,7 +137,7 @@ internal sealed class IngressTranslation
             if (!ingresses.TryGetValue(key, out var state))
                 continue;
             var errors = hosts.GetErrors(state).Append(healthChecks.FindWarning(state.Id));
-            var result = state.CreateResult(errors.OfType<RoutingError>());
+            var result = state.CreateResult(errors.OfType<Diagnostic>());
             served.Add(key, result);
             if (result.Problems.Count > 0)
                 withProblems.Add(key, result);

@@ -45,7 +45,7 @@ internal sealed class SharedHost
 
     public IngressState? Owner => WithRules.FirstOrDefault();
 
-    public Dictionary<ObjectKey, List<RoutingError>> Errors { get; } = [];
+    public Dictionary<ObjectKey, List<Diagnostic>> Errors { get; } = [];
 
     public string Description => Host.Length == 0 ? "requests for unknown hosts" : $"host {Host}";
 
@@ -98,9 +98,9 @@ internal sealed class SharedHost
     }
 
     public void Report(IngressState ingress, RoutingReason reason, string detail, string remedy) =>
-        Report(ingress, new RoutingError(reason, detail, remedy));
+        Report(ingress, reason.ToDiagnostic(detail, remedy));
 
-    public void Report(IngressState ingress, RoutingError error)
+    public void Report(IngressState ingress, Diagnostic error)
     {
         Errors.TryAdd(ingress.Key, []);
         Errors[ingress.Key].Add(error);

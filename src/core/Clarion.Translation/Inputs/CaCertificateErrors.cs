@@ -8,28 +8,26 @@ namespace Clarion.Translation.Inputs;
 internal static class CaCertificateErrors
 {
     /// <param name="reason">The reason code, which Gateway API defines differently for the two resources.</param>
-    public static RoutingError CreateUnsupportedKind(RoutingReason reason, CaCertificateReference reference) => new(
-        reason,
-        $"CA certificate reference \"{reference.Name}\" has unsupported kind \"{reference.Kind}\" in group "
-            + $"\"{reference.Group}\".",
-        "Reference a ConfigMap or a ClusterTrustBundle in caCertificateRefs.");
+    public static Diagnostic CreateUnsupportedKind(RoutingReason reason, CaCertificateReference reference) =>
+        reason.ToDiagnostic(
+            $"CA certificate reference \"{reference.Name}\" has unsupported kind \"{reference.Kind}\" in group "
+                + $"\"{reference.Group}\".",
+            "Reference a ConfigMap or a ClusterTrustBundle in caCertificateRefs.");
 
     /// <param name="key">The key of a ConfigMap or, with an empty namespace, of a ClusterTrustBundle.</param>
-    public static RoutingError CreateNotFound(ObjectKey key, GatewayObjects objects)
+    public static Diagnostic CreateNotFound(ObjectKey key, GatewayObjects objects)
     {
         if (objects.IsCaBundlePending(key))
             return ListenerCertificate.CreatePendingError(RoutingReason.InvalidCACertificateRef, $"CA bundle {key}");
 
         if (key.Namespace.Length == 0)
         {
-            return new RoutingError(
-                RoutingReason.InvalidCACertificateRef,
+            return RoutingReason.InvalidCACertificateRef.ToDiagnostic(
                 $"ClusterTrustBundle {key} does not exist or has no valid CA certificates.",
                 "Store at most 500 PEM certificates in its spec.trustBundle or correct caCertificateRefs.");
         }
 
-        return new RoutingError(
-            RoutingReason.InvalidCACertificateRef,
+        return RoutingReason.InvalidCACertificateRef.ToDiagnostic(
             $"ConfigMap {key} does not exist or has no valid CA certificates.",
             "Store at most 500 PEM certificates in its ca.crt key or correct caCertificateRefs.");
     }

@@ -6,7 +6,6 @@ using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Selectors;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Inputs;
 
@@ -148,7 +147,7 @@ public sealed record GatewayObjects
     /// <summary>
     /// The errors of the Gateways and ListenerSets that are over budget. Null before <c>GatewayAdmission</c>.
     /// </summary>
-    internal IReadOnlyDictionary<(string Kind, ObjectKey Key), RoutingError>? BudgetErrors { get; init; }
+    internal IReadOnlyDictionary<(string Kind, ObjectKey Key), Diagnostic>? BudgetErrors { get; init; }
 
     /// <summary>
     /// The ReferenceGrants of each namespace, so that one namespace's grants do not slow down the checks for another.

@@ -11,17 +11,16 @@ namespace Clarion.Translation.Inputs;
 internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
 {
     /// <summary>Resolves all <c>tls.certificateRefs</c> of a listener that terminates TLS.</summary>
-    /// <returns>The valid certificates in order, and an error that names each invalid reference.</returns>
-    public static (IReadOnlyList<ListenerCertificate> Certificates, RoutingError? Error) ResolveAll(
+    /// <returns>The valid certificates in order, and an error for each invalid reference.</returns>
+    public static (IReadOnlyList<ListenerCertificate> Certificates, IReadOnlyList<Diagnostic> Errors) ResolveAll(
         (string Kind, string Namespace) owner, Listener listener, GatewayObjects objects)
     {
         const string Field = "tls.certificateRefs";
         if (listener.Tls?.CertificateRefs is not { Count: > 0 } references)
         {
-            return ([], new RoutingError(
-                RoutingReason.InvalidCertificateRef,
+            return ([], [RoutingReason.InvalidCertificateRef.ToDiagnostic(
                 $"TLS termination requires a certificate, but {Field} is empty.",
-                $"Reference a kubernetes.io/tls Secret in {Field}."));
+                $"Reference a kubernetes.io/tls Secret in {Field}.")]);
         }
 
         var results = references
@@ -29,14 +28,14 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
             .ToList();
         return (
             [.. results.Select(result => result.Certificate).OfType<ListenerCertificate>().Distinct()],
-            RoutingError.Combine(results.Select(result => result.Error)));
+            [.. results.Select(result => result.Error).OfType<Diagnostic>()]);
     }
 
     /// <summary>Resolves a reference to a TLS Secret.</summary>
     /// <param name="owner">The kind and namespace of the object that contains the reference.</param>
     /// <param name="field">The path of the field that contains the reference, for error messages.</param>
     /// <param name="invalidReason">The reason code for every error except a missing ReferenceGrant.</param>
-    public static (ListenerCertificate? Certificate, RoutingError? Error) Resolve(
+    public static (ListenerCertificate? Certificate, Diagnostic? Error) Resolve(
         (string Kind, string Namespace) owner,
         SecretObjectReference reference,
         string field,
@@ -47,7 +46,7 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
         {
             var detail = $"Certificate reference \"{reference.Name}\" has unsupported kind "
                 + $"\"{reference.Kind ?? "Secret"}\" in group \"{reference.Group}\".";
-            return (null, new RoutingError(invalidReason, detail, $"Reference a kubernetes.io/tls Secret in {field}."));
+            return (null, invalidReason.ToDiagnostic(detail, $"Reference a kubernetes.io/tls Secret in {field}."));
         }
 
         var secretKey = new ObjectKey(reference.Namespace ?? owner.Namespace, reference.Name);
@@ -61,39 +60,36 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
 
         if (objects.TlsSecretExists(secretKey))
         {
-            return (null, new RoutingError(
-                invalidReason,
+            return (null, invalidReason.ToDiagnostic(
                 $"Secret {secretKey} does not contain a usable certificate and private key.",
                 "Store a PEM chain of at most 10 certificates in tls.crt, and the matching ECDSA key or RSA key of at "
                     + "most 4096 bits in tls.key."));
         }
 
-        return (null, new RoutingError(
-            invalidReason, $"Secret {secretKey} not found.", $"Create a kubernetes.io/tls Secret or correct {field}."));
+        return (null, invalidReason.ToDiagnostic(
+            $"Secret {secretKey} not found.", $"Create a kubernetes.io/tls Secret or correct {field}."));
     }
 
     /// <summary>Creates the error for certificates that the controller has not parsed yet.</summary>
     /// <param name="source">The kind and name of the object that contains the certificates.</param>
-    public static RoutingError CreatePendingError(RoutingReason reason, string source) => new(
-        reason,
+    public static Diagnostic CreatePendingError(RoutingReason reason, string source) => reason.ToDiagnostic(
         $"{source} is waiting to be loaded because many certificates changed at the same time.",
         "Wait a few seconds.");
 
     /// <summary>Returns a warning if the certificate is outside its validity period (RFC 5280, 4.1.2.5).</summary>
-    public RoutingError? FindValidityWarning(DateTimeOffset now)
+    public Diagnostic? FindValidityWarning(DateTimeOffset now)
     {
         if (Value.Validity is not var (notBefore, notAfter))
             return null;
         if (now > notAfter)
         {
-            return new RoutingError(
-                RoutingReason.CertificateExpired, $"The certificate in Secret {Name} expired at {Format(notAfter)}.");
+            return RoutingReason.CertificateExpired.ToDiagnostic(
+                $"The certificate in Secret {Name} expired at {Format(notAfter)}.");
         }
 
         if (now < notBefore)
         {
-            return new RoutingError(
-                RoutingReason.CertificateNotYetValid,
+            return RoutingReason.CertificateNotYetValid.ToDiagnostic(
                 $"The certificate in Secret {Name} is not valid before {Format(notBefore)}.");
         }
 

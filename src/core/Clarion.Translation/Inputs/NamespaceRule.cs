@@ -30,20 +30,18 @@ internal sealed class NamespaceRule
 
     /// <summary>Returns a warning if a rule's selector is unused, missing or invalid, or null otherwise.</summary>
     /// <param name="field">The field that contains the rule, such as <c>allowedRoutes</c>.</param>
-    public static RoutingError? Validate(RouteNamespaces? rule, string field)
+    public static Diagnostic? Validate(RouteNamespaces? rule, string field)
     {
         if (rule is { From: not "Selector", Selector: not null })
         {
-            return new RoutingError(
-                RoutingReason.FieldIgnored,
+            return RoutingReason.SettingIgnored.ToDiagnostic(
                 $"{field}.namespaces.selector has no effect, because from is not Selector.",
                 "Set from to Selector, or remove the selector.");
         }
 
         if (rule?.From != "Selector" || new NamespaceRule(rule, "", "").selector is not null)
             return null;
-        return new RoutingError(
-            RoutingReason.FieldIgnored,
+        return RoutingReason.SettingIgnored.ToDiagnostic(
             $"{field}.namespaces.selector is missing or invalid, so it allows no namespace.",
             "Use valid label names and values, and the operators In, NotIn, Exists or DoesNotExist.");
     }

@@ -14,26 +14,22 @@ internal static class ReferenceGrantValidator
     /// <summary>Checks a reference from a Gateway API object to an object in the core API group.</summary>
     /// <param name="from">The kind and namespace of the object that contains the reference.</param>
     /// <returns>A RefNotPermitted error, or null if the reference is allowed.</returns>
-    public static RoutingError? Validate(
+    public static Diagnostic? Validate(
         GatewayObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
     {
         var grants = objects.GrantsByNamespace?[target.Namespace] ?? objects.ReferenceGrants;
         if (target.Namespace == from.Namespace || grants.Any(grant => Allows(grant, from, targetKind, target)))
             return null;
 
-        if (from.Kind == Kinds.Ingress.Kind)
-        {
-            return new RoutingError(
-                RoutingReason.RefNotPermitted,
-                $"No ReferenceGrant allows Ingresses in namespace {from.Namespace} to reference {targetKind} {target}.",
-                $"Copy the {targetKind} to namespace {from.Namespace}, or install Gateway API's ReferenceGrant CRD and "
-                    + $"create a ReferenceGrant in namespace {target.Namespace}.");
-        }
-
-        return new RoutingError(
-            RoutingReason.RefNotPermitted,
-            $"No ReferenceGrant allows {from.Kind}s in namespace {from.Namespace} to reference {targetKind} {target}.",
-            $"Create a ReferenceGrant in the {targetKind}'s namespace.");
+        var fix = from.Kind == Kinds.Ingress.Kind
+            ? $"Copy the {targetKind} to namespace {from.Namespace}, or install Gateway API's ReferenceGrant CRD and "
+                + $"create a ReferenceGrant in namespace {target.Namespace}."
+            : $"Create a ReferenceGrant in the {targetKind}'s namespace.";
+        var sources = from.Kind == Kinds.Ingress.Kind ? "Ingresses" : $"{from.Kind}s";
+        var detail = $"No ReferenceGrant allows {sources} in namespace {from.Namespace} to reference {targetKind} "
+            + $"{target}.";
+        return RoutingReason.RefNotPermitted.ToDiagnostic(detail, fix)
+            .WithRelated(Kinds.ReferenceGrant.Kind, new ObjectKey(target.Namespace, ""));
     }
 
     private static bool Allows(

@@ -17,7 +17,7 @@ internal sealed record ListenerPolicies(IReadOnlyList<PolicyBinding> Inherited, 
     private IEnumerable<PolicyBinding> All => Inherited.Concat(Own);
 
     /// <summary>Returns the error for a listener whose protocol cannot have the required authentication.</summary>
-    public RoutingError? FindUnenforceable(Listener listener)
+    public Diagnostic? FindUnenforceable(Listener listener)
     {
         if (listener.Protocol is "HTTP" or "HTTPS")
             return null;
@@ -25,12 +25,11 @@ internal sealed record ListenerPolicies(IReadOnlyList<PolicyBinding> Inherited, 
             from binding in All
             from entry in binding.Policy.Fields
             where entry.IsAuthentication
-            select new RoutingError(
-                RoutingReason.UnsupportedValue,
+            select RoutingReason.UnsupportedValue.ToDiagnostic(
                 $"Listener \"{listener.Name}\" is not served because spec.{entry.Name} of TrafficPolicy "
                     + $"{binding.Policy.Key} cannot protect protocol {listener.Protocol}.",
                 "Make the policy target only HTTP and HTTPS listeners or their routes.");
-        return errors.FirstOrDefault();
+        return errors.FirstOrDefault()?.AsFailingClosed();
     }
 
     /// <summary>Returns the settings for a listener that terminates TLS, or null if no policy has any.</summary>

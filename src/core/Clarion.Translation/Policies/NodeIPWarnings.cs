@@ -49,10 +49,10 @@ internal sealed class NodeIPWarnings
 
     private static void Warn(TargetPolicies policies, ObjectKey gateway)
     {
-        foreach (var binding in policies.All.Where(entry => entry is { Error: null, Policy.Spec.SourceRanges: { } }))
+        foreach (var binding in policies.All.Where(entry =>
+            entry is { Errors: [], Policy.Spec.SourceRanges: { } }))
         {
-            binding.Warnings.Add(new RoutingError(
-                RoutingReason.FieldIgnored,
+            binding.Warnings.Add(RoutingReason.SettingIgnored.ToDiagnostic(
                 $"spec.sourceRanges may check the IP of a node instead of the client, because Gateway {gateway} has "
                     + "externalTrafficPolicy Cluster.",
                 "Set spec.service.externalTrafficPolicy to Local in the Gateway's TrafficPolicy."));

@@ -1,3 +1,4 @@
+using Clarion.Api;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
@@ -16,36 +17,31 @@ internal sealed class PolicyBinding
         TrafficPolicyState policy, PolicyTarget target, TargetFeatures? features, IReadOnlyList<PolicyBinding> older)
     {
         Policy = policy;
+        Target = target;
 
         // A listener or rule that was renamed must not lose its access control, so the whole object fails closed.
         Scope = features is null ? target with { Section = null } : target;
-        Error = policy.Error ?? ValidateTarget(target, features, older.Count);
+        var available = features.GetValueOrDefault();
+        var misplaced = policy.Fields.Where(entry => !entry.CanApply(policy.Spec, available)).ToList();
+        var targetError = ValidateTarget(target, features, older.Count);
+        var targetErrors = targetError is not null ? [targetError] : misplaced.Where(MustFailClosed)
+            .Select(entry => CreateMisplacedError(RoutingReason.UnsupportedValue, entry, available));
+        Errors = [.. policy.Errors, .. targetErrors];
 
         // Losing these fields while a Secret is missing, for example, could change or recreate the Service.
         if (features?.HasFlag(TargetFeatures.Service) == true && older.Count < MaxPoliciesPerTarget)
             Fields = [.. policy.Fields.Where(IsValidServiceField)];
-        if (Error is not null)
+        if (Errors.Count > 0)
         {
             DeniesAll = policy.ControlsAccess;
             Part = DeniesAll ? policy.CreateDenyAllPart() : null;
             return;
         }
 
-        var available = features.GetValueOrDefault();
-        var misplaced = policy.Fields.Where(entry => !entry.CanApply(policy.Spec, available)).ToList();
-        Error = RoutingError.Combine(misplaced.Where(MustFailClosed)
-            .Select(entry => CreateMisplacedError(RoutingReason.UnsupportedValue, entry, available)));
-        if (Error is not null)
-        {
-            DeniesAll = true;
-            Part = policy.CreateDenyAllPart();
-            return;
-        }
-
         Part = policy.Part;
         Fields = [.. policy.Fields.Except(misplaced)];
         Warnings.AddRange(
-            misplaced.Select(entry => CreateMisplacedError(RoutingReason.FieldIgnored, entry, available)));
+            misplaced.Select(entry => CreateMisplacedError(RoutingReason.SettingIgnored, entry, available)));
         Warnings.AddRange(FindOverriddenFields(older));
         if (available.HasFlag(TargetFeatures.Streams))
             Warnings.AddRange(FindHttpOnlyControls());
@@ -54,6 +50,7 @@ internal sealed class PolicyBinding
     private PolicyBinding(PolicyTarget scope)
     {
         Policy = TrafficPolicyState.Foreign;
+        Target = scope;
         Scope = scope;
         DeniesAll = true;
         Part = new PolicyPart("(foreign policy)", ProxyPolicy.DenyAll, []);
@@ -61,13 +58,16 @@ internal sealed class PolicyBinding
 
     public TrafficPolicyState Policy { get; }
 
+    /// <summary>The object or section that the policy names.</summary>
+    public PolicyTarget Target { get; }
+
     /// <summary>The affected object or section. It is the whole object if the targeted section is missing.</summary>
     public PolicyTarget Scope { get; }
 
-    /// <summary>The reason why the policy does not apply to the target, or null.</summary>
-    public RoutingError? Error { get; }
+    /// <summary>The reasons why the policy does not apply to the target.</summary>
+    public IReadOnlyList<Diagnostic> Errors { get; } = [];
 
-    /// <summary>Whether the target fails closed because of the error.</summary>
+    /// <summary>Whether the target fails closed because of the errors.</summary>
     public bool DeniesAll { get; }
 
     /// <summary>The part that the target refers to, or null if the policy is ignored.</summary>
@@ -80,7 +80,7 @@ internal sealed class PolicyBinding
     public IReadOnlyList<PolicyField> Fields { get; } = [];
 
     /// <summary>The warnings for the fields that have no effect on the target, or only a partial effect.</summary>
-    public List<RoutingError> Warnings { get; } = [];
+    public List<Diagnostic> Warnings { get; } = [];
 
     /// <summary>Creates the binding that blocks the target of another product's access control.</summary>
     public static PolicyBinding CreateForeignDenial(PolicyTarget scope) => new(scope);
@@ -95,40 +95,38 @@ internal sealed class PolicyBinding
         bindings.Count == 0 ? null : [.. bindings.Select(binding => binding.Part!.Name)];
 
     /// <summary>
-    /// Returns the warning for the status of a target that fails closed, or null. It omits the cause, because the
+    /// Returns the errors for the status of a target that fails closed. They omit the cause, because the
     /// default policy of a class is in another namespace.
     /// </summary>
-    public static RoutingError? FindDenial(IEnumerable<PolicyBinding> bindings) => RoutingError.Combine(
-        from binding in bindings
-        where binding.DeniesAll && binding.Policy != TrafficPolicyState.Foreign
-        select new RoutingError(
-            RoutingReason.PolicyNotEnforceable,
-            $"All traffic of {binding.Scope} is rejected because TrafficPolicy {binding.Policy.Key} cannot be "
-                + "enforced."));
+    public static IReadOnlyList<Diagnostic> FindDenials(IEnumerable<PolicyBinding> bindings) =>
+    [
+        .. from binding in bindings
+           where binding.DeniesAll && binding.Policy != TrafficPolicyState.Foreign
+           let key = binding.Policy.Key
+           let detail = $"All traffic of {binding.Scope} is rejected because TrafficPolicy {key} cannot be enforced."
+           select RoutingReason.PolicyNotEnforceable.ToDiagnostic(detail).WithRelated(Kinds.TrafficPolicy.Kind, key),
+    ];
 
-    private static RoutingError? ValidateTarget(PolicyTarget target, TargetFeatures? features, int olderCount)
+    private static Diagnostic? ValidateTarget(PolicyTarget target, TargetFeatures? features, int olderCount)
     {
         if (features is null)
         {
             var sectionKind = target.Kind is "Gateway" or "ListenerSet" ? "listener" : "rule";
-            return new RoutingError(
-                RoutingReason.TargetNotFound,
+            return RoutingReason.TargetNotFound.ToDiagnostic(
                 $"{target.Kind} {target.Key} has no {sectionKind} named {UserText.Quote(target.Section!)}.",
-                "Correct sectionName in spec.targetRefs.");
+                "Correct sectionName in spec.targetRefs.").AtField("spec.targetRefs");
         }
 
         if (target.Kind == IngressNames.Kind && features == TargetFeatures.None)
         {
-            return new RoutingError(
-                RoutingReason.UnsupportedValue,
+            return RoutingReason.UnsupportedValue.ToDiagnostic(
                 $"Ingress {target.Key} is a canary, which uses the policies of its main Ingress.",
-                "Name only the main Ingress in spec.targetRefs.");
+                "Name only the main Ingress in spec.targetRefs.").AtField("spec.targetRefs");
         }
 
         if (olderCount < MaxPoliciesPerTarget)
             return null;
-        return new RoutingError(
-            RoutingReason.Conflicted,
+        return RoutingReason.Conflicted.ToDiagnostic(
             $"The limit of {MaxPoliciesPerTarget} policies for {target} is used by older policies.",
             "Combine the policies.");
     }
@@ -142,7 +140,7 @@ internal sealed class PolicyBinding
     private bool MustFailClosed(PolicyField field) =>
         field.IsAccessControl || (field == PolicyField.ClientIP && Policy.Spec.SourceRanges is not null);
 
-    private RoutingError CreateMisplacedError(RoutingReason reason, PolicyField field, TargetFeatures available)
+    private Diagnostic CreateMisplacedError(RoutingReason reason, PolicyField field, TargetFeatures available)
     {
         var missing = field.Needs & ~available;
         var suitableTarget = missing switch
@@ -153,25 +151,25 @@ internal sealed class PolicyBinding
             _ when missing.HasFlag(TargetFeatures.Http) => "a target with HTTP traffic",
             _ => "a target with HTTP, TLS or TCP traffic",
         };
-        return new RoutingError(
-            reason, $"spec.{field.Name} cannot apply to {Scope}.", $"Move the field to a policy for {suitableTarget}.");
+        return reason.ToDiagnostic(
+            $"spec.{field.Name} cannot apply to {Scope}.", $"Move the field to a policy for {suitableTarget}.")
+            .AtField($"spec.{field.Name}");
     }
 
-    private IEnumerable<RoutingError> FindOverriddenFields(IReadOnlyList<PolicyBinding> older) =>
+    private IEnumerable<Diagnostic> FindOverriddenFields(IReadOnlyList<PolicyBinding> older) =>
         from entry in Fields
         where !entry.IsCumulative
         let winner = older.FirstOrDefault(binding => binding.Fields.Contains(entry))
         where winner is not null
-        select new RoutingError(
-            RoutingReason.Overridden,
-            $"spec.{entry.Name} is overridden on {Scope} by the older TrafficPolicy {winner.Policy.Key}.");
+        select RoutingReason.Overridden.ToDiagnostic(
+            $"spec.{entry.Name} is overridden on {Scope} by the older TrafficPolicy {winner.Policy.Key}.")
+            .AtField($"spec.{entry.Name}");
 
-    private IEnumerable<RoutingError> FindHttpOnlyControls() =>
+    private IEnumerable<Diagnostic> FindHttpOnlyControls() =>
         from entry in Fields
         where entry.IsAccessControl && entry.Needs.HasFlag(TargetFeatures.Http)
         let effect = entry.IsAuthentication ? "are not served" : "are not limited"
-        select new RoutingError(
-            RoutingReason.FieldIgnored,
+        select RoutingReason.SettingIgnored.ToDiagnostic(
             $"spec.{entry.Name} applies only to HTTP, so the TLS, TCP and UDP listeners of {Scope} {effect}.",
-            "Select the HTTP and HTTPS listeners with sectionName.");
+            "Select the HTTP and HTTPS listeners with sectionName.").AtField($"spec.{entry.Name}");
 }

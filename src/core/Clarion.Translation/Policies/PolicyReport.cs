@@ -1,11 +1,20 @@
 using Clarion.Api.Gateways;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Policies;
 
 /// <summary>The result of translating a TrafficPolicy.</summary>
 /// <param name="Status">The desired status, which has one ancestor for each target.</param>
-public sealed record PolicyReport(PolicyStatus Status)
+/// <param name="Diagnostics">
+/// The problems for all targets. The error for a missing target has that target in <see cref="Diagnostic.Related"/>.
+/// </param>
+public sealed record PolicyReport(PolicyStatus Status, IReadOnlyList<Diagnostic> Diagnostics)
 {
     /// <summary>The effects on the targets that exist, for <c>PolicyExplainer</c>.</summary>
     internal IReadOnlyList<PolicyBinding> Bindings { get; init; } = [];
+
+    /// <summary>Returns the object or section that fails closed if the policy is not accepted for a target.</summary>
+    /// <returns>The scope, or null if the target does not exist or the policy has no access control.</returns>
+    public PolicyTarget? FindProtectedScope(PolicyTarget target) => Bindings
+        .FirstOrDefault(binding => binding.Target == target && binding.Policy.ControlsAccess)?.Scope;
 }

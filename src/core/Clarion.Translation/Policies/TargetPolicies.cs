@@ -1,5 +1,4 @@
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Policies;
 
@@ -18,7 +17,7 @@ internal sealed class TargetPolicies
         effective.Reverse();
         All = effective;
         bySection = effective.ToLookup(binding => binding.Scope.Section, StringComparer.Ordinal);
-        Denial = PolicyBinding.FindDenial(effective);
+        Denials = PolicyBinding.FindDenials(effective);
         ForService =
         [
             .. bindings.Where(binding => binding.Fields.Any(entry => entry.Needs.HasFlag(TargetFeatures.Service)))
@@ -34,11 +33,11 @@ internal sealed class TargetPolicies
     /// <summary>The bindings with settings for a Gateway's Service, even invalid ones, the newest first.</summary>
     public IReadOnlyList<PolicyBinding> ForService { get; }
 
-    /// <summary>The warning if the object or one of its sections fails closed, or null.</summary>
-    public RoutingError? Denial { get; }
+    /// <summary>An error for the object and for each of its sections that fails closed.</summary>
+    public IReadOnlyList<Diagnostic> Denials { get; }
 
-    /// <summary>The report on other products' policies for the object, or null if there are none.</summary>
-    public ForeignPolicyNotice? ForeignNotice { get; init; }
+    /// <summary>The effects of other products' policies on the object.</summary>
+    public IReadOnlyList<Diagnostic> ForeignDiagnostics { get; init; } = [];
 
     /// <summary>The bindings to the whole object, the newest first.</summary>
     public IEnumerable<PolicyBinding> ForObject => bySection[null];
@@ -55,7 +54,8 @@ internal sealed class TargetPolicies
 
     /// <summary>Returns whether rules that were read with other policies are also valid for these policies.</summary>
     public bool HasSameEffect(TargetPolicies other) => this == other
-        || (ForeignNotice == other.ForeignNotice && All.Select(GetEffect).SequenceEqual(other.All.Select(GetEffect)));
+        || (ForeignDiagnostics.SequenceEqual(other.ForeignDiagnostics)
+            && All.Select(GetEffect).SequenceEqual(other.All.Select(GetEffect)));
 
     private static (string? Section, string Name, bool ControlsAccess, bool DeniesAll) GetEffect(PolicyBinding entry) =>
         (entry.Scope.Section, entry.Part!.Name, entry.Policy.ControlsAccess, entry.DeniesAll);

@@ -18,8 +18,8 @@ internal sealed class TrafficPolicyState
 {
     private readonly TrafficPolicy policy;
     private readonly IReadOnlyList<PolicyTarget> targets;
-    private RoutingError? referenceError;
-    private RoutingError? certificateWarning;
+    private IReadOnlyList<Diagnostic> referenceErrors = [];
+    private Diagnostic? certificateWarning;
 
     /// <param name="age">The position among all policies, where 0 is the oldest.</param>
     public TrafficPolicyState(TrafficPolicy policy, IReadOnlyList<PolicyTarget> targets, int age)
@@ -30,7 +30,7 @@ internal sealed class TrafficPolicyState
         Fields = [.. PolicyField.All.Where(entry => entry.GetValue(policy.Spec) is not null)];
         ControlsAccess = PolicyField.ControlsAccess(policy);
         NamesObjects = PolicyCost.NamesObjects(policy.Spec);
-        Error = new RoutingError(RoutingReason.TargetNotFound, $"TrafficPolicy {Key} has no target that is served.");
+        Errors = [RoutingReason.TargetNotFound.ToDiagnostic($"TrafficPolicy {Key} has no target that is served.")];
     }
 
     /// <summary>Stands for any access control of another product. It has no fields and is never read.</summary>
@@ -55,8 +55,8 @@ internal sealed class TrafficPolicyState
     /// <summary>Whether <see cref="Read"/> has looked up the references to charge them.</summary>
     public bool HasResolvedReferences { get; private set; }
 
-    /// <summary>The reason why the policy cannot apply to any target, or null after a successful read.</summary>
-    public RoutingError? Error { get; private set; }
+    /// <summary>The reasons why the policy cannot apply to any target. Empty after a successful read.</summary>
+    public IReadOnlyList<Diagnostic> Errors { get; private set; }
 
     /// <summary>The settings for the proxies, or null if there is an error.</summary>
     public PolicyPart? Part { get; private set; }
@@ -74,19 +74,23 @@ internal sealed class TrafficPolicyState
         // The first charges bound the number of objects that are looked up for the second. They are kept even if the
         // content does not fit, because the controller continues to watch those objects.
         var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
-        Error = account.TryAdd(context.Kind, PolicyCost.GetSpecCharges(policy));
-        HasResolvedReferences = Error is null;
-        Error ??= account.TryAdd(context.Kind, PolicyCost.GetReferenceCharges(policy.Spec, context));
-        if (Error is not null)
+        var budgetError = account.TryAdd(context.Kind, PolicyCost.GetSpecCharges(policy));
+        HasResolvedReferences = budgetError is null;
+        budgetError ??= account.TryAdd(context.Kind, PolicyCost.GetReferenceCharges(policy.Spec, context));
+        if (budgetError is not null)
+        {
+            Errors = [budgetError];
             return;
+        }
+
 
         if (policy.Metadata.Unreadable is { } path)
             context.Reject(path, "cannot be read", "Correct the type of the value.");
         var proxyPolicy = PolicyReader.Read(policy.Spec, context);
         var portSettings = ConnectionReader.ReadPortSettings(policy.Spec, context);
-        referenceError = context.ReferenceError;
-        Error = context.Error;
-        if (Error is not null)
+        referenceErrors = context.ReferenceErrors;
+        Errors = context.Errors;
+        if (Errors.Count > 0)
             return;
         Part = new PolicyPart(Key.ToString(), proxyPolicy, context.Backends);
         PortSettings = portSettings;
@@ -108,7 +112,12 @@ internal sealed class TrafficPolicyState
             CreateReference(target), ControllerNames.Gateway,
             StatusConditions.Shorten(CreateConditions(target), targets.Count)));
         var bindings = targets.Where(Bindings.ContainsKey).Select(target => Bindings[target]);
-        return new PolicyReport(new PolicyStatus([.. ancestors])) { Bindings = [.. bindings] };
+        return new PolicyReport(
+            new PolicyStatus([.. ancestors]),
+            RoutingDiagnostics.ForObject(Kinds.TrafficPolicy.Kind, Key, reportedTargets.SelectMany(GetDiagnostics)))
+        {
+            Bindings = [.. bindings],
+        };
     }
 
     private static ParentReference CreateReference(PolicyTarget target)
@@ -123,21 +132,39 @@ internal sealed class TrafficPolicyState
         return new ParentReference(target.Key.Name, group, target.Kind, ns, target.Section);
     }
 
+    private Diagnostic CreateMissingTargetError(PolicyTarget target)
+    {
+        var detail = targets.Count == 0
+            ? $"TrafficPolicy {Key} has no targetRefs, and no GatewayClass or IngressClass names it."
+            : $"{target.Kind} {target.Key} does not exist or is not served by Clarion.";
+        return RoutingReason.TargetNotFound.ToDiagnostic(detail, "Create the target or correct spec.targetRefs.")
+            .AtField("spec.targetRefs").WithRelated(target.Kind, target.Key);
+    }
+
+    private List<Diagnostic> FindIgnoredSettings(PolicyBinding binding) =>
+        [.. binding.Warnings, .. IgnoredAnnotations.Find("TrafficPolicy", policy.Metadata)];
+
+    private IEnumerable<Diagnostic?> GetDiagnostics(PolicyTarget target)
+    {
+        if (!Bindings.TryGetValue(target, out var binding))
+            return [CreateMissingTargetError(target)];
+        var effect = binding.DeniesAll ? DiagnosticEffect.FailsClosed : DiagnosticEffect.Rejected;
+        return
+        [
+            .. binding.Errors.Select(error => error with { Effect = effect }),
+            .. FindIgnoredSettings(binding),
+            certificateWarning,
+        ];
+    }
+
     private List<Condition> CreateConditions(PolicyTarget target)
     {
         var generation = policy.Metadata.Generation;
         if (!Bindings.TryGetValue(target, out var binding))
-        {
-            var detail = targets.Count == 0
-                ? $"TrafficPolicy {Key} has no targetRefs, and no GatewayClass or IngressClass names it."
-                : $"{target.Kind} {target.Key} does not exist or is not served by Clarion.";
-            var error = new RoutingError(
-                RoutingReason.TargetNotFound, detail, "Create the target or correct spec.targetRefs.");
-            return [StatusConditions.Create("Accepted", generation, error)];
-        }
+            return [StatusConditions.Create("Accepted", generation, CreateMissingTargetError(target))];
 
-        var accepted = StatusConditions.Create("Accepted", generation, binding.Error);
-        if (binding.Error is not null)
+        var accepted = StatusConditions.Create("Accepted", generation, binding.Errors);
+        if (binding.Errors.Count > 0)
         {
             var effect = binding.DeniesAll
                 ? $"Until then, all traffic of {binding.Scope} is rejected."
@@ -150,10 +177,11 @@ internal sealed class TrafficPolicyState
         return
         [
             accepted,
-            StatusConditions.Create("ResolvedRefs", generation, referenceError),
-            .. StatusConditions.CreateSettingsIgnored(
-                generation, binding.Warnings.Concat(IgnoredAnnotations.Find("TrafficPolicy", policy.Metadata))),
-            .. StatusConditions.CreateCertificateNotValid(generation, certificateWarning),
+            StatusConditions.Create("ResolvedRefs", generation, referenceErrors),
+            .. StatusConditions.CreateWarning(
+                StatusConditions.SettingsIgnored, generation, FindIgnoredSettings(binding)),
+            .. StatusConditions.CreateWarning(
+                StatusConditions.CertificateNotValid, generation, RoutingDiagnostics.ToList(certificateWarning)),
         ];
     }
 }

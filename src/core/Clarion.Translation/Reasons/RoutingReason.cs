@@ -31,14 +31,12 @@ public enum RoutingReason
     NotAllowed,
     ParentNotAccepted,
     Conflicted,
-    AnnotationIgnored,
-    AnnotationAcknowledged,
-    FieldIgnored,
+    SettingIgnored,
+    SettingAcknowledged,
     TargetNotFound,
     UnsupportedPolicy,
     ForeignPolicyBlocksTraffic,
     ForeignPolicyIgnored,
-    ForeignPolicyAcknowledged,
     BudgetExceeded,
     RouteShadowed,
     IngressConflict,
@@ -52,7 +50,7 @@ public enum RoutingReason
 
 /// <summary>
 /// Describes each <see cref="RoutingReason"/> in general terms, for the reference documentation and the CLI. Conditions
-/// use the more specific message of a <see cref="RoutingError"/>.
+/// use the more specific detail of a <see cref="Diagnostic"/>.
 /// </summary>
 public static class RoutingReasons
 {
@@ -81,15 +79,12 @@ public static class RoutingReasons
         RoutingReason.RefNotPermitted => (
             "No ReferenceGrant allows a reference to an object in another namespace.",
             "Create a ReferenceGrant in the namespace of the referenced object."),
-        RoutingReason.AnnotationIgnored => (
-            "An annotation is ignored because it is unknown, is on the wrong kind of object or has an invalid value.",
-            "Correct or remove the annotation."),
-        RoutingReason.AnnotationAcknowledged => (
-            "Clarion serves the Ingress without an unsupported access control, because an annotation acknowledges it.",
-            "After the migration, remove the unsupported annotation and the acknowledgment."),
-        RoutingReason.FieldIgnored => (
-            "A field has no effect, or only a part of its value is used.",
-            "Remove the field that the condition's message names."),
+        RoutingReason.SettingIgnored => (
+            "A field or an annotation is unknown, misplaced or invalid, so it has no effect or only a partial effect.",
+            "Correct or remove the setting."),
+        RoutingReason.SettingAcknowledged => (
+            "Clarion serves the object without another product's annotation or policy, because it is acknowledged.",
+            "After the migration, remove the unsupported setting and the acknowledgment."),
         RoutingReason.TargetNotFound => (
             "A policy targets an object or section that does not exist, so the policy does not apply.",
             "Correct the name in targetRefs. Set sectionName to the name of a port, listener or rule, or omit it."),
@@ -115,9 +110,6 @@ public static class RoutingReasons
         RoutingReason.ForeignPolicyIgnored => (
             "Another product's policy has no effect on the traffic that Clarion serves for the object.",
             "Configure the same settings in Clarion, and add the policy to clarion-lb.dev/acknowledge-unsupported."),
-        RoutingReason.ForeignPolicyAcknowledged => (
-            "Clarion serves the object without another product's policy, because an annotation acknowledges it.",
-            "After the migration, delete the policy and the annotation."),
         RoutingReason.Overridden => (
             "A field of a TrafficPolicy has no effect, because an older policy sets it for the same target.",
             "Remove the field from one of the policies."),
@@ -159,7 +151,7 @@ public static class RoutingReasons
             "The Gateway requests an unsupported address type or routability.",
             "Use type IPAddress, and either omit routability or set it to Cluster."),
         RoutingReason.AddressNotAssigned => (
-            "The Gateway has no address yet.", "Run 'clarion explain gateway/NAME' to see why."),
+            "The Gateway or IngressClass has no address yet.", "Run 'clarion explain gateway/NAME' to see why."),
         RoutingReason.AddressNotUsable => (
             "The requested address is not assigned to the Gateway.", "Run 'clarion explain gateway/NAME' to see why."),
         RoutingReason.NoResources => ("No proxy ports are left for the Gateway.", "Delete unused Gateways."),

@@ -49,55 +49,48 @@ public static class StatusConditions
             .FirstOrDefault(condition => condition is { Type: ComponentNamespace, Message.Length: > 0 })?.Message;
     }
 
-    /// <summary>Creates the <see cref="SettingsIgnored"/> condition, or nothing if there are no warnings.</summary>
-    internal static IEnumerable<Condition> CreateSettingsIgnored(
-        long? generation, IEnumerable<RoutingError> warnings) =>
-        RoutingError.Combine(warnings) is { } warning ? [Create(SettingsIgnored, generation).WithWarning(warning)] : [];
+    /// <summary>Creates a True condition that reports warnings, or nothing if there are none.</summary>
+    internal static IReadOnlyList<Condition> CreateWarning(
+        string type, long? generation, IReadOnlyList<Diagnostic> warnings) =>
+        warnings.Count == 0 ? [] : [Create(type, generation).WithWarnings(warnings)];
 
     /// <summary>Creates the <see cref="SettingsIgnored"/> condition for one of an object's parents.</summary>
-    /// <param name="parentWarning">The short warning that concerns only this parent, or null.</param>
-    /// <param name="objectWarning">
-    /// The combined warnings of the object, or null. There can be thousands, so they are not combined again.
+    /// <param name="parentWarnings">The few warnings that concern only this parent.</param>
+    /// <param name="objectCondition">
+    /// The condition for the warnings of the object, or nothing. There can be thousands, so they are formatted once.
     /// </param>
-    internal static IEnumerable<Condition> CreateSettingsIgnored(
-        long? generation, RoutingError? parentWarning, RoutingError? objectWarning)
+    internal static IReadOnlyList<Condition> CreateSettingsIgnored(
+        long? generation, IReadOnlyList<Diagnostic> parentWarnings, IReadOnlyList<Condition> objectCondition)
     {
-        if ((parentWarning ?? objectWarning) is not { } first)
-            return [];
-        var condition = Create(SettingsIgnored, generation).WithWarning(first);
-        if (parentWarning is null || objectWarning is null)
+        if (CreateWarning(SettingsIgnored, generation, parentWarnings) is not [var condition])
+            return objectCondition;
+        if (objectCondition is not [var shared])
             return [condition];
-        return [condition with { Message = $"{parentWarning.Message} {objectWarning.Message}" }];
+        return [condition with { Message = $"{condition.Message} {shared.Message}" }];
     }
-
-    /// <summary>Creates the <see cref="CertificateNotValid"/> condition, or nothing if there is no warning.</summary>
-    internal static IEnumerable<Condition> CreateCertificateNotValid(long? generation, RoutingError? warning) =>
-        warning is null ? [] : [Create(CertificateNotValid, generation).WithWarning(warning)];
-
-    /// <summary>Creates the <see cref="ForeignPolicy"/> condition, or nothing if there is no notice.</summary>
-    internal static IEnumerable<Condition> CreateForeignPolicy(long? generation, ForeignPolicyNotice? notice) =>
-        notice is null
-            ? []
-            : [Create(ForeignPolicy, generation) with { Reason = notice.Reason.ToString(), Message = notice.Message }];
 
     /// <summary>
     /// Creates a condition that is False if there is an error. Otherwise it is True, with its type as the reason.
     /// </summary>
-    internal static Condition Create(string type, long? generation, RoutingError? error = null) => new()
+    internal static Condition Create(string type, long? generation, Diagnostic? error = null) =>
+        Create(type, generation, RoutingDiagnostics.ToList(error));
+
+    /// <summary>Creates a condition that describes all errors and has the reason of the first.</summary>
+    internal static Condition Create(string type, long? generation, IReadOnlyList<Diagnostic> errors) => new()
     {
         Type = type,
-        Status = error is null ? "True" : "False",
-        Reason = error?.Reason.ToString() ?? type,
-        Message = error?.Message ?? "",
+        Status = errors.Count == 0 ? "True" : "False",
+        Reason = errors.Count == 0 ? type : errors[0].Code,
+        Message = errors.Count == 0 ? "" : DiagnosticText.Format(errors),
         ObservedGeneration = generation,
     };
 
-    /// <summary>Puts a warning's reason and message on a True condition. A False condition keeps its error.</summary>
-    internal static Condition WithWarning(this Condition condition, RoutingError warning)
+    /// <summary>Puts warnings on a True condition. A False condition keeps its errors.</summary>
+    internal static Condition WithWarnings(this Condition condition, IReadOnlyList<Diagnostic> warnings)
     {
-        if (condition.Status != "True")
+        if (condition.Status != "True" || warnings.Count == 0)
             return condition;
-        return condition with { Reason = warning.Reason.ToString(), Message = warning.Message };
+        return condition with { Reason = warnings[0].Code, Message = DiagnosticText.Format(warnings) };
     }
 
     /// <summary>Truncates long messages, so that a status stays far below the size limit of an object.</summary>

@@ -74,6 +74,6 @@ public sealed record ProxyHealth(ImmutableArray<StaleProxy> Stale, bool IsComple
         var otherCount = problems.Select(proxy => proxy.Pod).Except(listed.Select(proxy => proxy.Pod)).Count();
         if (otherCount > 0)
             detail += otherCount == 1 ? " One more proxy is stale." : $" {otherCount} more proxies are stale.";
-        return new RoutingError(RoutingReason.ProxyStale, detail).Message;
+        return DiagnosticText.Format(RoutingReason.ProxyStale.ToDiagnostic(detail));
     }
 }

@@ -7,6 +7,7 @@ using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
+using Clarion.Translation.Policies.Foreign;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Routes;
 using Clarion.Translation.Validation;
@@ -49,7 +50,10 @@ public sealed record TranslationResult(
     public ImmutableDictionary<ObjectKey, PolicyReport> TrafficPolicies { get; init; } = [];
 
     /// <summary>The Gateways, ListenerSets and routes that another product's policy affects.</summary>
-    public ImmutableDictionary<PolicyTarget, ForeignPolicyNotice> ForeignPolicies { get; init; } = [];
+    public ImmutableDictionary<PolicyTarget, ForeignPolicyReport> ForeignPolicies { get; init; } = [];
+
+    /// <summary>The diagnostics of each Gateway, ListenerSet, route and BackendTLSPolicy that has any.</summary>
+    internal ImmutableDictionary<ObjectId, IReadOnlyList<Diagnostic>> Diagnostics { get; init; } = [];
 
     /// <summary>The settings for the Service of each Clarion-managed Gateway.</summary>
     public ImmutableDictionary<ObjectKey, GatewayServiceSettings> ServiceSettings { get; init; } = [];
@@ -72,17 +76,35 @@ public sealed record TranslationResult(
     public int? FindProxyPort(ObjectKey gateway, int port) =>
         ProxyPorts.TryGetValue((gateway.ToString(), port), out var proxyPort) ? proxyPort : null;
 
+    /// <summary>
+    /// Returns the problems of an object of any translated kind. The statuses and Events describe the same problems in
+    /// text that is limited in size.
+    /// </summary>
+    /// <returns>The diagnostics, or an empty list if the object has none or Clarion does not serve it.</returns>
+    public IReadOnlyList<Diagnostic> GetDiagnostics(string kind, ObjectKey key) => kind switch
+    {
+        "GatewayClass" => RoutingDiagnostics.ForObject(
+            kind, key, Classes.Where(entry => entry.Metadata.Key == key).SelectMany(FindClassDiagnostics)),
+        "TrafficPolicy" => TrafficPolicies.GetValueOrDefault(key)?.Diagnostics ?? [],
+        "IngressClass" => Ingresses.Classes.GetValueOrDefault(key.Name)?.Problems ?? [],
+        "Ingress" => Ingresses.Served.GetValueOrDefault(key)?.Problems ?? [],
+        _ => Diagnostics.GetValueOrDefault(key.ToObjectId(kind), []),
+    };
+
     /// <summary>Creates the conditions of one of Clarion's GatewayClasses.</summary>
     public IReadOnlyList<Condition> CreateClassConditions(GatewayClass gatewayClass)
     {
         ArgumentNullException.ThrowIfNull(gatewayClass);
-        var metadata = gatewayClass.Metadata;
-        var error = GatewaySettings.ValidateClass(gatewayClass, TrafficPolicies.ContainsKey);
-        var warnings = IgnoredAnnotations.Find("GatewayClass", metadata);
+        var generation = gatewayClass.Metadata.Generation;
+        var byIsError = FindClassDiagnostics(gatewayClass).ToLookup(diagnostic => diagnostic.IsError);
         return
         [
-            StatusConditions.Create("Accepted", metadata.Generation, error),
-            .. StatusConditions.CreateSettingsIgnored(metadata.Generation, warnings),
+            StatusConditions.Create("Accepted", generation, [.. byIsError[true]]),
+            .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, [.. byIsError[false]]),
         ];
     }
+
+    private IEnumerable<Diagnostic> FindClassDiagnostics(GatewayClass gatewayClass) =>
+        RoutingDiagnostics.ToList(GatewaySettings.ValidateClass(gatewayClass, TrafficPolicies.ContainsKey))
+            .Concat(IgnoredAnnotations.Find("GatewayClass", gatewayClass.Metadata));
 }

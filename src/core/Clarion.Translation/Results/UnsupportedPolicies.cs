@@ -27,8 +27,8 @@ public sealed class UnsupportedPolicies(TranslationResult translation, IEnumerab
     public PolicyStatus CreateStatus(string kind, UnsupportedPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(policy);
-        var error = new RoutingError(
-            RoutingReason.UnsupportedPolicy, $"{kind} {policy.Metadata.Key} has no effect, because Clarion does not "
+        var error = RoutingReason.UnsupportedPolicy.ToDiagnostic(
+            $"{kind} {policy.Metadata.Key} has no effect, because Clarion does not "
                 + "implement this kind of policy.");
         Condition[] conditions = [StatusConditions.Create("Accepted", policy.Metadata.Generation, error)];
         var ancestors = (policy.Spec.TargetRefs ?? [])

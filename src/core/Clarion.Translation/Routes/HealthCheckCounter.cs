@@ -87,14 +87,13 @@ internal sealed class HealthCheckCounter(IReadOnlyDictionary<ObjectKey, GatewayS
     }
 
     /// <summary>Returns the warning for a route as of the last <see cref="TakeAffectedRoutes"/>, or null.</summary>
-    public RoutingError? FindWarning(RouteId id)
+    public Diagnostic? FindWarning(RouteId id)
     {
         if (namespaces.GetValueOrDefault(id.Key.Namespace) is not { IsOverLimit: true } checks
             || !checks.HostCounts.ContainsKey(id))
             return null;
         var subject = id.Kind == IngressNames.Kind ? IngressNames.Kind : "route";
-        return new RoutingError(
-            RoutingReason.FieldIgnored,
+        return RoutingReason.SettingIgnored.ToDiagnostic(
             $"The {subject}'s active health checks may not run, because namespace {id.Key.Namespace} has more than "
                 + $"{HealthCheckTarget.MaxPerNamespace} distinct pairs of a backend and a check.",
             "Set spec.upstream.healthCheck for fewer backends.");

@@ -14,34 +14,39 @@ internal static class RouteReferences
     /// <returns>A result that has the lookups and their errors, but no rules.</returns>
     public static TranslatedRules Read(string kind, IRoute route, BackendResolver backends)
     {
-        var lookups = GetReferences(route)
-            .Select(entry => new BackendLookup(
-                entry.Reference, entry.Field, backends.Resolve(kind, route.Metadata, entry.Reference, entry.Field)))
-            .ToList();
-        return new TranslatedRules(kind)
+        var lookups = new List<BackendLookup>();
+        var errors = new List<Diagnostic>();
+        foreach (var (ruleIndex, reference, field) in GetReferences(route))
         {
-            BackendLookups = lookups,
-            ReferenceError = RoutingError.Combine(
-                [.. lookups.Select(lookup => lookup.Resolution.Error).OfType<RoutingError>()]),
-        };
+            var resolution = backends.Resolve(kind, route.Metadata, reference, field);
+            lookups.Add(new BackendLookup(reference, field, resolution));
+            if (resolution.Error is { } error)
+                errors.Add(error.AtField(RoutingDiagnostics.GetRuleField(ruleIndex)));
+        }
+
+        return new TranslatedRules(kind) { BackendLookups = lookups, ReferenceErrors = errors };
     }
 
-    private static IEnumerable<(BackendReference Reference, string Field)> GetReferences(IRoute route)
+    private static IEnumerable<(int RuleIndex, BackendReference Reference, string Field)> GetReferences(IRoute route)
     {
-        var httpRules = route.GetHttpRules();
-        var backendRefs = route is StreamRoute stream
-            ? stream.Spec.Rules.SelectMany(rule => rule.BackendRefs ?? []).ToList()
-            : httpRules.SelectMany(rule => rule.BackendRefs).ToList();
-        foreach (var reference in backendRefs)
-            yield return (reference, ReferenceFields.BackendRefs);
-
-        foreach (var filter in httpRules.SelectMany(rule => rule.Filters)
-            .Concat(backendRefs.SelectMany(reference => reference.Filters ?? [])))
+        var rules = route is StreamRoute stream
+            ? [.. stream.Spec.Rules.Select(rule => new HttpRouteRule { BackendRefs = rule.BackendRefs ?? [] })]
+            : route.GetHttpRules();
+        foreach (var (index, rule) in rules.Index())
         {
-            if (filter.RequestMirror is { } mirror)
-                yield return (mirror.BackendRef, ReferenceFields.MirrorFilter);
-            if (filter.ExternalAuth is { } auth)
-                yield return (auth.BackendRef, ReferenceFields.AuthFilter);
+            foreach (var reference in rule.BackendRefs)
+                yield return (index, reference, ReferenceFields.BackendRefs);
+        }
+
+        foreach (var (index, rule) in rules.Index())
+        {
+            foreach (var filter in rule.Filters.Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? [])))
+            {
+                if (filter.RequestMirror is { } mirror)
+                    yield return (index, mirror.BackendRef, ReferenceFields.MirrorFilter);
+                if (filter.ExternalAuth is { } auth)
+                    yield return (index, auth.BackendRef, ReferenceFields.AuthFilter);
+            }
         }
     }
 }

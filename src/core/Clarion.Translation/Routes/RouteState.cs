@@ -37,14 +37,14 @@ internal sealed class RouteState
     /// <summary>The last result for each parentRef. The Gateway is null if Clarion does not manage it.</summary>
     private readonly (ObjectKey? Gateway, RoutingReason? FailureReason)[] outcomes;
 
-    /// <summary>The combined warnings for the settings without effect, or null if there are none.</summary>
-    private readonly RoutingError? ignoredSettings;
+    /// <summary>The warnings for the settings without effect.</summary>
+    private readonly IReadOnlyList<Diagnostic> ignoredSettings;
 
     /// <summary>The warning for each parentRef under which the route is shadowed. Empty if there is none.</summary>
-    private RoutingError?[] shadowWarnings = [];
+    private Diagnostic?[] shadowWarnings = [];
 
-    /// <summary>The warning about the combination of the route's and its listeners' policies, or null.</summary>
-    private RoutingError? policyWarning;
+    /// <summary>The warnings about the combination of the route's and its listeners' policies.</summary>
+    private IReadOnlyList<Diagnostic> policyWarnings = [];
 
     private BackendResolver backends;
     private TargetPolicies trafficPolicies;
@@ -70,12 +70,15 @@ internal sealed class RouteState
         outcomes = new (ObjectKey?, RoutingReason?)[route.ParentRefs.Count];
         references = RouteReferences.Read(kind, route, backends);
         rules = references;
-        ignoredSettings = RoutingError.Combine(IgnoredRouteFields.Find(kind, route));
+        ignoredSettings = [.. IgnoredRouteFields.Find(kind, route)];
     }
 
     public IRoute Route => route;
 
     public RouteId Id { get; }
+
+    /// <summary>The problems of the route, as of the last <see cref="GetStatuses"/>.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics { get; private set; } = [];
 
     /// <summary>The route's part of the snapshot, or null if the route has no rules on any listener.</summary>
     public SnapshotPart? Part { get; private set; }
@@ -161,25 +164,15 @@ internal sealed class RouteState
     /// before if no result changed.
     /// </summary>
     public ImmutableArray<RouteParentStatus> GetStatuses(
-        RouteParents parents, ShadowedStreams shadowedStreams, RoutingError? currentPolicyWarning)
+        RouteParents parents, ShadowedStreams shadowedStreams, IReadOnlyList<Diagnostic> currentPolicyWarnings)
     {
         var currentWarnings = route is StreamRoute ? FindShadowWarnings(parents, shadowedStreams) : [];
-        if (!currentWarnings.SequenceEqual(shadowWarnings) || currentPolicyWarning?.Message != policyWarning?.Message)
+        if (!currentWarnings.SequenceEqual(shadowWarnings) || !currentPolicyWarnings.SequenceEqual(policyWarnings))
             statuses = default;
         shadowWarnings = currentWarnings;
-        policyWarning = currentPolicyWarning;
+        policyWarnings = currentPolicyWarnings;
         if (statuses.IsDefault)
-        {
-            statuses =
-            [
-                .. Enumerable.Range(0, outcomes.Length)
-                    .Where(index => outcomes[index].Gateway is not null)
-                    .Select(index => CreateParentStatus(
-                        route.ParentRefs[index], outcomes[index].FailureReason,
-                        shadowWarnings.ElementAtOrDefault(index))),
-            ];
-        }
-
+            CreateStatuses();
         return statuses;
     }
 
@@ -193,7 +186,7 @@ internal sealed class RouteState
         (parent.SectionName ?? listener.Name) == listener.Name && (parent.Port ?? listener.Port) == listener.Port;
 
     /// <summary>Returns, for each parentRef, the warning for the first listener that shadows the route.</summary>
-    private RoutingError?[] FindShadowWarnings(RouteParents parents, ShadowedStreams shadowedStreams)
+    private Diagnostic?[] FindShadowWarnings(RouteParents parents, ShadowedStreams shadowedStreams)
     {
         var warnings = shadowedStreams.FindWarnings(this);
         if (warnings.Count == 0)
@@ -244,7 +237,7 @@ internal sealed class RouteState
             {
                 Http = rejection.HasGuard ? RouteGuard.CreateHttpRules(route, trafficPolicies) : [],
                 Streams = rejection.HasGuard ? RouteGuard.CreateStreamRules(route, trafficPolicies) : [],
-                DroppedRulesError = rejection.Error,
+                DroppedRuleErrors = [rejection.Error],
                 HasNoUsableRules = true,
             };
         }
@@ -309,40 +302,71 @@ internal sealed class RouteState
         return isAttached ? null : failureReason;
     }
 
-    private RouteParentStatus CreateParentStatus(
-        ParentReference parent, RoutingReason? failureReason, RoutingError? shadowWarning)
+    private void CreateStatuses()
     {
+        // The conditions that are the same for all parents are formatted only once.
         var generation = route.Metadata.Generation;
-        failureReason ??= rules.HasNoUsableRules ? RoutingReason.UnsupportedValue : null;
-        var error = failureReason is { } reason ? CreateAttachmentError(parent, reason) : null;
-        var accepted = StatusConditions.Create("Accepted", generation, error);
-        List<Condition> conditions =
-        [
-            trafficPolicies.Denial is { } denial ? accepted.WithWarning(denial) : accepted,
-            StatusConditions.Create("ResolvedRefs", generation, references.ReferenceError),
-            .. StatusConditions.CreateSettingsIgnored(
-                generation, RoutingError.Combine([policyWarning, shadowWarning]), ignoredSettings),
-            .. StatusConditions.CreateForeignPolicy(generation, trafficPolicies.ForeignNotice),
-        ];
-        if (failureReason is null && rules.DroppedRulesError is { } droppedRulesError)
+        var resolvedRefs = StatusConditions.Create("ResolvedRefs", generation, references.ReferenceErrors);
+        var ignored = StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, ignoredSettings);
+        var foreign = StatusConditions.CreateWarning(
+            StatusConditions.ForeignPolicy, generation, trafficPolicies.ForeignDiagnostics);
+        var (acceptedIfAttached, partiallyInvalid) = CreateRuleConditions(generation);
+
+        var attachmentErrors = new List<Diagnostic?>();
+        var builder = ImmutableArray.CreateBuilder<RouteParentStatus>();
+        foreach (var (index, parent) in route.ParentRefs.Index())
         {
-            conditions.Add(new Condition()
-            {
-                Type = "PartiallyInvalid",
-                Status = "True",
-                Reason = nameof(RoutingReason.UnsupportedValue),
-                // Gateway API requires this prefix.
-                Message = $"Dropped Rule: {droppedRulesError.Message}",
-                ObservedGeneration = generation,
-            });
+            if (outcomes[index].Gateway is null)
+                continue;
+            var error = outcomes[index].FailureReason is { } reason
+                ? CreateAttachmentError(parent, reason).AtField($"spec.parentRefs[{index}]")
+                : null;
+            attachmentErrors.Add(error);
+            IReadOnlyList<Diagnostic> parentWarnings =
+                [.. policyWarnings, .. RoutingDiagnostics.ToList(shadowWarnings.ElementAtOrDefault(index))];
+            Condition[] conditions =
+            [
+                error is null ? acceptedIfAttached : StatusConditions.Create("Accepted", generation, error),
+                resolvedRefs,
+                .. StatusConditions.CreateSettingsIgnored(generation, parentWarnings, ignored),
+                .. foreign,
+                .. error is null ? partiallyInvalid : [],
+            ];
+            builder.Add(new RouteParentStatus(
+                parent with { Group = parent.Group ?? Kinds.GatewayGroup, Kind = parent.Kind ?? "Gateway" },
+                ControllerNames.Gateway,
+                StatusConditions.Shorten(conditions, route.ParentRefs.Count)));
         }
 
-        return new RouteParentStatus(
-            parent with { Group = parent.Group ?? Kinds.GatewayGroup, Kind = parent.Kind ?? "Gateway" },
-            ControllerNames.Gateway, StatusConditions.Shorten(conditions, route.ParentRefs.Count));
+        statuses = builder.ToImmutable();
+        Diagnostics = RoutingDiagnostics.ForObject(
+            Id.Kind,
+            Id.Key,
+            [
+                .. attachmentErrors, .. rules.DroppedRuleErrors, .. trafficPolicies.Denials,
+                .. references.ReferenceErrors, .. policyWarnings, .. shadowWarnings, .. ignoredSettings,
+                .. trafficPolicies.ForeignDiagnostics,
+            ]);
     }
 
-    private RoutingError CreateAttachmentError(ParentReference parent, RoutingReason reason)
+    /// <summary>Creates the conditions about the rules, for the parents to which the route is attached.</summary>
+    private (Condition Accepted, Condition[] PartiallyInvalid) CreateRuleConditions(long? generation)
+    {
+        if (rules.HasNoUsableRules)
+            return (StatusConditions.Create("Accepted", generation, rules.DroppedRuleErrors), []);
+        var accepted = StatusConditions.Create("Accepted", generation).WithWarnings(trafficPolicies.Denials);
+        if (rules.DroppedRuleErrors.Count == 0)
+            return (accepted, []);
+        var partiallyInvalid = StatusConditions.Create("PartiallyInvalid", generation) with
+        {
+            Reason = nameof(RoutingReason.UnsupportedValue),
+            // Gateway API requires this prefix.
+            Message = $"Dropped Rule: {DiagnosticText.Format(rules.DroppedRuleErrors)}",
+        };
+        return (accepted, [partiallyInvalid]);
+    }
+
+    private Diagnostic CreateAttachmentError(ParentReference parent, RoutingReason reason)
     {
         var parentName = $"{parent.Kind ?? "Gateway"} {parent.Namespace ?? route.Metadata.Namespace}/{parent.Name}";
         var section = parent.SectionName is null ? "" : $" named \"{parent.SectionName}\"";
@@ -350,13 +374,11 @@ internal sealed class RouteState
         var messagePrefix = $"{parentName} has no listener{section}{port}";
         return reason switch
         {
-            RoutingReason.NoMatchingParent => new RoutingError(reason, $"{messagePrefix}."),
-            RoutingReason.NotAllowedByListeners => new RoutingError(
-                reason, $"{messagePrefix} that allows {rules.Kind}s from namespace {route.Metadata.Namespace}."),
-            RoutingReason.NoMatchingListenerHostname => new RoutingError(
-                reason, $"{messagePrefix} that allows the route and matches {string.Join(" or ", route.Hostnames)}."),
-            // The only other reason is UnsupportedValue, which means that rules were dropped or are over budget.
-            _ => rules.DroppedRulesError!,
+            RoutingReason.NoMatchingParent => reason.ToDiagnostic($"{messagePrefix}."),
+            RoutingReason.NotAllowedByListeners => reason.ToDiagnostic(
+                $"{messagePrefix} that allows {rules.Kind}s from namespace {route.Metadata.Namespace}."),
+            _ => reason.ToDiagnostic(
+                $"{messagePrefix} that allows the route and matches {string.Join(" or ", route.Hostnames)}."),
         };
     }
 }

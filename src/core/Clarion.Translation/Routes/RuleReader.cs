@@ -3,7 +3,6 @@ using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
-using Clarion.Translation.Reasons;
 using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Routes;
@@ -17,7 +16,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 {
     private static readonly IReadOnlyList<HttpRouteMatch> MatchAll = [new(new HttpPathMatch("PathPrefix", "/"))];
 
-    private readonly List<RoutingError> ruleErrors = [];
+    private readonly List<Diagnostic> ruleErrors = [];
     private readonly List<BackendLookup> lookups = [];
     private readonly HashSet<PolicyState> policies = [];
 
@@ -27,23 +26,35 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 
     public TranslatedRules Read() => route is StreamRoute stream ? Read(stream.Spec.Rules) : Read(route.GetHttpRules());
 
+    /// <summary>Returns the errors of a route's HTTP or gRPC rules without translating them.</summary>
+    public static IEnumerable<Diagnostic> FindErrors(IRoute route) =>
+        route.GetHttpRules().SelectMany((rule, index) => Validate(route, rule, index).Errors);
+
+    /// <returns>The rule with its default match, its session persistence and its errors.</returns>
+    private static (HttpRouteRule Rule, SessionRule? Session, List<Diagnostic> Errors) Validate(
+        IRoute route, HttpRouteRule original, int index)
+    {
+        var rule = original with { Matches = original.Matches.Count > 0 ? original.Matches : MatchAll };
+        var session = rule.SessionPersistence is { } settings
+            ? SessionReader.Read(settings, route.Metadata, index)
+            : null;
+        return (rule, session, [.. RuleValidator.Validate(rule, session).Select(error => error.InRule(index))]);
+    }
+
     private TranslatedRules Read(IReadOnlyList<HttpRouteRule> rules)
     {
         var translated = new List<HttpRule>();
         var hasUnsupportedAuthMatch = false;
         foreach (var (index, original) in rules.Index())
         {
-            var rule = original with { Matches = original.Matches.Count > 0 ? original.Matches : MatchAll };
-            var session = rule.SessionPersistence is { } settings
-                ? SessionReader.Read(settings, route.Metadata, index) : null;
-            var error = RuleValidator.Validate(rule, session)?.ToError($"rules[{index}]");
-            if (error is null)
+            var (rule, session, errors) = Validate(route, original, index);
+            if (errors.Count == 0)
             {
                 translated.Add(ReadRule(rule, session) with { Index = index });
                 continue;
             }
 
-            ruleErrors.Add(error);
+            ruleErrors.AddRange(errors);
             var mayRestrictAccess = trafficPolicies.NeedsGuard(rule.Name)
                 || rule.Filters.Count > 0 || rule.BackendRefs.Any(backend => backend.Filters?.Count > 0);
             if (mayRestrictAccess)
@@ -83,15 +94,13 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     /// <summary>Reads the first rule of a TLSRoute, TCPRoute or UDPRoute. Further rules are only reported.</summary>
     private TranslatedRules Read(IReadOnlyList<StreamRouteRule> rules)
     {
-        var error = trafficPolicies.Denial;
-        if (error is not null)
-            ruleErrors.Add(error);
+        ruleErrors.AddRange(trafficPolicies.Denials);
 
         // Fail closed: with an unusable access control, the rule has no backends and accepts no connections.
         IReadOnlyList<StreamRule> streams =
         [
             .. rules.Take(1).Select(rule => new StreamRule(
-                RouteName, [], error is null ? ReadBackends(rule.BackendRefs ?? []) : [])
+                RouteName, [], ruleErrors.Count == 0 ? ReadBackends(rule.BackendRefs ?? []) : [])
             {
                 Policies = PolicyBinding.GetNames(trafficPolicies.GetEffective(rule.Name)),
             }),
@@ -106,7 +115,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     private TranslatedRules CreateResult(IReadOnlyList<HttpRule> rules) => new(kind)
     {
         Http = rules,
-        DroppedRulesError = RoutingError.Combine(ruleErrors),
+        DroppedRuleErrors = ruleErrors,
         BackendLookups = lookups,
         Policies = policies,
         HasNoUsableRules = ruleErrors.Count > 0

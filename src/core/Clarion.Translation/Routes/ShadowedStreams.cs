@@ -69,7 +69,7 @@ internal sealed class ShadowedStreams
     }
 
     /// <summary>Returns a warning for each listener on which a route is shadowed.</summary>
-    public Dictionary<ListenerState, RoutingError> FindWarnings(RouteState route) => GetCandidates(route)
+    public Dictionary<ListenerState, Diagnostic> FindWarnings(RouteState route) => GetCandidates(route)
         .Select(entry => entry.Target)
         .Where(target => byTarget[target].Min!.Route != route)
         .GroupBy(target => target.Listener)
@@ -98,13 +98,12 @@ internal sealed class ShadowedStreams
     private static int GetSpecificity(string hostname) =>
         hostname.Length == 0 || hostname[0] == '*' ? hostname.Length : int.MaxValue;
 
-    private RoutingError CreateWarning(Target target, int otherHostnameCount)
+    private Diagnostic CreateWarning(Target target, int otherHostnameCount)
     {
         var winner = byTarget[target].Min!.Route.Id;
         var hostname = target.Hostname.Length == 0 ? "" : $" for hostname {target.Hostname}";
         var others = otherHostnameCount == 0 ? "" : $" Further shadowed hostnames: {otherHostnameCount}.";
-        return new RoutingError(
-            RoutingReason.RouteShadowed,
+        return RoutingReason.RouteShadowed.ToDiagnostic(
             $"{winner.Kind} {winner.Key} takes precedence and receives all traffic{hostname} on listener "
                 + $"\"{target.Listener.Name}\".{others}");
     }

@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Routes;
 
@@ -18,14 +17,14 @@ internal sealed record TranslatedRules(string Kind)
     /// <summary>The rules of a TLSRoute, TCPRoute or UDPRoute.</summary>
     public IReadOnlyList<StreamRule> Streams { get; init; } = [];
 
-    /// <summary>The combined errors of the rules that were dropped as invalid or unsupported, or null.</summary>
-    public RoutingError? DroppedRulesError { get; init; }
+    /// <summary>The errors of the rules that were dropped as invalid or unsupported.</summary>
+    public IReadOnlyList<Diagnostic> DroppedRuleErrors { get; init; } = [];
 
     /// <summary>Every backend lookup with its result. The rules stay valid while the results are unchanged.</summary>
     public IReadOnlyList<BackendLookup> BackendLookups { get; init; } = [];
 
-    /// <summary>The combined errors of the backend references that cannot be resolved, or null.</summary>
-    public RoutingError? ReferenceError { get; init; }
+    /// <summary>The errors of the backend references that cannot be resolved.</summary>
+    public IReadOnlyList<Diagnostic> ReferenceErrors { get; init; } = [];
 
     /// <summary>
     /// The BackendTLSPolicies that target the route's backends, including those that do not take effect.

@@ -9,13 +9,13 @@ internal static class FilterCombinations
     private static readonly string[] NginxVariables = ["$request_uri", "$uri", "$args", "$is_args", "$host"];
 
     /// <summary>Returns the first violation in a rule that has at least one match, or null.</summary>
-    public static RuleViolation? Validate(HttpRouteRule rule)
+    public static Diagnostic? Validate(HttpRouteRule rule)
     {
         // The proxy redirects without calling the authorization server.
         var beforeRedirect = rule.Filters.TakeWhile(filter => filter.RequestRedirect is null).ToList();
         if (beforeRedirect.Count < rule.Filters.Count && beforeRedirect.Exists(filter => filter.Type == "ExternalAuth"))
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 "has an ExternalAuth filter before a RequestRedirect filter, but redirects cannot be authorized",
                 "Remove one of the filters, or move the ExternalAuth filter to the listener.");
         }
@@ -27,12 +27,12 @@ internal static class FilterCombinations
             .FirstOrDefault(violation => violation is not null);
     }
 
-    private static RuleViolation? ValidatePathModifier(HttpPathModifier modifier, IReadOnlyList<HttpRouteMatch> matches)
+    private static Diagnostic? ValidatePathModifier(HttpPathModifier modifier, IReadOnlyList<HttpRouteMatch> matches)
     {
         var path = modifier.ReplaceFullPath ?? modifier.ReplacePrefixMatch ?? "";
         if (FindVariable(path) is { } variable)
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has replacement path {UserText.Quote(path)}, but {variable} is not replaced, because Gateway API "
                     + "has no capture groups or variables",
                 "Use a PathPrefix match with ReplacePrefixMatch, or write a literal dollar sign as %24.");
@@ -40,7 +40,7 @@ internal static class FilterCombinations
 
         if (modifier.ReplacePrefixMatch is null || matches is [{ Path: null or { Type: null or "PathPrefix" } }])
             return null;
-        return new RuleViolation(
+        return RuleDiagnostics.Create(
             "uses ReplacePrefixMatch without exactly one PathPrefix match", "Write one rule for each prefix.");
     }
 

@@ -8,14 +8,13 @@ namespace Clarion.Translation.Validation;
 internal static class IgnoredAnnotations
 {
     /// <param name="kind">The object's kind, such as <c>HTTPRoute</c>.</param>
-    public static IEnumerable<RoutingError> Find(string kind, ObjectMeta metadata) =>
+    public static IEnumerable<Diagnostic> Find(string kind, ObjectMeta metadata) =>
         from name in (metadata.Annotations?.Keys ?? []).Order(StringComparer.Ordinal)
         where Annotations.HasClarionOrMetalLbPrefix(name) || ForeignAnnotations.IsSupported(name)
         where !IsRead(kind, name)
-        select new RoutingError(
-            RoutingReason.AnnotationIgnored,
+        select RoutingReason.SettingIgnored.ToDiagnostic(
             $"Annotation {name} has no effect on a {kind}.",
-            GetRemedy(kind, name));
+            GetRemedy(kind, name)).AtAnnotation(name);
 
     private static bool IsRead(string kind, string name) => name switch
     {

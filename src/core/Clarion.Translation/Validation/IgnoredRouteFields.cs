@@ -7,16 +7,15 @@ namespace Clarion.Translation.Validation;
 internal static class IgnoredRouteFields
 {
     /// <param name="kind">The route's kind, such as <c>HTTPRoute</c>.</param>
-    public static IEnumerable<RoutingError> Find(string kind, IRoute route)
+    public static IEnumerable<Diagnostic> Find(string kind, IRoute route)
     {
         foreach (var warning in IgnoredAnnotations.Find(kind, route.Metadata))
             yield return warning;
         if (route.UseDefaultGateways is not (null or "None"))
         {
-            yield return new RoutingError(
-                RoutingReason.FieldIgnored,
+            yield return RoutingReason.SettingIgnored.ToDiagnostic(
                 "useDefaultGateways has no effect, because Clarion does not support default Gateways.",
-                "Remove the field, and name each Gateway in parentRefs.");
+                "Remove the field, and name each Gateway in parentRefs.").AtField("spec.useDefaultGateways");
         }
 
         var violationsByRule = route switch
@@ -30,27 +29,28 @@ internal static class IgnoredRouteFields
         };
         foreach (var (index, violations) in violationsByRule.Index())
         {
-            foreach (var (predicate, remedy) in violations)
-                yield return new RoutingError(RoutingReason.FieldIgnored, $"rules[{index}] {predicate}.", remedy);
+            foreach (var violation in violations)
+                yield return violation.InRule(index);
         }
     }
 
-    private static IEnumerable<RuleViolation> FindInStreamRule(string kind, int index) => index == 0 ? [] :
+    private static IEnumerable<Diagnostic> FindInStreamRule(string kind, int index) => index == 0 ? [] :
     [
-        new RuleViolation($"is ignored, because a {kind} uses only its first rule", "List all backends in one rule."),
+        RuleDiagnostics.CreateIgnored(
+            $"is ignored, because a {kind} uses only its first rule", "List all backends in one rule."),
     ];
 
-    private static IEnumerable<RuleViolation> FindInRule(HttpRouteRule rule)
+    private static IEnumerable<Diagnostic> FindInRule(HttpRouteRule rule)
     {
         var filters = rule.Filters.Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? []));
         return FindLimitedValues(rule).Concat(FindOverriddenByRedirect(rule)).Concat(filters.SelectMany(FindInFilter));
     }
 
-    private static IEnumerable<RuleViolation> FindLimitedValues(HttpRouteRule rule)
+    private static IEnumerable<Diagnostic> FindLimitedValues(HttpRouteRule rule)
     {
         if (rule.Retry?.Attempts is > RuleValidator.MaxRetryAttempts and var attempts)
         {
-            yield return new RuleViolation(
+            yield return RuleDiagnostics.CreateIgnored(
                 $"has retry.attempts {attempts}, but only {RuleValidator.MaxRetryAttempts} retries are made",
                 $"Use at most {RuleValidator.MaxRetryAttempts}.");
         }
@@ -59,7 +59,7 @@ internal static class IgnoredRouteFields
         {
             if (GoDuration.TryParse(text, out var duration) && duration.ToTimeSpan() > RuleValidator.MaxTimeout)
             {
-                yield return new RuleViolation(
+                yield return RuleDiagnostics.CreateIgnored(
                     $"has duration {UserText.Quote(text)} in {field}, which is too long to be enforced",
                     "Use at most 720h (30 days).");
             }
@@ -67,7 +67,7 @@ internal static class IgnoredRouteFields
     }
 
     /// <summary>Finds the settings that apply only to forwarded requests in a rule that redirects.</summary>
-    private static IEnumerable<RuleViolation> FindOverriddenByRedirect(HttpRouteRule rule)
+    private static IEnumerable<Diagnostic> FindOverriddenByRedirect(HttpRouteRule rule)
     {
         if (rule.Filters.All(filter => filter.RequestRedirect is null))
             return [];
@@ -82,25 +82,25 @@ internal static class IgnoredRouteFields
                where filter.Type is "RequestHeaderModifier" or "URLRewrite" or "RequestMirror" or "ExternalAuth"
                select $"the {filter.Type} filter",
         ];
-        return fields.OfType<string>().Select(field => new RuleViolation(
+        return fields.OfType<string>().Select(field => RuleDiagnostics.CreateIgnored(
             $"redirects every request, so {field} has no effect", "Move the setting to a rule that has backends."));
     }
 
-    private static IEnumerable<RuleViolation> FindInFilter(HttpRouteFilter filter)
+    private static IEnumerable<Diagnostic> FindInFilter(HttpRouteFilter filter)
     {
         // Gateway API forbids only identical names, but header names are case-insensitive.
         var modifier = filter.RequestHeaderModifier ?? filter.ResponseHeaderModifier;
         var sameNames = (modifier?.Set ?? []).GroupBy(header => header.Name, StringComparer.OrdinalIgnoreCase);
         foreach (var headers in sameNames.Where(headers => headers.Count() > 1))
         {
-            yield return new RuleViolation(
+            yield return RuleDiagnostics.CreateIgnored(
                 $"sets header {UserText.Quote(headers.Key)} several times, but only one value is used",
                 "Set the header once, and append further values with add.");
         }
 
         if (filter.Cors is { AllowCredentials: true, ExposeHeaders: { } exposed } && exposed.Contains("*"))
         {
-            yield return new RuleViolation(
+            yield return RuleDiagnostics.CreateIgnored(
                 "has \"*\" in cors.exposeHeaders, which exposes no headers if allowCredentials is true",
                 "List the headers by name.");
         }

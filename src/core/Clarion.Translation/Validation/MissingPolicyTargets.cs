@@ -9,21 +9,22 @@ namespace Clarion.Translation.Validation;
 public static class MissingPolicyTargets
 {
     /// <summary>
-    /// Returns a condition for the missing targets, or nothing. The CLI shows it for a policy that no Gateway uses,
-    /// because Gateway API allows a policy status only for an ancestor that the controller is responsible for.
+    /// Returns a warning for each missing target. The CLI also calls it for a policy that no Gateway uses, because
+    /// Gateway API allows a policy status only for an ancestor that the controller is responsible for.
     /// </summary>
-    public static IEnumerable<Condition> CreateConditions(BackendTlsPolicy policy, GatewayObjects objects)
-    {
-        ArgumentNullException.ThrowIfNull(policy);
-        return StatusConditions.CreateSettingsIgnored(policy.Metadata.Generation, Find(policy, objects));
-    }
-
-    internal static IEnumerable<RoutingError> Find(BackendTlsPolicy policy, GatewayObjects objects) =>
+    public static IEnumerable<Diagnostic> Find(BackendTlsPolicy policy, GatewayObjects objects) =>
         from target in policy.Spec.TargetRefs
         where target is { Group: null or "", Kind: "Service" }
         let service = new ObjectKey(policy.Metadata.Key.Namespace, target.Name)
         where objects.FindService(service) is null
-        select new RoutingError(
-            RoutingReason.TargetNotFound, $"Target Service {service} not found.",
-            "Create the Service or correct targetRefs.");
+        let error = RoutingReason.TargetNotFound.ToDiagnostic(
+            $"Target Service {service} not found.", "Create the Service or correct targetRefs.")
+        select error with
+        {
+            Subject = policy.Metadata.Key.ToObjectId("BackendTLSPolicy"),
+            Related = service.ToObjectId("Service"),
+            Field = "spec.targetRefs",
+            Severity = DiagnosticSeverity.Warning,
+            Effect = DiagnosticEffect.Ignored,
+        };
 }

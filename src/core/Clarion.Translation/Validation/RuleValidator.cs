@@ -32,26 +32,21 @@ internal static class RuleValidator
     private static readonly SearchValues<char> PathCharacters = SearchValues.Create(
         "/%:@-._~!$&'()*+,;=0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
-    /// <summary>Returns the first invalid or unsupported value in a rule, or null if the rule is valid.</summary>
-    public static RuleViolation? Validate(HttpRouteRule rule, SessionRule? session)
+    /// <summary>Returns the errors of a rule, with at most one for each filter, duration and match.</summary>
+    /// <param name="rule">A rule that has at least one match.</param>
+    public static IEnumerable<Diagnostic> Validate(HttpRouteRule rule, SessionRule? session)
     {
-        if (rule.Filters.FirstOrDefault(filter => !IsSupportedOnRule(filter)) is { } ruleFilter)
-            return new RuleViolation($"has unsupported filter type \"{ruleFilter.Type}\"", "Remove the filter.");
-
-        var backendFilters = rule.BackendRefs.SelectMany(backend => backend.Filters ?? []).ToList();
-        if (backendFilters.Find(filter => !IsSupportedOnBackend(filter)) is { } backendFilter)
-        {
-            return new RuleViolation(
-                $"has filter type \"{backendFilter.Type}\", which is not supported in backendRefs",
-                "Remove the filter from backendRefs.");
-        }
-
-        return rule.Filters.Concat(backendFilters).Select(Validate).OfType<RuleViolation>().FirstOrDefault()
-            ?? FilterCombinations.Validate(rule)
-            ?? GetDurations(rule).Select(entry => ValidateDuration(entry.Field, entry.Text))
-                .OfType<RuleViolation>().FirstOrDefault()
-            ?? (session is null ? null : SessionReader.Validate(session))
-            ?? rule.Matches.Select(Validate).OfType<RuleViolation>().FirstOrDefault();
+        var backendFilters = rule.BackendRefs.SelectMany(backend => backend.Filters ?? []);
+        Diagnostic?[] errors =
+        [
+            .. rule.Filters.Select(ValidateRuleFilter),
+            .. backendFilters.Select(ValidateBackendFilter),
+            FilterCombinations.Validate(rule),
+            .. GetDurations(rule).Select(entry => ValidateDuration(entry.Field, entry.Text)),
+            session is null ? null : SessionReader.Validate(session),
+            .. rule.Matches.Select(Validate),
+        ];
+        return errors.OfType<Diagnostic>();
     }
 
     /// <summary>Returns the durations that a rule sets, with the paths of their fields.</summary>
@@ -69,8 +64,8 @@ internal static class RuleValidator
     }
 
     /// <summary>Returns the first invalid or unsupported value in a match, or null if the match is valid.</summary>
-    public static RuleViolation? Validate(HttpRouteMatch match) =>
-        GetValueMatches(match).Select(ValidateValueMatch).OfType<RuleViolation>().FirstOrDefault();
+    public static Diagnostic? Validate(HttpRouteMatch match) =>
+        GetValueMatches(match).Select(ValidateValueMatch).OfType<Diagnostic>().FirstOrDefault();
 
     /// <summary>Returns the conditions of a match on headers, query parameters and the path.</summary>
     public static IEnumerable<HttpValueMatch> GetValueMatches(HttpRouteMatch match) => (match.Headers ?? [])
@@ -78,18 +73,18 @@ internal static class RuleValidator
         .Append(new HttpValueMatch("path", match.Path?.Value ?? "/", match.Path?.Type));
 
     /// <summary>Returns the first invalid or unsupported value in a filter, or null if the filter is valid.</summary>
-    public static RuleViolation? Validate(HttpRouteFilter filter)
+    public static Diagnostic? Validate(HttpRouteFilter filter)
     {
         if (filter is { Type: "ExternalAuth", ExternalAuth: not { Protocol: "HTTP" or "GRPC" } })
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has an ExternalAuth filter with unsupported protocol \"{filter.ExternalAuth?.Protocol}\"",
                 "Set externalAuth.protocol to HTTP or GRPC.");
         }
 
         if (filter.ExternalAuth?.ForwardBody?.MaxSize is > MaxForwardBodyBytes and var maxSize)
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has an ExternalAuth filter with forwardBody.maxSize {maxSize}, which is too large",
                 $"Use at most {MaxForwardBodyBytes} bytes.");
         }
@@ -110,15 +105,25 @@ internal static class RuleValidator
 
     public static bool IsConnectionHeader(string name) => ConnectionHeaders.Contains(name);
 
-    private static RuleViolation? ValidateDuration(string field, string text)
+    private static Diagnostic? ValidateRuleFilter(HttpRouteFilter filter) => IsSupportedOnRule(filter)
+        ? Validate(filter)
+        : RuleDiagnostics.Create($"has unsupported filter type \"{filter.Type}\"", "Remove the filter.");
+
+    private static Diagnostic? ValidateBackendFilter(HttpRouteFilter filter) => IsSupportedOnBackend(filter)
+        ? Validate(filter)
+        : RuleDiagnostics.Create(
+            $"has filter type \"{filter.Type}\", which is not supported in backendRefs",
+            "Remove the filter from backendRefs.");
+
+    private static Diagnostic? ValidateDuration(string field, string text)
     {
         if (GoDuration.TryParse(text, out _))
             return null;
 
         var prefix = $"has duration {UserText.Quote(text)} in {field}";
         return HasDurationSyntax(text)
-            ? new RuleViolation($"{prefix}, which is too long", "Use at most 720h (30 days).")
-            : new RuleViolation($"{prefix}, which is invalid", "Use a duration such as 500ms, 30s or 1h30m.");
+            ? RuleDiagnostics.Create($"{prefix}, which is too long", "Use at most 720h (30 days).")
+            : RuleDiagnostics.Create($"{prefix}, which is invalid", "Use a duration such as 500ms, 30s or 1h30m.");
     }
 
     /// <summary>
@@ -132,26 +137,26 @@ internal static class RuleValidator
         return shortened.Any(char.IsLetter) && GoDuration.TryParse(shortened, out _);
     }
 
-    private static RuleViolation? ValidateValueMatch(HttpValueMatch match)
+    private static Diagnostic? ValidateValueMatch(HttpValueMatch match)
     {
         if (match.Type is null or "Exact" or "PathPrefix" or MatchTypes.LastElement)
             return null;
 
         if (match.Type != StringMatcher.RegularExpression)
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has unsupported match type \"{match.Type}\"",
                 "Use Exact, RegularExpression or, for a path, PathPrefix.");
         }
 
         if (StringMatcher.ValidatePattern(match.Value) is not { } cause)
             return null;
-        return new RuleViolation(
+        return RuleDiagnostics.Create(
             $"has regular expression {UserText.Quote(match.Value)}, which {cause}",
             "Correct or simplify the expression, using RE2 syntax.");
     }
 
-    private static RuleViolation? ValidateHeaderModifiers(HttpRouteFilter filter)
+    private static Diagnostic? ValidateHeaderModifiers(HttpRouteFilter filter)
     {
         var modifiers = new[] { filter.RequestHeaderModifier, filter.ResponseHeaderModifier }
             .OfType<HttpHeaderFilter>().ToList();
@@ -160,7 +165,7 @@ internal static class RuleValidator
             .Concat(modifiers.SelectMany(modifier => modifier.Remove ?? []));
         if (names.FirstOrDefault(ConnectionHeaders.Contains) is { } name)
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has a filter that modifies the connection-level header \"{name}\"",
                 "Remove the header from the filter.");
         }
@@ -168,7 +173,7 @@ internal static class RuleValidator
         // The message omits the value, which may be a credential.
         if (headers.Find(header => header.Value.Any(char.IsControl)) is { } invalidHeader)
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has a filter with a control character in the value of header \"{invalidHeader.Name}\"",
                 "Remove line breaks and other control characters from the value.");
         }
@@ -176,7 +181,7 @@ internal static class RuleValidator
         return null;
     }
 
-    private static RuleViolation? ValidatePaths(HttpRouteFilter filter)
+    private static Diagnostic? ValidatePaths(HttpRouteFilter filter)
     {
         var invalidPath = new[] { filter.UrlRewrite?.Path, filter.RequestRedirect?.Path }
             .SelectMany(path => new[] { path?.ReplaceFullPath, path?.ReplacePrefixMatch })
@@ -188,12 +193,12 @@ internal static class RuleValidator
         if (invalidPath.Contains('?') && filter.ExternalAuth is null)
         {
             var policyField = filter.UrlRewrite is null ? "regexRedirect" : "regexRewrite";
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has replacement path {UserText.Quote(invalidPath)}, but the filter cannot set a query with \"?\"",
                 $"Replace the filter with spec.{policyField} in a TrafficPolicy for the rule, which can set a query.");
         }
 
-        return new RuleViolation(
+        return RuleDiagnostics.Create(
             $"has a filter with invalid path {UserText.Quote(invalidPath)}",
             "Percent-encode the characters that are not allowed in a URL path.");
     }

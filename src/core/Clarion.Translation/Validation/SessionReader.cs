@@ -26,18 +26,18 @@ internal static class SessionReader
     }
 
     /// <summary>Returns a violation if the session's name or cookie path is not valid in a header, or null.</summary>
-    public static RuleViolation? Validate(SessionRule session)
+    public static Diagnostic? Validate(SessionRule session)
     {
         if (!session.Name.All(IsTokenCharacter))
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has invalid name {UserText.Quote(session.Name)} in sessionPersistence",
                 "Use an HTTP token, such as a name of letters, digits and hyphens.");
         }
 
         if (session.CookiePath is { } path && path.Any(character => character is < ' ' or > '~' or ';'))
         {
-            return new RuleViolation(
+            return RuleDiagnostics.Create(
                 $"has invalid cookie path {UserText.Quote(path)} in sessionPersistence",
                 "Use only printable ASCII characters other than the semicolon.");
         }

@@ -2,7 +2,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Api.Vocabulary;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing;
 

@@ -191,7 +191,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
 
         var events = new IngressEventScheduler().TakeDue(cluster.Translate().Ingresses, new Instant(0));
 
-        Assert.StartsWith("AnnotationAcknowledged", Assert.Single(cluster.GetProblems("a/site")));
+        Assert.StartsWith("SettingAcknowledged", Assert.Single(cluster.GetProblems("a/site")));
         Assert.Empty(events);
     }
 

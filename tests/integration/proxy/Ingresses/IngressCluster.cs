@@ -8,6 +8,7 @@ using Clarion.Gateway.Controller;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
+using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Fields;
 using Clarion.Translation;
@@ -175,7 +176,7 @@ internal sealed class IngressCluster : IAsyncDisposable
     public List<string> GetProblems(string name) =>
     [
         .. Translate().Ingresses.Served[CreateMetadata(name).Key].Problems
-            .Select(problem => $"{problem.Reason}: {problem.Message}"),
+            .Select(problem => $"{problem.Code}: {DiagnosticText.Format(problem)}"),
     ];
 
     private static ObjectMeta CreateMetadata(string name) =>

@@ -187,8 +187,8 @@ public sealed class IngressRoutingTests : IngressProxyTest
 
         await AssertOutcomesAsync("http://shop.example/ -> 500");
         Assert.Equal(
-            ["AnnotationIgnored", "AnnotationIgnored", "InvalidParameters"],
-            Cluster.Translate().Ingresses.Classes["clarion"].Problems.Select(problem => problem.Reason.ToString()));
+            ["SettingIgnored", "SettingIgnored", "InvalidParameters"],
+            Cluster.Translate().Ingresses.Classes["clarion"].Problems.Select(problem => problem.Code));
     }
 
     [Fact]

@@ -12,10 +12,10 @@ public sealed class IngressWarningTests : AnnotationTest
 
     [Theory]
     [InlineData("UnsupportedValue", "counts as \"true\"", "use-regex=yes", Private)]
-    [InlineData("AnnotationIgnored", "use-regex", "use-regex=yes")]
+    [InlineData("SettingIgnored", "use-regex", "use-regex=yes")]
     [InlineData("UnsupportedValue", "counts as a canary", "canary=yes")]
     [InlineData("UnsupportedValue", "still regular expressions", "rewrite-target=/$uri")]
-    [InlineData("AnnotationIgnored", "rewrite-target", "rewrite-target=")]
+    [InlineData("SettingIgnored", "rewrite-target", "rewrite-target=")]
     public void Invalid_annotation_is_reported_as_ignored_only_if_it_has_no_effect(
         string reason, string text, params string[] annotations)
     {
@@ -109,6 +109,6 @@ public sealed class IngressWarningTests : AnnotationTest
 
         var problems = result.Ingresses.Classes["clarion"].Problems;
         Assert.Equal(isReported ? 1 : 0, problems.Count);
-        Assert.All(problems, problem => Assert.Matches("loadBalancerClass.*Delete the Service", problem.Message));
+        Assert.All(problems, problem => Assert.Matches("loadBalancerClass.*Delete the Service", problem.ToString()));
     }
 }

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
+using Clarion.Primitives;
 using Clarion.Translation.Ingresses.Nginx;
 using static Clarion.Tests.Unit.Routing.Nginx.NginxInput;
 
@@ -80,7 +81,8 @@ public sealed class NginxProblemTests
         var settings = Read($"{text} | {Annotations.AcknowledgeUnsupported}=server-snippet");
         Assert.True(settings.Policy.DeniesAll);
         Assert.Contains(
-            Annotations.AcknowledgeUnsupported, Assert.Single(settings.Problems).Fix, StringComparison.Ordinal);
+            Annotations.AcknowledgeUnsupported, Assert.Single(settings.Problems).Diagnostic.Fix,
+            StringComparison.Ordinal);
         foreach (var spelling in new[] { name, Expand(name) })
         {
             var acknowledged = Read($"{text} | {Annotations.AcknowledgeUnsupported}=server-snippet, {spelling}");
@@ -112,7 +114,7 @@ public sealed class NginxProblemTests
     public void Other_problem_is_reported_without_failing_closed(string text, string expected)
     {
         var settings = Read(text);
-        var message = Assert.Single(settings.Problems).Message;
+        var message = DiagnosticText.Format(Assert.Single(settings.Problems).Diagnostic);
         Assert.Contains(Expand(text.Split('=')[0]), message, StringComparison.Ordinal);
         Assert.Contains(expected, message, StringComparison.Ordinal);
         Assert.False(settings.FailsClosed);

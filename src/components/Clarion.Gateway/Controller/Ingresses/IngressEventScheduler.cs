@@ -30,7 +30,7 @@ internal sealed class IngressEventScheduler
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The time of the last Event for each problem. Only the current problems are kept.</summary>
-    private Dictionary<(ObjectReference Target, IngressProblem Problem), Instant> reported = [];
+    private Dictionary<(ObjectReference Target, Diagnostic Problem), Instant> reported = [];
 
     /// <summary>Records the Events until the leadership term ends.</summary>
     public static Task RunAsync(
@@ -49,16 +49,16 @@ internal sealed class IngressEventScheduler
                 var results = translation.LeaderResult?.Ingresses ?? IngressResults.Empty;
                 var otherProblems = ForeignPolicyEvents.Find(translation.LeaderResult);
                 foreach (var (target, problem) in scheduler.TakeDue(results, Instant.Now(time), otherProblems))
-                    recorder.Record(target, EventSeverity.Warning, problem.Reason.ToString(), problem.Message);
+                    recorder.Record(target, EventSeverity.Warning, problem.Code, DiagnosticText.Format(problem));
             }
         }
     }
 
     /// <summary>Returns the Events for one interval. The namespaces take turns, and new problems come first.</summary>
-    /// <param name="otherProblems">The problems of Gateway API objects, with at most one for each object.</param>
-    public List<(ObjectReference Target, IngressProblem Problem)> TakeDue(
+    /// <param name="otherProblems">The problems of Gateway API objects, with only a few for each object.</param>
+    public List<(ObjectReference Target, Diagnostic Problem)> TakeDue(
         IngressResults results, Instant now,
-        IEnumerable<(ObjectReference Target, IngressProblem Problem)>? otherProblems = null)
+        IEnumerable<(ObjectReference Target, Diagnostic Problem)>? otherProblems = null)
     {
         var classProblems = results.Classes.Values.SelectMany(
             result => Select(ObjectReference.Create(Kinds.IngressClass, result.Service.Class), result.Problems));
@@ -76,17 +76,18 @@ internal sealed class IngressEventScheduler
         return due;
     }
 
-    private static IEnumerable<(ObjectReference Target, IngressProblem Problem)> Select(
-        ObjectReference target, IReadOnlyList<IngressProblem> allProblems)
+    private static IEnumerable<(ObjectReference Target, Diagnostic Problem)> Select(
+        ObjectReference target, IReadOnlyList<Diagnostic> allProblems)
     {
-        var problems = allProblems.Where(problem => problem.Reason != RoutingReason.AnnotationAcknowledged).ToList();
+        var problems = allProblems.Where(problem => problem.Code != nameof(RoutingReason.SettingAcknowledged)).ToList();
         var omittedCount = problems.Count - MaxProblemsPerObject;
-        foreach (var (index, problem) in problems.Take(MaxProblemsPerObject).Index())
+        if (omittedCount > 0)
         {
-            var suffix = index == MaxProblemsPerObject - 1 && omittedCount > 0
-                ? $" Problems that are not shown: {omittedCount}."
-                : "";
-            yield return (target with { ResourceVersion = null }, problem with { Message = problem.Message + suffix });
+            var last = problems[MaxProblemsPerObject - 1];
+            problems[MaxProblemsPerObject - 1] =
+                last with { Fix = $"{last.Fix} Problems that are not shown: {omittedCount}." };
         }
+
+        return problems.Take(MaxProblemsPerObject).Select(problem => (target with { ResourceVersion = null }, problem));
     }
 }

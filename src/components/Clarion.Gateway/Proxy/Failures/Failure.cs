@@ -67,12 +67,18 @@ internal sealed record Failure(string Cause, string Detail)
         AuthenticationException or CryptographicException => FailureCause.TlsError,
         HttpRequestException { HttpRequestError: HttpRequestError.VersionNegotiationError }
             or HttpProtocolException { ErrorCode: Http11Required } => FailureCause.Http2NotSupported,
-        // HttpClient uses the same exception type for RST_STREAM and GOAWAY as for the violations that it detects.
-        HttpProtocolException protocol when protocol.Message.Contains("server reset", StringComparison.Ordinal)
-            || protocol.Message.Contains("server closed", StringComparison.Ordinal) => FailureCause.ConnectionReset,
+        HttpProtocolException protocol when IsResetByServer(protocol) => FailureCause.ConnectionReset,
         HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } => FailureCause.ConnectionClosed,
         _ => null,
     };
+
+    /// <summary>
+    /// HttpClient uses the same exception type and error codes for RST_STREAM and GOAWAY as for the violations that it
+    /// detects. Only its message distinguishes them.
+    /// </summary>
+    private static bool IsResetByServer(HttpProtocolException exception) =>
+        exception.Message.Contains("server reset", StringComparison.Ordinal)
+        || exception.Message.Contains("server closed", StringComparison.Ordinal);
 
     private static string GetCause(SocketError error) => error switch
     {

@@ -12,6 +12,7 @@ using Clarion.Schemas;
 using Clarion.Translation;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 
 namespace Clarion.Migration.Sources.Ingresses;
@@ -97,13 +98,17 @@ internal sealed class IngressSimulation(MigrationContext context)
         static bool IsValidName(string name) => !StringFormats.Validate("dns1123Subdomain", name).Any();
     }
 
-    /// <summary>Returns the reason why a class's default policy would be rejected, or null if it is valid.</summary>
-    public string? ValidateClassPolicy(JsonObject spec)
+    /// <summary>Returns the errors because of which a class's default policy would be rejected.</summary>
+    public IEnumerable<Diagnostic> ValidateClassPolicy(JsonObject spec)
     {
         var key = new ObjectKey(ComponentNamespace, "converted");
         var (parsed, invalidField) = Read(new JsonObject { ["spec"] = spec.DeepClone() }, Kinds.TrafficPolicy);
         if (parsed is null)
-            return $"The value of {invalidField} has the wrong type.";
+        {
+            var detail = $"The value of {invalidField} has the wrong type.";
+            return [RoutingReason.Invalid.ToDiagnostic(detail, "Correct the value.")];
+        }
+
         var policy = parsed with { Metadata = new ObjectMeta { Namespace = key.Namespace, Name = key.Name } };
         var parameters = new IngressClassParameters(
             Kinds.TrafficPolicy.Group, Kinds.TrafficPolicy.Kind, key.Name, key.Namespace, "Namespace");
@@ -123,11 +128,7 @@ internal sealed class IngressSimulation(MigrationContext context)
             ReferenceGrants = [.. backends.Select(backend => Read(CreateGrant(backend), Kinds.ReferenceGrant).Value!)],
             AllowsExternalNames = true,
         });
-        var conditions = result.TrafficPolicies[key].Status.Ancestors!.SelectMany(ancestor => ancestor.Conditions);
-        var rejection = conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: "False" });
-
-        // The last sentence describes the effect of applying the invalid policy, which is not in the output.
-        return rejection?.Message?.Split(" Until then")[0];
+        return result.TrafficPolicies[key].Diagnostics.Where(diagnostic => diagnostic.IsError);
     }
 
     /// <summary>Creates the ReferenceGrant that allows a class's default policy to reference a Service.</summary>

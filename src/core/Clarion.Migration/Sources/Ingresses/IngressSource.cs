@@ -8,6 +8,7 @@ using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -108,12 +109,13 @@ internal sealed class IngressSource : IMigrationSource
 
             // Helm values resolve these problems. The message or CheckCertificates names the value.
             var requirements = withDefaults.Ingresses.Served[candidate.Key].Problems.Except(served.Problems);
-            foreach (var message in requirements.Select(problem => problem.Message))
+            foreach (var problem in requirements)
             {
-                if (message.Contains(IngressErrors.NamespaceWithoutHost, StringComparison.Ordinal))
-                    candidate.Report.Lose("", message, "", LossImpact.AccessControl);
+                // An Ingress that is not known to own the host serves the auth-url, and may have taken over its path.
+                if (problem is { Code: nameof(RoutingReason.RefNotPermitted), Related.Kind: IngressNames.Kind })
+                    candidate.Report.Lose(problem, LossImpact.AccessControl);
                 else
-                    candidate.Report.Notes.Add($"With default values: {message}");
+                    candidate.Report.Notes.Add($"With default values: {DiagnosticText.Format(problem)}");
             }
         }
     }
@@ -132,25 +134,35 @@ internal sealed class IngressSource : IMigrationSource
     {
         const string Rejection = "Clarion would reject all requests.";
         var report = candidate.Report;
-        var annotationProblems = candidate.Settings.Problems;
-        foreach (var problem in annotationProblems)
+        foreach (var problem in candidate.Settings.Problems)
         {
-            var field = $"metadata.annotations[{problem.Annotation}]";
+            var diagnostic = problem.Diagnostic;
             if (problem.FailsClosed)
-                report.Lose(field, $"{problem.Detail} {Rejection}", problem.Fix, LossImpact.AccessControl);
+            {
+                report.Lose(
+                    diagnostic with
+                    {
+                        Detail = $"{diagnostic.Message} {Rejection}",
+                        Effect = DiagnosticEffect.FailsClosed,
+                    },
+                    LossImpact.AccessControl);
+            }
             else if (isNginx && IsIgnoredByNginx(problem))
-                report.Notes.Add($"{problem.Detail} ingress-nginx ignores it too, so you can remove it.");
+            {
+                report.Notes.Add($"{diagnostic.Message} ingress-nginx ignores it too, so you can remove it.");
+            }
             else if (IsImpliedByTls(problem, candidate.Ingress))
-                report.Notes.Add($"{problem.Detail} spec.tls already requires HTTPS, so you can remove it.");
+            {
+                report.Notes.Add($"{diagnostic.Message} spec.tls already requires HTTPS, so you can remove it.");
+            }
             else
-                report.Lose(field, problem.Detail, problem.Fix);
+            {
+                report.Lose(diagnostic);
+            }
         }
 
-        // The translation also reports the problems of the parser, but without their fields.
-        var otherProblems = served.Problems.Where(problem => !annotationProblems.Any(
-            known => problem.Message.Contains(known.Detail, StringComparison.Ordinal)));
-        foreach (var problem in otherProblems)
-            report.Lose("", problem.Message, "");
+        foreach (var problem in served.Problems.Except(served.AnnotationProblems))
+            report.Lose(problem);
         if (failsClosed && !report.LosesAccessControl)
             report.Lose("", Rejection, "Resolve the other problems of the Ingress.", LossImpact.AccessControl);
     }

@@ -66,9 +66,14 @@ internal sealed class NginxConfigConverter(
     {
         if (value is null || (value is JsonObject { Count: 0 } && field != "compression"))
             return;
-        if (simulation.ValidateClassPolicy(new JsonObject { [field] = value.DeepClone() }) is { } error)
-            report.Lose(installation.Path, $"The output omits {field}, which would be rejected.", error, impact);
-        else
+        var errors = simulation.ValidateClassPolicy(new JsonObject { [field] = value.DeepClone() }).ToList();
+        foreach (var error in errors)
+        {
+            var detail = $"The output omits {field}, which would be rejected. {error.Message}";
+            report.Lose(installation.Path, detail, error.Fix, impact);
+        }
+
+        if (errors.Count == 0)
             spec[field] = value;
     }
 
@@ -114,7 +119,9 @@ internal sealed class NginxConfigConverter(
             return null;
         if (settings.FailsClosed || settings.ExternalAuth is not { Url: { UsesTls: false, Service: { } service } } auth)
         {
-            var cause = settings.Problems.Count > 0 ? settings.Problems[0].Detail : "It is not a Service over HTTP.";
+            var cause = settings.Problems.Count > 0
+                ? string.Join(' ', settings.Problems.Select(problem => problem.Diagnostic.Message))
+                : "It is not a Service over HTTP.";
             reader.Lose(Key, $"Authorization with {text} is not converted. {cause}",
                 "Use externalAuth with the server's Service in a TrafficPolicy.", LossImpact.AccessControl);
             return null;
@@ -128,7 +135,7 @@ internal sealed class NginxConfigConverter(
         }
 
         foreach (var problem in settings.Problems)
-            reader.Lose("global-auth-signin", problem.Detail, problem.Fix);
+            reader.Lose("global-auth-signin", problem.Diagnostic.Message, problem.Diagnostic.Fix);
         if (FindIngresses(value => value != "true", "enable-global-auth", "auth-url") is { } exempt)
         {
             reader.Lose(Key, $"{exempt} cannot opt out of the authorization of the class.",
@@ -158,7 +165,7 @@ internal sealed class NginxConfigConverter(
         const string Key = "proxy-body-size";
         var settings = Parse((Key, reader.Take(Key)));
         foreach (var problem in settings.Problems)
-            reader.Lose(Key, $"Invalid size \"{problem.Value}\".", problem.Fix, LossImpact.Invalid);
+            reader.Lose(Key, $"Invalid size \"{problem.Value}\".", problem.Diagnostic.Fix, LossImpact.Invalid);
         if (settings.Policy.MaxBodyBytes is not { } limit)
             return null;
 

@@ -1,3 +1,5 @@
+using Clarion.Translation.Reasons;
+
 namespace Clarion.Translation.Ingresses.Nginx;
 
 public enum AnnotationProblemKind
@@ -14,11 +16,18 @@ public enum AnnotationProblemKind
 
 /// <summary>An annotation of an Ingress that is not in effect.</summary>
 /// <param name="Annotation">The complete name of the annotation.</param>
-/// <param name="Detail">One or two sentences that name the annotation and, if it is the cause, the value.</param>
-/// <param name="Fix">The fix or the alternative. It mentions the acknowledgment where one is possible.</param>
+/// <param name="Diagnostic">
+/// The warning, as if the annotation were only ignored. Its fix mentions the acknowledgment where one is possible.
+/// </param>
 public sealed record AnnotationProblem(
-    AnnotationProblemKind Kind, string Annotation, string Value, string Detail, string Fix)
+    AnnotationProblemKind Kind, string Annotation, string Value, Diagnostic Diagnostic)
 {
+    /// <param name="detail">One or two sentences that name the annotation and, if it is the cause, the value.</param>
+    public AnnotationProblem(AnnotationProblemKind kind, string annotation, string value, string detail, string fix)
+        : this(kind, annotation, value, RoutingReason.SettingIgnored.ToDiagnostic(detail, fix).AtAnnotation(annotation))
+    {
+    }
+
     /// <summary>Whether ignoring the annotation could give more clients access.</summary>
     public bool CouldRestrictAccess { get; init; }
 
@@ -27,7 +36,4 @@ public sealed record AnnotationProblem(
 
     /// <summary>Whether the Ingress must reject all requests because of this problem.</summary>
     public bool FailsClosed => CouldRestrictAccess && !IsAcknowledged;
-
-    /// <summary>The text for an Event or a warning.</summary>
-    public string Message => $"{Detail} {Fix}";
 }

@@ -151,7 +151,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
             var hint = $"To serve the Ingress without it, add its name to {Annotations.AcknowledgeUnsupported}.";
             problem = acknowledgedNames.Contains(problem.Annotation)
                 ? problem with { IsAcknowledged = true }
-                : problem with { Fix = $"{problem.Fix} {hint}" };
+                : problem with { Diagnostic = problem.Diagnostic with { Fix = $"{problem.Diagnostic.Fix} {hint}" } };
         }
 
         Problems.Add(problem);

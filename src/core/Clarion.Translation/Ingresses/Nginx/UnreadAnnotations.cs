@@ -1,5 +1,5 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
-using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 

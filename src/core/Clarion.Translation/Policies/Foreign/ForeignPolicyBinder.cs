@@ -49,8 +49,8 @@ internal sealed class ForeignPolicyBinder
         otherParentControls = controls.ToLookup(entry => entry.Parent, entry => entry.Attachment);
     }
 
-    /// <summary>The notice of each bound object that has one.</summary>
-    public ImmutableDictionary<PolicyTarget, ForeignPolicyNotice> Notices { get; private set; } = [];
+    /// <summary>The report of each bound object that has one.</summary>
+    public ImmutableDictionary<PolicyTarget, ForeignPolicyReport> Reports { get; private set; } = [];
 
     /// <summary>Adds the effects on a Gateway or ListenerSet to its TrafficPolicies.</summary>
     public TargetPolicies Bind(string kind, ObjectMeta metadata, IEnumerable<Listener> listeners, TargetPolicies own) =>
@@ -69,8 +69,8 @@ internal sealed class ForeignPolicyBinder
         return Bind(kind, route.Metadata, ruleNames, [.. bypassed], own);
     }
 
-    /// <summary>Forgets the notice of a route that has changed or was deleted.</summary>
-    public void Unbind(RouteId id) => Notices = Notices.Remove(new PolicyTarget(id.Kind, id.Key));
+    /// <summary>Forgets the report of a route that has changed or was deleted.</summary>
+    public void Unbind(RouteId id) => Reports = Reports.Remove(new PolicyTarget(id.Kind, id.Key));
 
     private static string Describe(ForeignAttachment attachment) =>
         $"{attachment.Kind.Product}'s {attachment.Kind.Resource.Kind} {attachment.Policy}";
@@ -78,35 +78,34 @@ internal sealed class ForeignPolicyBinder
     private static string GetHint(ForeignAttachment attachment, PolicyTarget target) =>
         $"add {attachment.Acknowledgment} to annotation {Annotations.AcknowledgeUnsupported} of the {target.Kind}.";
 
-    private static RoutingError ReportBlocked(ForeignAttachment attachment, PolicyTarget scope)
+    private static Diagnostic ReportBlocked(ForeignAttachment attachment, PolicyTarget scope)
     {
         var fields = attachment.AccessControls.Take(MaxReportedFields).Select(path => $"spec.{path}").ToList();
         var suffix = fields.Count > 0 ? $" ({string.Join(", ", fields)})" : "";
-        return new RoutingError(
-            RoutingReason.ForeignPolicyBlocksTraffic,
+        return RoutingReason.ForeignPolicyBlocksTraffic.ToDiagnostic(
             $"All traffic of {scope} is rejected because Clarion cannot enforce {Describe(attachment)}{suffix}.",
             $"Configure the same protection in Clarion, and then {GetHint(attachment, scope)}");
     }
 
-    private static RoutingError ReportIgnored(ForeignAttachment attachment, PolicyTarget scope) => new(
-        RoutingReason.ForeignPolicyIgnored,
-        $"{Describe(attachment)} has no effect on the traffic that Clarion serves for {scope}.",
-        $"Configure the settings that you need in Clarion, and then {GetHint(attachment, scope)}");
+    private static Diagnostic ReportIgnored(ForeignAttachment attachment, PolicyTarget scope) =>
+        RoutingReason.ForeignPolicyIgnored.ToDiagnostic(
+            $"{Describe(attachment)} has no effect on the traffic that Clarion serves for {scope}.",
+            $"Configure the settings that you need in Clarion, and then {GetHint(attachment, scope)}");
 
-    private static RoutingError ReportBypassed(ForeignAttachment attachment, PolicyTarget parent, PolicyTarget route) =>
-        new(
-            RoutingReason.ForeignPolicyIgnored,
+    private static Diagnostic ReportBypassed(ForeignAttachment attachment, PolicyTarget parent, PolicyTarget route) =>
+        RoutingReason.ForeignPolicyIgnored.ToDiagnostic(
             $"{Describe(attachment)} protects {route} on {parent}, but not on Clarion's Gateways.",
             $"Configure the same protection in Clarion, and then {GetHint(attachment, route)}");
 
-    private static RoutingError ReportAcknowledged(ForeignAttachment attachment) => new(
-        RoutingReason.ForeignPolicyAcknowledged, $"{Describe(attachment)} is acknowledged and is not enforced.");
+    private static Diagnostic ReportAcknowledged(ForeignAttachment attachment) =>
+        RoutingReason.SettingAcknowledged.ToDiagnostic(
+            $"{Describe(attachment)} is acknowledged and is not enforced.");
 
-    private static RoutingError ReportTooManySelectors(PolicyTarget target) => new(
-        RoutingReason.ForeignPolicyBlocksTraffic,
-        $"All traffic of {target} is rejected because other products' policies in its namespace have more than "
-            + $"{ForeignPolicyIndex.MaxSelectors} targetSelectors for {target.Kind}s.",
-        "Delete some of the policies, or use targetRefs.");
+    private static Diagnostic ReportTooManySelectors(PolicyTarget target) =>
+        RoutingReason.ForeignPolicyBlocksTraffic.ToDiagnostic(
+            $"All traffic of {target} is rejected because other products' policies in its namespace have more than "
+                + $"{ForeignPolicyIndex.MaxSelectors} targetSelectors for {target.Kind}s.",
+            "Delete some of the policies, or use targetRefs.");
 
     /// <summary>Returns the access controls that protect a route on a parent of another controller.</summary>
     private IEnumerable<(PolicyTarget Parent, ForeignAttachment Attachment)> FindOtherControls(
@@ -143,15 +142,16 @@ internal sealed class ForeignPolicyBinder
             return own;
 
         var target = new PolicyTarget(kind, metadata.Key);
-        var sectionNames = sections.ToHashSet();
+        var sectionNames = sections.ToList();
         var acknowledged = (metadata.Annotations?.GetValueOrDefault(Annotations.AcknowledgeUnsupported) ?? "")
             .Split(',', StringSplitOptions.TrimEntries).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var open = attachments.FindAll(entry => !acknowledged.Contains(entry.Acknowledgment));
         var blocking = open.FindAll(entry => entry.ControlsAccess);
-        var warnings = blocking.Select(entry => ReportBlocked(entry, GetScope(entry)))
+        var warnings = blocking.Select(entry => ReportBlocked(entry, GetScope(entry)).AtField(GetField(entry)))
             .Concat(bypassed.Where(entry => !acknowledged.Contains(entry.Attachment.Acknowledgment))
                 .Select(entry => ReportBypassed(entry.Attachment, entry.Parent, target)))
-            .Concat(open.Where(entry => !entry.ControlsAccess).Select(entry => ReportIgnored(entry, GetScope(entry))));
+            .Concat(open.Where(entry => !entry.ControlsAccess)
+                .Select(entry => ReportIgnored(entry, GetScope(entry)).AtField(GetField(entry))));
         var deniedScopes = blocking.Select(GetScope);
         if (isOverLimit)
         {
@@ -160,15 +160,24 @@ internal sealed class ForeignPolicyBinder
         }
 
         var all = attachments.Concat(bypassed.Select(entry => entry.Attachment));
-        var report = RoutingError.Combine(warnings.Take(MaxReportedPolicies))
-            ?? RoutingError.Combine(all.Take(MaxReportedPolicies).Select(ReportAcknowledged))!;
-        var notice = new ForeignPolicyNotice(metadata.Uid, report.Reason, report.Message);
-        Notices = Notices.SetItem(target, notice);
+        var reported = warnings.Any() ? warnings : all.Select(ReportAcknowledged);
+        var diagnostics = RoutingDiagnostics.ForObject(kind, metadata.Key, reported.Take(MaxReportedPolicies));
+        Reports = Reports.SetItem(target, new ForeignPolicyReport(metadata.Uid, diagnostics));
         var denials = deniedScopes.Distinct().Select(PolicyBinding.CreateForeignDenial);
         return new TargetPolicies([.. own.All.Union(own.ForService), .. denials])
         {
-            ForeignNotice = notice,
+            ForeignDiagnostics = diagnostics,
         };
+
+        string GetField(ForeignAttachment entry)
+        {
+            if (GetScope(entry).Section is not { } section)
+                return "";
+            var position = sectionNames.IndexOf(section);
+            return kind is "Gateway" or "ListenerSet"
+                ? RoutingDiagnostics.GetListenerField(position)
+                : RoutingDiagnostics.GetRuleField(position);
+        }
 
         // As with a TrafficPolicy, a renamed listener or rule must not lose its protection.
         PolicyTarget GetScope(ForeignAttachment entry) => sectionNames.Contains(entry.Target.SectionName)

@@ -11,7 +11,7 @@ namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>
 /// Resolves the references of one object that is translated into a <see cref="ProxyPolicy"/>, and collects
-/// its errors and backends. A method that fails records the error, so a caller checks <see cref="Error"/> only once.
+/// its errors and backends. A method that fails records the error, so a caller checks <see cref="Errors"/> only once.
 /// </summary>
 /// <remarks>
 /// Each <c>field</c> parameter is the location of a value for messages, such as <c>spec.jwt.issuer</c> or
@@ -20,8 +20,8 @@ namespace Clarion.Translation.Policies.Reading;
 /// <param name="kind">The object's kind, such as <c>TrafficPolicy</c>.</param>
 internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObjects objects, BackendResolver resolver)
 {
-    private readonly List<RoutingError> valueErrors = [];
-    private readonly List<RoutingError> referenceErrors = [];
+    private readonly List<Diagnostic> valueErrors = [];
+    private readonly List<Diagnostic> referenceErrors = [];
     private readonly List<Backend> backends = [];
 
     public string Kind => kind;
@@ -33,22 +33,23 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
     /// <summary>The backends that <see cref="ResolveBackend"/> has returned.</summary>
     public IReadOnlyList<Backend> Backends => backends;
 
-    /// <summary>All errors, or null if there are none.</summary>
-    public RoutingError? Error => RoutingError.Combine([.. valueErrors, .. referenceErrors]);
+    /// <summary>The errors of the values, followed by <see cref="ReferenceErrors"/>.</summary>
+    public IReadOnlyList<Diagnostic> Errors => [.. valueErrors, .. referenceErrors];
 
-    /// <summary>The errors of the references that cannot be resolved, or null if there are none.</summary>
-    public RoutingError? ReferenceError => RoutingError.Combine(referenceErrors);
+    /// <summary>The errors of the references that cannot be resolved.</summary>
+    public IReadOnlyList<Diagnostic> ReferenceErrors => referenceErrors;
 
     /// <param name="predicate">The rest of a sentence about the field, without a period.</param>
     public void Reject(string field, string predicate, string remedy) => valueErrors.Add(
-        new RoutingError(RoutingReason.Invalid, $"In {kind} {metadata.Key}, {field} {predicate}.", remedy));
+        RoutingReason.Invalid.ToDiagnostic($"In {kind} {metadata.Key}, {field} {predicate}.", remedy)
+            .AtField(field));
 
     public void RejectValue(string field, string value, string remedy) =>
         Reject(field, $"has the invalid value {UserText.Quote(value)}", remedy);
 
     /// <summary>Records that a referenced Secret or ConfigMap is unusable.</summary>
     public void RejectReference(string detail, string remedy) =>
-        referenceErrors.Add(new RoutingError(RoutingReason.InvalidReference, detail, remedy));
+        referenceErrors.Add(RoutingReason.InvalidReference.ToDiagnostic(detail, remedy));
 
     public ObjectKey GetKey(string? ns, string name) => new(ns ?? metadata.Key.Namespace, name);
 
@@ -62,10 +63,10 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
             return backend;
         }
 
-        referenceErrors.Add(error ?? new RoutingError(
-            RoutingReason.NoValidCACertificate,
+        error ??= RoutingReason.NoValidCACertificate.ToDiagnostic(
             $"Service {GetKey(reference.Namespace, reference.Name)} in {field} has an unusable BackendTLSPolicy.",
-            "Correct the BackendTLSPolicy."));
+            "Correct the BackendTLSPolicy.");
+        referenceErrors.Add(error.AtField(field));
         return null;
     }
 
@@ -76,7 +77,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
         var (certificate, error) =
             ListenerCertificate.Resolve(Owner, reference, field, RoutingReason.InvalidCertificateRef, objects);
         if (error is not null)
-            referenceErrors.Add(error);
+            referenceErrors.Add(error.AtField(field));
         return certificate;
     }
 
@@ -119,7 +120,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
         && name.All(character => character is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '.');
 
     /// <summary>Looks up an object, but only if the owner may reference it.</summary>
-    private (ObjectContent Content, RoutingError? Error) Find(string targetKind, ObjectKey key)
+    private (ObjectContent Content, Diagnostic? Error) Find(string targetKind, ObjectKey key)
     {
         if (ReferenceGrantValidator.Validate(objects, Owner, targetKind, key) is { } error)
             return (ObjectContent.NotFound, error);
@@ -134,7 +135,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
         var subject = $"{targetKind} {key}";
         if (grantError is not null)
         {
-            referenceErrors.Add(grantError);
+            referenceErrors.Add(grantError.AtField(field));
         }
         else if (content.Entries is { } entries)
         {

@@ -83,6 +83,17 @@ public sealed class MigrateSourceTests
     }
 
     [Fact]
+    public async Task Lost_setting_does_not_hide_that_the_object_is_invalid()
+    {
+        var (exitCode, report) = await MigrateAsync("""
+            {apiVersion: v1, kind: Service, spec: {type: LoadBalancer},
+             metadata: {name: a, annotations: {kube-vip.io/egress: 'true', metallb.io/loadBalancerIPs: wrong}}}
+            """);
+        Assert.Contains("metadata.annotations[metallb.io/loadBalancerIPs]=invalid", GetLost(report));
+        Assert.Equal(ExitCode.ProblemFound, exitCode);
+    }
+
+    [Fact]
     public async Task Output_that_overlaps_an_existing_pool_is_omitted()
     {
         var (exitCode, report) = await MigrateAsync(Pool, CreateCiliumPool("blocks: [{cidr: 192.0.2.0/29}]"));

@@ -19,9 +19,67 @@ public sealed class ValidateGatewayTests
     {
         var run = await ValidateAsync(
             Gateway,
-            "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {ports: [{port: 80}]}}",
+            CreateService("default"),
             Create("HTTPRoute", $"parentRefs: [{{name: a}}], {rules}"));
         Assert.Contains(expected, run.Output, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Theory]
+    [InlineData("{backendRefs: [{name: login, namespace: accounts, port: 80}]}")]
+    [InlineData("{backendRefs: [{name: unknown, port: 80}]}")]
+    public async Task Reference_that_is_not_checked_does_not_hide_the_error_of_another_rule(string firstRule)
+    {
+        var run = await ValidateAsync(Gateway, CreateService("default"), Create(
+            "HTTPRoute",
+            $"parentRefs: [{{name: a}}], rules: [{firstRule}, {{backendRefs: [{{name: web, port: 81}}]}}]"));
+        Assert.Contains("error: HTTPRoute/a spec.rules[1]: Service default/web has no TCP port 81.", run.Output);
+        Assert.Contains("1 error, 0 warnings", run.Output);
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Missing_ReferenceGrant_does_not_hide_the_error_of_its_reference()
+    {
+        var run = await ValidateAsync(Gateway, CreateService("other"), Create(
+            "HTTPRoute", "parentRefs: [{name: a}], rules: [{backendRefs: [{name: web, namespace: other, port: 81}]}]"));
+        Assert.Contains("Service other/web has no TCP port 81.", run.Output);
+        Assert.Contains("ReferenceGrant: for HTTPRoute/a", run.Output);
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Unknown_namespace_labels_do_not_hide_any_error_in_the_rules()
+    {
+        var run = await ValidateAsync(
+            Create("Gateway", "gatewayClassName: clarion, listeners: [{name: web, port: 80, protocol: HTTP, "
+                + "allowedRoutes: {namespaces: {from: Selector, selector: {matchLabels: {team: a}}}}}]"),
+            Create("HTTPRoute", "parentRefs: [{name: a}], rules: "
+                + "[{timeouts: {request: soon}, matches: [{path: {type: RegularExpression, value: '('}}]}]"));
+        Assert.Contains("Namespace: of HTTPRoute/a", run.Output);
+        Assert.Contains("has duration \"soon\"", run.Output);
+        Assert.Contains("has regular expression \"(\"", run.Output);
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Gateway_reports_all_errors_that_disable_it()
+    {
+        var run = await ValidateAsync(Create("Gateway",
+            $"gatewayClassName: clarion, {Listener}, addresses: [{{type: Hostname, value: a}}], "
+                + "infrastructure: {parametersRef: {group: example.com, kind: Settings, name: a}}"));
+        Assert.Contains("2 errors, 0 warnings", run.Output);
+    }
+
+    [Fact]
+    public async Task Missing_ReferenceGrant_does_not_hide_the_missing_section_of_a_policy()
+    {
+        var run = await ValidateAsync(
+            Gateway,
+            "{apiVersion: clarion-lb.dev/v1alpha1, kind: TrafficPolicy, metadata: {name: p}, spec: {"
+                + "targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: a, sectionName: typo}], "
+                + "basicAuth: {secretRef: {name: users, namespace: other}}}}");
+        Assert.Contains("has no listener named \"typo\"", run.Output);
         Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
     }
 
@@ -53,7 +111,7 @@ public sealed class ValidateGatewayTests
               Gateway API: unknown fields and the rules of the CRDs; use kubectl apply --dry-run=server
               ReferenceGrant: for HTTPRoute/a
               Secret: default/site
-              Service: default/a
+              Service: default/a, other/b
 
             3 objects, 0 errors, 0 warnings.
 
@@ -66,7 +124,7 @@ public sealed class ValidateGatewayTests
     {
         var run = await ValidateAsync(Create("HTTPRoute",
             "parentRefs: [{name: front, sectionName: web}], rules: [{backendRefs: [{kind: Bucket, name: files}]}]"));
-        Assert.Contains("warning: HTTPRoute/a spec: Backend \"files\"", run.Output, StringComparison.Ordinal);
+        Assert.Contains("warning: HTTPRoute/a spec.rules[0]: Backend \"files\"", run.Output, StringComparison.Ordinal);
         Assert.Contains("  Gateway: default/front\n", run.Output, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Success, run.ExitCode);
     }
@@ -93,6 +151,9 @@ public sealed class ValidateGatewayTests
             "{apiVersion: metallb.io/v1beta1, kind: Pool}");
         Assert.Contains("unknown kind \"Pool\"", run.Output, StringComparison.Ordinal);
     }
+
+    private static string CreateService(string ns) =>
+        $"{{apiVersion: v1, kind: Service, metadata: {{name: web, namespace: {ns}}}, spec: {{ports: [{{port: 80}}]}}}}";
 
     private static string Create(string kind, string spec) =>
         $"{{apiVersion: gateway.networking.k8s.io/v1, kind: {kind}, metadata: {{name: a}}, spec: {{{spec}}}}}";

@@ -167,7 +167,7 @@ Converted
   - Note: The password is now in Secret "bgp-password-peer2", where access to it can be restricted.
   - Note: Renamed from "My_Pool". Services that request this pool by annotation must now use "my-pool".
   - Note: Clarion ignores the ConfigMap after you apply the output. You can then delete it.
-  - Note: BGPPeer/metallb-system/peer2 spec.bfdProfile: BFDProfile "fast-one" enables echoMode, which requires a directly connected IPv4 peer, so this session runs without echo mode.
+  - Note: BGPPeer/metallb-system/peer2 spec.bfdProfile: BFDProfile "fast-one" enables echoMode, which requires a directly connected IPv4 peer, so this session runs without echo mode. No action is required. Remove the setting to clear the warning.
 
 0 unchanged, 1 converted, 0 unsupported, 0 not checked. 0 objects would lose an access control.
 exit 0

@@ -34,8 +34,9 @@ recentFailures:
   detail: Backend shop/cart:80 has no ready endpoints.
 whatToDo:
 - "HTTPRoute/shop/www: Parent Gateway \"fornt\" not found. Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route."
-- "HTTPRoute/shop/www: Service shop/old not found. Service shop/older not found. Create the Service or correct the route's backendRefs."
 - "HTTPRoute/shop/www: Gateway shop/front has no listener named \"https\" on port 8443. Correct sectionName or port in the route's parentRefs, or omit both to use all listeners."
+- "HTTPRoute/shop/www: Service shop/old not found. Create the Service or correct the route's backendRefs."
+- "HTTPRoute/shop/www: Service shop/older not found. Create the Service or correct the route's backendRefs."
 - "HTTPRoute/shop/www: Backend Service shop/cart:80 has no ready endpoints. Check the Service's selector and pods with kubectl get endpointslices."
 - Traffic failed in the last hour, most recently with the cause ConnectionRefused. See "Failure causes" in docs/reference/gateway-api.md.
 notChecked: []

@@ -30,7 +30,7 @@ summary:
     bgpAdvertisements: 0
     bgpPeers: 0
   warnings:
-    problems: 9
+    problems: 10
     notices: 0
 pools:
 - name: first
@@ -78,15 +78,15 @@ warnings:
   about: HTTPRoute/bank/intruder
   finding:
     code: NotAllowedByListeners
-    message: Gateway shop/front has no listener that allows HTTPRoutes from namespace bank. Allow the route's kind and namespace in the listener's allowedRoutes.
+    message: Gateway shop/front has no listener that allows HTTPRoutes from namespace bank.
     remedy: Allow the route's kind and namespace in the listener's allowedRoutes.
     docs: reference/reasons.md#notallowedbylisteners
 - level: problem
   about: HTTPRoute/bank/intruder
   finding:
     code: BackendNotFound
-    message: Service bank/web not found. Create the Service or correct the route's backendRefs.
-    remedy: Create the Service or correct the name and port in the reference.
+    message: Service bank/web not found.
+    remedy: Create the Service or correct the route's backendRefs.
     docs: reference/reasons.md#backendnotfound
 - level: problem
   about: HTTPRoute/shop/www
@@ -98,23 +98,30 @@ warnings:
 - level: problem
   about: HTTPRoute/shop/www
   finding:
-    code: BackendNotFound
-    message: Service shop/old not found. Service shop/older not found. Create the Service or correct the route's backendRefs.
-    remedy: Create the Service or correct the name and port in the reference.
-    docs: reference/reasons.md#backendnotfound
-- level: problem
-  about: HTTPRoute/shop/www
-  finding:
     code: NoMatchingParent
-    message: Gateway shop/front has no listener named "https" on port 8443. Correct sectionName or port in the route's parentRefs, or omit both to use all listeners.
+    message: Gateway shop/front has no listener named "https" on port 8443.
     remedy: Correct sectionName or port in the route's parentRefs, or omit both to use all listeners.
     docs: reference/reasons.md#nomatchingparent
 - level: problem
   about: HTTPRoute/shop/www
   finding:
-    code: BackendWithoutPods
+    code: BackendNotFound
+    message: Service shop/old not found.
+    remedy: Create the Service or correct the route's backendRefs.
+    docs: reference/reasons.md#backendnotfound
+- level: problem
+  about: HTTPRoute/shop/www
+  finding:
+    code: BackendNotFound
+    message: Service shop/older not found.
+    remedy: Create the Service or correct the route's backendRefs.
+    docs: reference/reasons.md#backendnotfound
+- level: problem
+  about: HTTPRoute/shop/www
+  finding:
+    code: BackendUnavailable
     message: Backend Service shop/cart:80 has no ready endpoints.
     remedy: Check the Service's selector and pods with kubectl get endpointslices.
-    docs: reference/reasons.md#backendwithoutpods
+    docs: reference/reasons.md#backendunavailable
 notChecked: []
 exit 1

@@ -5,7 +5,7 @@ findings:
   object: IPAddressPool/first
   field: spec.addresses[1]
   reason: InvalidAddresses
-  message: "\"192.168.2.20-192.168.2.10\" is reversed; use 192.168.2.10-192.168.2.20"
+  message: "\"192.168.2.20-192.168.2.10\" is reversed; use 192.168.2.10-192.168.2.20."
   remedy: Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32.
 - file: "-"
   line: 10
@@ -13,23 +13,23 @@ findings:
   object: IPAddressPool/first
   field: spec.autoasign
   reason: Malformed
-  message: unknown field "autoasign" has no effect; use one of addresses, autoAssign, avoidBuggyIPs, serviceAllocation
-  remedy: Correct the spelling, type or indentation of the reported field.
+  message: Unknown field "autoasign" has no effect.
+  remedy: Use one of addresses, autoAssign, avoidBuggyIPs, serviceAllocation.
 - file: "-"
   line: 17
   verdict: error
   object: IPAddressPool/second
   field: spec.autoAssign
   reason: Malformed
-  message: "\"yes\" is not a boolean; write true or false without quotes"
-  remedy: Correct the spelling, type or indentation of the reported field.
+  message: "\"yes\" is not a boolean."
+  remedy: Write true or false without quotes.
 - file: "-"
   line: 31
   verdict: error
   object: IPAddressPool/zebra
   field: spec.addresses[0]
   reason: OverlappingAddresses
-  message: "10.1.2.0-10.1.2.255 overlaps 10.1.0.0-10.1.255.255 in pool \"third\", which is older; remove the addresses from one of them"
+  message: "10.1.2.0-10.1.2.255 overlaps 10.1.0.0-10.1.255.255 in pool \"third\", which is older; remove the addresses from one of them."
   remedy: Remove the addresses from one of the two entries. An address can belong to only one pool.
 - file: "-"
   line: 35
@@ -37,23 +37,23 @@ findings:
   object: L2Advertisement/all
   field: metadata.namespace
   reason: NamespaceNotWatched
-  message: Clarion ignores configuration in namespace "default"; use "metallb-system", or pass --clarion-namespace if Clarion is installed in another namespace
-  remedy: Create it in the namespace where Clarion is installed.
+  message: Clarion ignores configuration in namespace "default".
+  remedy: Use "metallb-system", or pass --clarion-namespace if Clarion is installed in another namespace.
 - file: "-"
   line: 41
   verdict: warning
   object: L2Advertisement/some
   field: spec.ipAddressPools[1]
   reason: UnknownReference
-  message: IPAddressPool "thrid" not found in these files; correct the name unless it exists in the cluster
-  remedy: Correct the name, or create the missing object.
+  message: IPAddressPool "thrid" not found in these files.
+  remedy: Correct the name unless it exists in the cluster.
 - file: "-"
   line: 44
   verdict: error
   object: L2Advertisement/some
   field: spec.nodeSelectors[0].matchExpressions[0].values
   reason: InvalidSelector
-  message: operator In requires at least one value; add a value or use Exists
+  message: Operator In requires at least one value; add a value or use Exists.
   remedy: Use In and NotIn with values, Exists and DoesNotExist without values, and valid label names.
 - file: "-"
   line: 49
@@ -61,7 +61,7 @@ findings:
   object: BGPPeer/router
   field: spec
   reason: OutOfRange
-  message: exactly one of peerASN and dynamicASN must be set
+  message: Exactly one of peerASN and dynamicASN must be set.
   remedy: Set the field to an allowed value.
 - file: "-"
   line: 49
@@ -69,7 +69,7 @@ findings:
   object: BGPPeer/router
   field: spec.peerASN
   reason: OutOfRange
-  message: exactly one of peerASN and dynamicASN must be set
+  message: Exactly one of peerASN and dynamicASN must be set.
   remedy: Set the field to an allowed value.
 - file: "-"
   line: 51
@@ -77,7 +77,7 @@ findings:
   object: BGPPeer/router
   field: spec.peerAddress
   reason: InvalidAddresses
-  message: "\"10.0.0.300\" is not an IP address; use one such as 192.0.2.1"
+  message: "\"10.0.0.300\" is not an IP address; use one such as 192.0.2.1."
   remedy: Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32.
 - file: "-"
   line: 52
@@ -85,7 +85,7 @@ findings:
   object: BGPPeer/router
   field: spec.holdTime
   reason: OutOfRange
-  message: hold time "1s" is too short; use at least 3s, or 0s to disable the hold timer
+  message: Hold time "1s" is too short; use at least 3s, or 0s to disable the hold timer.
   remedy: Set the field to an allowed value.
 - file: "-"
   line: 53
@@ -93,31 +93,31 @@ findings:
   object: BGPPeer/router
   field: spec.bfdProfile
   reason: UnknownReference
-  message: BFDProfile "fast" not found in these files; correct the name unless it exists in the cluster
-  remedy: Correct the name, or create the missing object.
+  message: BFDProfile "fast" not found in these files.
+  remedy: Correct the name unless it exists in the cluster.
 - file: "-"
   line: 57
   verdict: error
   object: BGPAdvertisement/Wrong_Name
   field: metadata.name
   reason: OutOfRange
-  message: invalid name "Wrong_Name"; use lowercase letters, digits, '-' and '.', and start and end with a letter or digit
-  remedy: Set the field to an allowed value.
+  message: Invalid name "Wrong_Name".
+  remedy: Use lowercase letters, digits, '-' and '.', and start and end with a letter or digit.
 - file: "-"
   line: 58
   verdict: error
   object: BGPAdvertisement/Wrong_Name
   field: spec.aggregationLength
   reason: OutOfRange
-  message: "\"33\" is too large; use 32 or less"
-  remedy: Set the field to an allowed value.
+  message: "\"33\" is too large."
+  remedy: Use 32 or less.
 - file: "-"
   line: 58
   verdict: error
   object: BGPAdvertisement/Wrong_Name
   field: spec.communities[0]
   reason: OutOfRange
-  message: "\"70000:1\" must be two numbers up to 65535 such as 65000:100, three numbers up to 4294967295 such as large:65000:1:2, or a name"
+  message: "\"70000:1\" must be two numbers up to 65535 such as 65000:100, three numbers up to 4294967295 such as large:65000:1:2, or a name."
   remedy: Set the field to an allowed value.
 - file: "-"
   line: 61
@@ -125,15 +125,15 @@ findings:
   object: AddressPool/old
   field: kind
   reason: OutOfRange
-  message: unknown kind "AddressPool" in metallb.io; use one of BFDProfile, BGPAdvertisement, BGPPeer, Community, ConfigurationState, IPAddressPool, L2Advertisement, ServiceBGPStatus, ServiceL2Status
-  remedy: Set the field to an allowed value.
+  message: Unknown kind "AddressPool" in metallb.io.
+  remedy: Use one of BFDProfile, BGPAdvertisement, BGPPeer, Community, ConfigurationState, IPAddressPool, L2Advertisement, ServiceBGPStatus, ServiceL2Status.
 - file: "-"
   line: 66
   verdict: error
   object: Service/web
   field: metadata.annotations[metallb.io/loadBalancerIPs]
   reason: InvalidRequestedAddress
-  message: "\"192.168.1.2411\" is not an IP address; use one address, or one IPv4 and one IPv6 address separated by a comma"
+  message: "\"192.168.1.2411\" is not an IP address; use one address, or one IPv4 and one IPv6 address separated by a comma."
   remedy: Request one address, or one IPv4 and one IPv6 address separated by a comma, in the annotation metallb.io/loadBalancerIPs only.
 - file: "-"
   line: 74
@@ -141,15 +141,15 @@ findings:
   object: Secret/opaque
   field: type
   reason: OutOfRange
-  message: BGPPeer/guarded requires a Secret of type kubernetes.io/basic-auth with the key "password"
-  remedy: Set the field to an allowed value.
+  message: BGPPeer/guarded requires a Secret of type kubernetes.io/basic-auth with the key "password".
+  remedy: Correct the Secret's type or key.
 - file: "-"
   line: 79
   verdict: error
   object: ""
   field: apiVersion
   reason: Required
-  message: required field "apiVersion" is missing, so the object's type is unknown
+  message: Required field "apiVersion" is missing, so the object's type is unknown.
   remedy: Add the field.
 - file: "-"
   line: 82
@@ -157,16 +157,16 @@ findings:
   object: ""
   field: ""
   reason: Malformed
-  message: the document is not a Kubernetes object; use a mapping with apiVersion, kind and metadata
-  remedy: Correct the spelling, type or indentation of the reported field.
+  message: The document is not a Kubernetes object.
+  remedy: Use a mapping with apiVersion, kind and metadata.
 - file: "-"
   line: 86
   verdict: error
   object: ""
   field: ""
   reason: Malformed
-  message: While parsing a node, did not find expected node content.; fix the YAML
-  remedy: Correct the spelling, type or indentation of the reported field.
+  message: While parsing a node, did not find expected node content.
+  remedy: Fix the YAML.
 notChecked:
 - kind: Secret
   names:
