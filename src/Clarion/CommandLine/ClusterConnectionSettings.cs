@@ -11,11 +11,6 @@ internal sealed class ClusterConnectionSettings
     /// <summary>The name of the option for Clarion's namespace.</summary>
     public const string NamespaceOptionName = "--clarion-namespace";
 
-    /// <summary>
-    /// The former name of <see cref="NamespaceOptionName"/>. It is still accepted, but hidden from help.
-    /// </summary>
-    public const string DeprecatedNamespaceAlias = "--system-namespace";
-
     private readonly Setting<string> kubeconfig = CreateKubeconfigSetting();
     private readonly Setting<string> context = CreateContextSetting();
 
@@ -46,7 +41,6 @@ internal sealed class ClusterConnectionSettings
         ClusterSession.DefaultNamespace, OptionParsers.ParseText)
     {
         HelpName = "NAMESPACE",
-        Aliases = { DeprecatedNamespaceAlias },
     };
 
     public void AddTo(Command command)

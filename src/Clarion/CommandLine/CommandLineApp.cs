@@ -88,9 +88,8 @@ internal static class CommandLineApp
         root.Add(CompletionCommand.CreateCandidatesCommand(invocation));
         root.Add(ManualPage.CreateCommand(invocation));
         root.Add(ReadyCommand.Create(invocation));
-        root.Add(MovedCommand.CreateRenamed("page", "dashboard", invocation));
-        root.Add(MovedCommand.CreateForLab("api-server", invocation));
-        root.Add(MovedCommand.CreateForLab("lab", invocation));
+        root.Add(LabPlaceholder.Create("api-server", invocation));
+        root.Add(LabPlaceholder.Create("lab", invocation));
 
         HelpPageAction.AttachTo(root, invocation);
         return root;

@@ -58,8 +58,7 @@ internal static class CommandText
         if (option is HelpOption)
             return "-h, --help";
 
-        var aliases = option.Aliases
-            .Where(alias => alias.StartsWith('-') && alias != ClusterConnectionSettings.DeprecatedNamespaceAlias);
+        var aliases = option.Aliases.Where(alias => alias.StartsWith('-'));
         var names = string.Join(", ", aliases.Append(option.Name).Distinct().OrderBy(name => name.Length));
         return TakesValue(option) ? $"{names} {option.HelpName ?? "VALUE"}" : names;
     }

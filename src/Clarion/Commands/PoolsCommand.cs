@@ -55,7 +55,7 @@ internal static class PoolsCommand
         return CommandOutcome.FromDocument(
             new Document(
                 CreateTable(dryRun),
-                new TextSection("neverGiven", [.. hostAddressWarnings]) { Title = "Never assigned" },
+                new TextSection("neverAssigned", [.. hostAddressWarnings]) { Title = "Never assigned" },
                 dryRun.CreateNotCheckedSection()),
             hasProblem);
     }

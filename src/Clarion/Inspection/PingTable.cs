@@ -7,10 +7,10 @@ internal static class PingTable
 {
     private static readonly Column[] Columns =
     [
-        new Column("NODE", "node"), new Column("UNANSWERED", "pingsUnanswered") { IsNumber = true },
+        new Column("NODE", "node"), new Column("UNANSWERED", "pingTimeouts") { IsNumber = true },
         new Column("PINGS", "pingsSent") { IsNumber = true },
         new Column("SLOWEST REPLY", "latencyMillis") { IsNumber = true },
-        new Column("SCHEDULING DELAY", "latenessMillis") { IsNumber = true },
+        new Column("SCHEDULING DELAY", "schedulingDelayMillis") { IsNumber = true },
     ];
 
     /// <summary>

@@ -8,8 +8,6 @@ namespace Clarion.Tests.Architecture.Documents;
 /// <summary>Renders docs/reference/cli.md from the command definitions.</summary>
 internal static class CommandPage
 {
-    private const string DeprecatedAlias = "--system-namespace";
-
     public static string Render()
     {
         var commands = GetSubcommands(CommandLineApp.CreateDefaultRoot(), "clarion").ToList();
@@ -76,7 +74,7 @@ internal static class CommandPage
 
     private static string FormatOption(Option option)
     {
-        var aliases = option.Aliases.Where(alias => alias != DeprecatedAlias).OrderBy(alias => alias.Length);
+        var aliases = option.Aliases.OrderBy(alias => alias.Length);
         var names = string.Join(", ", aliases.Append(option.Name).Distinct());
         return option.ValueType == typeof(bool) ? names : $"{names} {option.HelpName ?? "VALUE"}";
     }

@@ -147,10 +147,10 @@ public sealed class FilterTests : ProxyTest
     [Theory]
     [InlineData("http2", true)]
     [InlineData("pod", false)]
-    public async Task Response_can_complete_before_the_request_body_ends(string backend, bool hasHttp2)
+    public async Task Response_can_complete_before_the_request_body_ends(string backend, bool usesHttp2)
     {
         await ServeAsync(
-            CreateRule() with { Backends = [new Routing.Snapshots.WeightedBackend(backend, 1, [], hasHttp2)] });
+            CreateRule() with { Backends = [new Routing.Snapshots.WeightedBackend(backend, 1, [], usesHttp2)] });
         using var request = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{Port}/")
         {
             Version = HttpVersion.Version20,

@@ -30,7 +30,7 @@ internal static class AddressReport
         var facts = new List<Fact>
         {
             new Fact("Used by", "services", Cell.FromList(holderNames)),
-            new Fact("Requested by", "askedForBy", Cell.FromList(requesters)),
+            new Fact("Requested by", "requestedBy", Cell.FromList(requesters)),
             new Fact("In pool", "pool", CreatePoolCell(dryRun, address, pool, frozenPool)),
         };
         facts.AddRange(IngressClassReport.GetOwnerFacts(holders));

@@ -103,7 +103,7 @@ internal static class ServiceReport
                 "Address", "addresses", Cell.FromList(request.AssignedAddresses.Select(address => address.ToString()))),
             new Fact("From pool", "pool", request.RecordedPool?.Value),
             new Fact("Since", "since", Cell.FromAge(service.AllocatedSince, dryRun.Snapshot.Timestamp)),
-            new Fact("Requests", "asksFor", Cell.FromList(DescribeRequest(request))),
+            new Fact("Requests", "requests", Cell.FromList(DescribeRequest(request))),
             new Fact("Created", "created",
                 Cell.FromAge(service.Object.Metadata.CreationTimestamp, dryRun.Snapshot.Timestamp)),
         };

@@ -35,6 +35,6 @@ internal static class GroupCells
     public static TableSection CreateLoadTable(IEnumerable<(string Node, int Current, int Planned)> loads) => new(
         "nodes",
         [new Column("NODE", "node"), new Column("LOAD", "load") { IsNumber = true },
-            new Column("NEW LOAD", "then") { IsNumber = true }],
+            new Column("NEW LOAD", "newLoad") { IsNumber = true }],
         [.. loads.Select(load => new Cell[] { load.Node, load.Current, load.Planned })]);
 }

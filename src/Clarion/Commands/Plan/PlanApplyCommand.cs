@@ -93,8 +93,8 @@ internal static class PlanApplyCommand
                     "services",
                     [
                         new Column("SERVICE", "service"), new Column("ADDRESS", "addresses"),
-                        new Column("NEW ADDRESS", "addressesThen"),
-                        new Column("ANNOUNCED BY", "announcedBy"), new Column("NEW NODE", "announcedByThen"),
+                        new Column("NEW ADDRESS", "newAddresses"),
+                        new Column("ANNOUNCED BY", "announcedBy"), new Column("NEW NODE", "newAnnouncedBy"),
                     ],
                     services)
                 {

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Clarion.Api.Views;
 
 /// <summary>A speaker's diagnostic snapshot of its ARP and NDP announcements.</summary>
@@ -12,7 +10,6 @@ public sealed record Layer2View : SpeakerView
     public IReadOnlyList<string> Interfaces { get; init => field = value ?? []; } = [];
 
     /// <summary>The interfaces that are unusable or excluded by configuration.</summary>
-    [JsonPropertyName("refusedInterfaces")]
     public IReadOnlyList<RejectedInterfaceView> UnusableInterfaces { get; init => field = value ?? []; } = [];
 
     /// <summary>The load balancer IPs that the speaker should announce, in sorted order.</summary>
@@ -37,7 +34,6 @@ public sealed record AddressView
     public IReadOnlyList<string> Interfaces { get; init => field = value ?? []; } = [];
 
     /// <summary>The interfaces that an L2Advertisement lists for the IP but that cannot be used.</summary>
-    [JsonPropertyName("refused")]
     public IReadOnlyList<RejectedInterfaceView> UnusableInterfaces { get; init => field = value ?? []; } = [];
 
     /// <summary>The other hosts that also reply for the IP.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Clarion.Api.Views;
 
 /// <summary>
@@ -15,7 +13,6 @@ public abstract record SpeakerView
     public DateTimeOffset Time { get; init; }
 
     /// <summary>A sentence that explains why the speaker is not ready, or null if it is ready.</summary>
-    [JsonPropertyName("notReadyBecause")]
     public string? NotReadyReason { get; init; }
 
     /// <summary>The speaker's most recent placement decisions that involve this node, newest first.</summary>
@@ -25,7 +22,6 @@ public abstract record SpeakerView
     /// The worst scheduling delay of the speaker's probe thread in the last one to two minutes. The speaker's
     /// observations of other nodes can be delayed by the same amount.
     /// </summary>
-    [JsonPropertyName("latenessMillis")]
     public double SchedulingDelayMillis { get; init; }
 
     /// <summary>The nodes that the speaker probes, sorted by name.</summary>
@@ -47,7 +43,6 @@ public sealed record PeerView
     public long PingsSent { get; init; }
 
     /// <summary>The number of pings that timed out.</summary>
-    [JsonPropertyName("pingsUnanswered")]
     public long PingTimeouts { get; init; }
 
     /// <summary>The highest round-trip time in the last one to two minutes.</summary>

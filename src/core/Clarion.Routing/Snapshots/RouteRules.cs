@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Clarion.Api.Gateways;
 
 namespace Clarion.Routing.Snapshots;
@@ -36,7 +35,6 @@ public sealed record HttpRule(
     public WeightedBackend? FallbackBackend { get; init; }
 
     /// <summary>The zero-based index of the rule in its route.</summary>
-    [JsonPropertyName("number")]
     public int Index { get; init; }
 
     /// <summary>Whether the rule matches only gRPC calls.</summary>
@@ -46,7 +44,6 @@ public sealed record HttpRule(
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>The timeout for each attempt (<c>timeouts.backendRequest</c>), or null for none.</summary>
-    [JsonPropertyName("tryTimeout")]
     public TimeSpan? AttemptTimeout { get; init; }
 
     /// <summary>The retry policy. If null, only requests that no backend has received are retried.</summary>
@@ -75,7 +72,7 @@ public sealed record Mirror(
     string Name,
     int Numerator,
     int Denominator,
-    [property: JsonPropertyName("hasHttp2")] bool UsesHttp2 = false);
+    bool UsesHttp2 = false);
 
 /// <summary>
 /// The session persistence settings, which keep a client on the endpoint that served its first request.
@@ -110,7 +107,7 @@ public sealed record SessionRule(
 public sealed record AuthServer(
     string? Name,
     HttpExternalAuth Settings,
-    [property: JsonPropertyName("hasHttp2")] bool UsesHttp2 = false,
+    bool UsesHttp2 = false,
     bool HasFixedPath = false)
 {
     /// <summary>
@@ -145,7 +142,7 @@ public sealed record WeightedBackend(
     string? Name,
     int Weight,
     IReadOnlyList<HttpRouteFilter> Filters,
-    [property: JsonPropertyName("hasHttp2")] bool UsesHttp2 = false)
+    bool UsesHttp2 = false)
 {
     /// <summary>The backends that receive copies of this backend's requests. Their responses are ignored.</summary>
     public IReadOnlyList<Mirror> Mirrors { get; init => field = value ?? []; } = [];

@@ -74,14 +74,12 @@ public sealed record GatewayPort(
     /// The client certificate to present to backends that request one, as a key in
     /// <see cref="RoutingSnapshot.Certificates"/>, or null.
     /// </summary>
-    [JsonPropertyName("certificateForPods")]
     public string? BackendClientCertificate { get; init; }
 
     /// <summary>
     /// The allowed client ranges, or null to allow all clients. The restriction also applies to connections that bypass
     /// the Gateway's Service.
     /// </summary>
-    [JsonPropertyName("sources")]
     public IReadOnlyList<Prefix>? AllowedSources { get; init; }
 
     /// <summary>
@@ -114,7 +112,6 @@ public sealed record GatewayPort(
     /// <summary>
     /// The maximum size in bytes of the request line and of the request headers, or null for the proxy's default.
     /// </summary>
-    [JsonPropertyName("headLengthMax")]
     public int? MaxHeaderBytes { get; init; }
 }
 
@@ -155,7 +152,6 @@ public sealed record GatewayListener(
     public bool IsGuard { get; init; }
 
     /// <summary>The client certificate validation settings, or null if no client certificate is requested.</summary>
-    [JsonPropertyName("clients")]
     public ClientValidation? ClientValidation { get; init; }
 
     /// <summary>
@@ -180,8 +176,8 @@ public sealed record GatewayListener(
 /// Whether clients with a missing or invalid certificate are also accepted.
 /// </param>
 public sealed record ClientValidation(
-    [property: JsonPropertyName("authorities"), JsonConverter(typeof(PemConverter))] string CaCertificates,
-    [property: JsonPropertyName("allowsAny")] bool AllowsInsecureFallback)
+    [property: JsonConverter(typeof(PemConverter))] string CaCertificates,
+    bool AllowsInsecureFallback)
 {
     /// <summary>The further requirements and the headers for backends, or null if there are none.</summary>
     public ClientCertificateOptions? Options { get; init; }
@@ -197,8 +193,8 @@ public sealed record ClientValidation(
 /// <param name="IsVerified">Whether the backend's certificate is verified.</param>
 public sealed record BackendTlsSettings(
     string Hostname,
-    [property: JsonPropertyName("authorities"), JsonConverter(typeof(PemConverter))] string? CaCertificates,
-    [property: JsonPropertyName("names")] string SubjectAltNames = "",
+    [property: JsonConverter(typeof(PemConverter))] string? CaCertificates,
+    string SubjectAltNames = "",
     bool IsVerified = true)
 {
     /// <summary>

@@ -25,11 +25,6 @@ public sealed class HelpTests
     public async Task Version_command_prints_the_version_of_the_executable() =>
         Assert.Equal(new CliRun(0, $"clarion {Logging.Version}\n", ""), await CliRun.RunAsync("version"));
 
-    [Fact]
-    public async Task The_page_command_fails_and_points_to_dashboard() => Assert.Equal(
-        new CliRun(2, "", "clarion: Command \"page\" was renamed. Run \"clarion dashboard\" instead.\n"),
-        await CliRun.RunAsync("page --port 8080"));
-
     [Theory]
     [MemberData(nameof(GetCommandNames))]
     public async Task Every_command_has_help_with_an_example(string command)

@@ -85,7 +85,6 @@ public sealed class CommandLineTests
     [InlineData("validate -")]
     [InlineData("validate -- -a.yaml")]
     [InlineData("services -n shop --clarion-namespace lb")]
-    [InlineData("status --system-namespace lb")]
     [InlineData("--version")]
     [InlineData("controller --webhook-http2 --disable-cert-rotation=true")]
     public void A_valid_command_line_produces_no_error(string commandLine) =>

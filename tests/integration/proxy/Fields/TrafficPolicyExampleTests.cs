@@ -39,7 +39,7 @@ public sealed class TrafficPolicyExampleTests
     [InlineData("jwt", "jwt:{issuer:https://id.example,audiences:[shop],jwksUrl:https://id.example/keys,"
         + "claimsToHeaders:[{claim:sub,header:X-User}]}")]
     [InlineData("external-auth", "http:{allowedHeaders:[Cookie],allowedResponseHeaders:[X-User],path:/oauth2/auth}},"
-        + "hasHttp2:false,hasFixedPath:true,signInUrl:/oauth2/start}")]
+        + "usesHttp2:false,hasFixedPath:true,signInUrl:/oauth2/start}")]
     [InlineData("rate-limit", "rateLimits:[{requests:20,period:00:01:00,burst:40,key:{statusCode:429}}]")]
     [InlineData("connection-limit", "connectionLimit:{max:10,key:{header:X-Api-Key,")]
     [InlineData("compression", "compression:{contentTypes:[text/*],minBytes:2048}")]
@@ -49,7 +49,7 @@ public sealed class TrafficPolicyExampleTests
     [InlineData("direct-response", "directResponse:{statusCode:503,content:{body:Back soon,")]
     [InlineData("headers", "requestHeaders:{add:[{name:X-Edge,value:front}]}",
         "{name:Strict-Transport-Security,value:max-age=600; includeSubDomains; preload}],remove:[Server]")]
-    [InlineData("limits", "maxBodyBytes:10485760", "headLengthMax:131072")]
+    [InlineData("limits", "maxBodyBytes:10485760", "maxHeaderBytes:131072")]
     [InlineData("client-ip", "trustedProxies:[10.0.5.0/24],clientIPHeader:CF-Connecting-IP,proxyProtocol:2")]
     [InlineData("tls", "defaultCertificate:a/other", "chain a/other",
         "minVersion:1.2,cipherSuites:[TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256],forwardsClientCertificate:false")]

@@ -2,7 +2,7 @@ address:
   services:
   - shop/twin
   - shop/web
-  askedForBy: []
+  requestedBy: []
   pool: first
   announcedBy:
   - n1

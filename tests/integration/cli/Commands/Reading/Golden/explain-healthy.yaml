@@ -3,7 +3,7 @@ service:
   - 192.0.2.1
   pool: first
   since: "2025-12-28T00:00:00Z"
-  asksFor:
+  requests:
   - IPv4 (SingleStack)
   - ports 80/TCP
   created: "2025-12-10T00:00:00Z"

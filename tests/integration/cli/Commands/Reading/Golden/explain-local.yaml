@@ -3,7 +3,7 @@ service:
   - 192.0.2.11
   pool: first
   since: null
-  asksFor:
+  requests:
   - IPv4 (SingleStack)
   - ports 53/UDP
   created: "2025-12-11T00:00:00Z"

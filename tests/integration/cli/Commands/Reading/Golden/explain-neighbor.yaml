@@ -1,6 +1,6 @@
 address:
   services: []
-  askedForBy: []
+  requestedBy: []
   pool: null
 whatToDo:
 - Clarion does not manage this address. To assign it to Services, add it to an IPAddressPool.

@@ -2,7 +2,7 @@ service:
   addresses: []
   pool: null
   since: null
-  asksFor:
+  requests:
   - IPv4 (SingleStack)
   - ports 80/TCP
   created: "2025-12-31T23:50:00Z"

@@ -40,20 +40,20 @@ announced:
   - eth0
 pings:
 - node: n1
-  pingsUnanswered: 0
+  pingTimeouts: 0
   pingsSent: 0
   latencyMillis: null
-  latenessMillis: 3.2
+  schedulingDelayMillis: 3.2
 - node: n2
-  pingsUnanswered: 3
+  pingTimeouts: 3
   pingsSent: 72000
   latencyMillis: 0.4
-  latenessMillis: null
+  schedulingDelayMillis: null
 - node: n3
-  pingsUnanswered: 11007
+  pingTimeouts: 11007
   pingsSent: 61000
   latencyMillis: 48.9
-  latenessMillis: null
+  schedulingDelayMillis: null
 warnings:
 - level: problem
   about: BGPPeer/spare

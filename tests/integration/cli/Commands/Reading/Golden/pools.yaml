@@ -39,6 +39,6 @@ pools:
   waiting: null
   state: invalid
   addresses: []
-neverGiven: []
+neverAssigned: []
 notChecked: []
 exit 1

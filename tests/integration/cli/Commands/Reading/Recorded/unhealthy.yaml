@@ -149,19 +149,19 @@ items:
   node: n1
   version: 0.1.0
   interfaces: [eth0]
-  refusedInterfaces: [{name: lo, verdict: Excluded}]
+  unusableInterfaces: [{name: lo, verdict: Excluded}]
   addresses:
   - address: 192.0.2.10
     services: [shop/web]
     interfaces: [eth0]
-    refused: [{name: eth9, verdict: Missing}]
+    unusableInterfaces: [{name: eth9, verdict: Missing}]
     requestsReceived: 42
     responsesSent: 41
     gratuitousSent: 6
-  latenessMillis: 3.2
+  schedulingDelayMillis: 3.2
   peers:
-  - {node: n2, status: Present, pingsSent: 72000, pingsUnanswered: 3, latencyMillis: 0.4}
-  - {node: n3, status: Gone, pingsSent: 61000, pingsUnanswered: 11007, latencyMillis: 48.9}
+  - {node: n2, status: Present, pingsSent: 72000, pingTimeouts: 3, latencyMillis: 0.4}
+  - {node: n3, status: Gone, pingsSent: 61000, pingTimeouts: 11007, latencyMillis: 48.9}
   decisions:
   - {time: "2025-12-31T23:00:00Z", service: shop/web, owner: n1, reason: Ranked}
   - {time: "2025-12-31T22:00:00Z", service: shop/local, reason: NoLocalEndpoints}
