@@ -21,7 +21,7 @@ namespace Clarion.Ipam;
 /// <para>Steps:</para>
 /// <list type="number">
 /// <item>Until <see cref="Synced"/>, record pools, namespaces and Services without assigning anything.</item>
-/// <item>On <see cref="Synced"/>, claim the addresses in each Service's status, oldest Service first.</item>
+/// <item>On <see cref="Synced"/>, adopt the addresses in each Service's status, oldest Service first.</item>
 /// <item>
 /// For each Service that an event affects, check its current addresses (<see cref="AssignmentChecker"/>) and release
 /// those that it may not keep. An address that is no longer in any pool is kept for a grace period.
@@ -41,7 +41,7 @@ namespace Clarion.Ipam;
 /// <list type="bullet">
 /// <item>Two managed Services hold the same address only if <see cref="SharingRules"/> allows it.</item>
 /// <item>A Service holds at most one address per IP family.</item>
-/// <item>Existing addresses are claimed before new ones are assigned, so a record never overrides the status.</item>
+/// <item>Existing addresses are adopted before new ones are assigned, so a record never overrides the status.</item>
 /// <item>A Service keeps its valid addresses until its new request can be satisfied.</item>
 /// <item>A request in an annotation of Cilium or kube-vip never replaces an address.</item>
 /// <item>An address of a node, a gateway or the API server is never assigned.</item>
@@ -318,13 +318,13 @@ public sealed class Allocator
         ReconcileInOrder(services.Values);
     }
 
-    /// <summary>Claims the addresses in the status of a Service that the allocator sees for the first time.</summary>
+    /// <summary>Adopts the addresses in the status of a Service that the allocator sees for the first time.</summary>
     private void AdoptService(ServiceState service)
     {
         var request = service.Request;
         if (!request.IsLoadBalancer)
             return;
-        DuplicateCount += assignments.ClaimExistingAddresses(service);
+        DuplicateCount += assignments.AdoptExistingAddresses(service);
         // The controller writes the record together with the condition, so only a restore separates the two.
         if (request.Record.HasAddresses && request.AssignedAddresses.IsEmpty && !request.HasAllocationCondition)
             selector.OnServiceRestored();

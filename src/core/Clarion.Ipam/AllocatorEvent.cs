@@ -24,7 +24,7 @@ public sealed record ServiceChanged(ServiceRequest Request) : AllocatorEvent;
 public sealed record ServiceDeleted(ServiceName Service) : AllocatorEvent;
 
 /// <summary>
-/// The initial sync is complete. The allocator assigns nothing before this event. It now claims the existing addresses
+/// The initial sync is complete. The allocator assigns nothing before this event. It now adopts the existing addresses
 /// of all Services and then assigns new ones.
 /// </summary>
 public sealed record Synced : AllocatorEvent;

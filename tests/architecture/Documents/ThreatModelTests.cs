@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Clarion.Tests.Architecture.Documents;
 
-/// <summary>Checks that the claims of the threat model name tests, and that those tests exist.</summary>
+/// <summary>Checks that the guarantees of the threat model name tests, and that those tests exist.</summary>
 public sealed partial class ThreatModelTests
 {
     private const string Page = "docs/operations/security.md";
@@ -10,13 +10,13 @@ public sealed partial class ThreatModelTests
     private static readonly string Text = File.ReadAllText(Repository.GetPath(Page));
 
     [Fact]
-    public void Every_claim_names_a_test()
+    public void Every_guarantee_names_a_test()
     {
-        var claims = ClaimTable().Matches(Text)
+        var guarantees = GuaranteeTable().Matches(Text)
             .SelectMany(table => table.Groups["row"].Captures.Select(row => row.Value.Trim())).ToList();
-        Assert.NotEmpty(claims);
-        Rule.AssertNoViolations(claims.Where(claim => !TestName().IsMatch(claim))
-            .Select(claim => $"{Page} has a claim without a test: {claim}"));
+        Assert.NotEmpty(guarantees);
+        Rule.AssertNoViolations(guarantees.Where(guarantee => !TestName().IsMatch(guarantee))
+            .Select(guarantee => $"{Page} has a guarantee without a test: {guarantee}"));
     }
 
     [Fact]
@@ -28,11 +28,11 @@ public sealed partial class ThreatModelTests
             let declaration = $" {name.Groups["method"].Value}("
             where !filesByClass[name.Groups["class"].Value].Any(
                 file => File.ReadAllText(Repository.GetPath(file)).Contains(declaration, StringComparison.Ordinal))
-            select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the claim.");
+            select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the guarantee.");
     }
 
-    [GeneratedRegex(@"^\| Claim \| Test \|\n\|---\|---\|\n(?<row>\|.*\n)+", RegexOptions.Multiline)]
-    private static partial Regex ClaimTable();
+    [GeneratedRegex(@"^\| Guarantee \| Test \|\n\|---\|---\|\n(?<row>\|.*\n)+", RegexOptions.Multiline)]
+    private static partial Regex GuaranteeTable();
 
     [GeneratedRegex(@"`(?<class>\w+Tests)\.(?<method>\w+)`")]
     private static partial Regex TestName();

@@ -2,7 +2,7 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Layer2;
 
-/// <summary>Runs keepalived (VRRP) on a machine, where it claims 10.9.0.200 after half a second.</summary>
+/// <summary>Runs keepalived (VRRP) on a machine, where it takes 10.9.0.200 after half a second.</summary>
 internal sealed class Keepalived : IAsyncDisposable
 {
     private readonly DirectoryInfo folder;

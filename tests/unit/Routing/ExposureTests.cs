@@ -159,7 +159,7 @@ public sealed class ExposureTests
     }
 
     [Fact]
-    public void Only_a_correctly_signed_EndpointSlice_can_claim_proxy_ports()
+    public void Only_a_correctly_signed_EndpointSlice_can_reserve_proxy_ports()
     {
         var json = ApiJson.Default.EndpointSlice;
         var slice = JsonSerializer.Deserialize(

@@ -44,7 +44,7 @@ internal static class DecisionSections
 
         if (service.Placement is { } placement)
         {
-            // The predicted reason must not claim an announcement that no speaker reports.
+            // The predicted reason must not imply an announcement that no speaker reports.
             var isMissing = placement.IsAnnounced && service.Announcers.Count == 0 && !service.Health.Findings.IsEmpty;
             var text = isMissing ? service.Health.Findings[0].Reason : PlacementReasons.Catalog[placement.Reason];
             var tone = placement.IsAnnounced && !isMissing ? Tone.Good : Tone.Bad;

@@ -16,7 +16,7 @@ namespace Clarion.Controller.Allocation;
 
 /// <summary>
 /// Runs the allocator for one leadership term: it feeds the allocator with changes from the API server and writes the
-/// outcomes to the Services. The allocator starts empty in each term and claims the existing addresses of all Services
+/// outcomes to the Services. The allocator starts empty in each term and adopts the existing addresses of all Services
 /// before it assigns new ones.
 /// </summary>
 internal sealed class AllocationLoop : IDisposable

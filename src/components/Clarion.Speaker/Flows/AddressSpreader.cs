@@ -95,7 +95,7 @@ internal sealed class AddressSpreader(
 
     /// <summary>
     /// Returns the nodes that share the clients of a Service. The list is empty until the address has an owner, because
-    /// the owner checks for address conflicts and reclaims the clients of dead nodes.
+    /// the owner checks for address conflicts and takes back the clients of dead nodes.
     /// </summary>
     private List<NodeName> GetSharingNodes(FlowPlan plan, ActiveFlowPlans activePlans, NodePlan nodePlan)
     {

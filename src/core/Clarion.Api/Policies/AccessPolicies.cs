@@ -32,7 +32,7 @@ public sealed record JwtPolicy(
     [property: Required, Length(1, 1_024)] string Issuer = "",
     [property: Required] JwksSource? Jwks = null,
     [property: Items(1, 16, MaxItemLength = 1_024)] IReadOnlyList<string>? Audiences = null,
-    [property: Items(1, 16)] IReadOnlyList<ClaimToHeader>? ClaimsToHeaders = null);
+    [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null);
 
 /// <summary>The location of a JSON Web Key Set.</summary>
 /// <param name="ConfigMapRef">The ConfigMap entry that contains the key set.</param>
@@ -46,7 +46,7 @@ public sealed record JwksSource(
 /// <summary>A claim and the request header that receives its value.</summary>
 /// <param name="Claim">The name of the claim.</param>
 /// <param name="Header">The name of the request header.</param>
-public sealed record ClaimToHeader(
+public sealed record JwtClaimToHeader(
     [property: Required, Length(1, 256)] string Claim = "",
     [property: Required, Length(1, 256), Rule(1, PolicyRules.HeaderName, PolicyRules.HeaderNameMessage)]
     string Header = "");

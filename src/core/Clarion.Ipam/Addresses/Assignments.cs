@@ -73,7 +73,7 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
 
     /// <summary>Reserves the addresses in the Service's status for the Service.</summary>
     /// <returns>The number of those addresses that another Service holds and cannot share.</returns>
-    public int ClaimExistingAddresses(ServiceState service)
+    public int AdoptExistingAddresses(ServiceState service)
     {
         var duplicateCount = 0;
         foreach (var address in service.Request.AssignedAddresses)

@@ -51,7 +51,7 @@ public sealed record JwtRule(
     IReadOnlyList<string>? Audiences = null,
     string? Jwks = null,
     string? JwksUrl = null,
-    IReadOnlyList<ClaimHeader>? ClaimsToHeaders = null);
+    IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders = null);
 
 /// <summary>
 /// The settings for querying an HTTP authorization server as ingress-nginx's <c>auth-url</c> does. The server receives
@@ -64,4 +64,4 @@ public sealed record JwtRule(
 public sealed record AuthSubrequest(string Target, string? Host = null, string? Method = null);
 
 /// <summary>A claim of a JSON Web Token and the request header that receives its value.</summary>
-public sealed record ClaimHeader(string Claim, string Header);
+public sealed record JwtClaimHeader(string Claim, string Header);

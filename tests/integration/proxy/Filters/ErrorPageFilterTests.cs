@@ -94,7 +94,7 @@ public sealed class ErrorPageFilterTests : ContentFilterTest
     [InlineData("Content-Type: application/grpc+proto\r\n", true)]
     [InlineData("Upgrade: websocket\r\nConnection: Upgrade\r\n", false)]
     [InlineData("Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: a\r\n", true)]
-    public async Task Client_cannot_skip_the_page_by_claiming_another_protocol(string headers, bool usesHttp2)
+    public async Task Client_cannot_skip_the_page_by_naming_another_protocol(string headers, bool usesHttp2)
     {
         await ServeAppAsync(CreatePolicy(Page, 404), EchoContentTypeAsync, usesHttp2);
 

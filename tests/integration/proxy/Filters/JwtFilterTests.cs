@@ -90,7 +90,7 @@ public sealed class JwtFilterTests : AccessFilterTest
     [Fact]
     public async Task Claims_replace_every_spelling_of_the_clients_headers()
     {
-        ClaimHeader[] claims =
+        JwtClaimHeader[] claims =
             [new("sub", "Remote-User"), new("email", "X-Email"), new("realm.roles", "X-Roles"), new("age", "X-Age")];
         // External authorization removes a client's Remote-User, and must keep the claim.
         var server = new AuthServer("pod", new HttpExternalAuth("HTTP", new BackendReference("")));

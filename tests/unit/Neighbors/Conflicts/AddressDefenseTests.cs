@@ -21,7 +21,7 @@ public sealed class AddressDefenseTests
     [Fact]
     public void Contested_address_is_kept_and_defended_immediately()
     {
-        ClaimAddressAsHost();
+        UseAddressAsHost();
         link.Advance(12);
 
         Assert.Equal(Contested, link.GetVerdict(Address));
@@ -33,7 +33,7 @@ public sealed class AddressDefenseTests
     [Fact]
     public void Address_is_defended_at_most_once_every_ten_seconds()
     {
-        ClaimAddressAsHost();
+        UseAddressAsHost();
         for (var i = 0; i < 6_000; i++)
         {
             link.Reply(Address, ExternalHostMac);
@@ -49,7 +49,7 @@ public sealed class AddressDefenseTests
     [Fact]
     public void Final_defense_is_sent_after_the_host_leaves_and_probing_then_stops()
     {
-        ClaimAddressAsHost();
+        UseAddressAsHost();
         link.Advance(5_000);
         // keepalived repeats its announcement after five seconds.
         link.Reply(Address, ExternalHostMac);
@@ -70,12 +70,12 @@ public sealed class AddressDefenseTests
     [Fact]
     public void Defense_rate_limit_still_applies_when_the_host_returns_soon()
     {
-        ClaimAddressAsHost();
+        UseAddressAsHost();
         link.Owners.Remove(Address);
         link.Advance(20_100);
         Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
 
-        ClaimAddressAsHost();
+        UseAddressAsHost();
         link.Advance(60_000);
 
         var times = link.DefenseTimes.Distinct().ToList();
@@ -127,7 +127,7 @@ public sealed class AddressDefenseTests
     }
 
     /// <summary>Simulates the host configuring the address and announcing it.</summary>
-    private void ClaimAddressAsHost()
+    private void UseAddressAsHost()
     {
         link.Owners[Address] = ExternalHostMac;
         link.Reply(Address, ExternalHostMac);

@@ -34,7 +34,7 @@ public sealed class ConflictProbeTests
     [Theory]
     [InlineData("10.9.0.2", "10.9.0.1")]
     [InlineData("2001:db8::2", "2001:db8::1")]
-    public void Probe_counts_as_a_claim_to_its_source_address_if_it_has_one(string address, string sourceAddress)
+    public void Probe_counts_as_a_use_of_its_source_address_if_it_has_one(string address, string sourceAddress)
     {
         var probe = new AddressProbe(SimulatedLink.Index, TestHosts.ParseIp(address));
         var length = probe.Write(TestHosts.RequesterMac, TestHosts.ParseIp(sourceAddress), frame);

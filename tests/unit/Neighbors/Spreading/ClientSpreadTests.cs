@@ -49,7 +49,7 @@ public sealed class ClientSpreadTests
         });
 
     [Fact]
-    public void Restarted_node_reclaims_its_previous_clients_after_a_broadcast()
+    public void Restarted_node_regains_its_previous_clients_after_a_broadcast()
     {
         SetNodes(Nodes);
         foreach (var client in Clients[..4])

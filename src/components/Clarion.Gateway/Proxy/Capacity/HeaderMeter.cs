@@ -11,7 +11,7 @@ namespace Clarion.Gateway.Proxy.Capacity;
 /// The charge has two parts:
 /// <list type="bullet">
 /// <item>
-/// <em>Unclaimed</em> bytes have been decoded, but belong to no request that has started. They are incomplete header
+/// <em>Pending</em> bytes have been decoded, but belong to no request that has started. They are incomplete header
 /// blocks, queued requests, streams that Kestrel rejected, and trailers.
 /// </item>
 /// <item>
@@ -29,13 +29,13 @@ internal sealed class HeaderMeter
     /// <summary>An allowance for the request line, or for the pseudo-headers except the path.</summary>
     private const int RequestLineBytes = 512;
 
-    /// <summary>The unclaimed bytes that a connection can have even while the proxy is out of memory.</summary>
+    /// <summary>The pending bytes that a connection can have even while the proxy is out of memory.</summary>
     private const int GuaranteedBytes = 32 * 1024;
 
     private readonly ClientConnection connection;
     private readonly Lock gate = new();
-    private long unclaimedBytes;
-    private long olderUnclaimedBytes;
+    private long pendingBytes;
+    private long olderPendingBytes;
     private int peakRequests;
     private int olderPeakRequests;
     private long largestRequestBytes;
@@ -71,16 +71,16 @@ internal sealed class HeaderMeter
     /// </exception>
     public void OnHeaderDecoded(int length)
     {
-        long unclaimed;
+        long pending;
         lock (gate)
         {
-            unclaimedBytes += BytesPerHeader + (length * sizeof(char));
-            unclaimed = unclaimedBytes;
+            pendingBytes += BytesPerHeader + (length * sizeof(char));
+            pending = pendingBytes;
             UpdateCharge();
         }
 
         // Decompression is faster than eviction, so it must stop by itself.
-        if (unclaimed > GuaranteedBytes && connection.Budget.IsExhausted)
+        if (pending > GuaranteedBytes && connection.Budget.IsExhausted)
             connection.Close(CloseReason.OutOfMemory);
         if (connection.ClosedReason is { } reason)
             throw new InvalidOperationException($"The proxy closed the connection: {reason}.");
@@ -92,9 +92,9 @@ internal sealed class HeaderMeter
     {
         lock (gate)
         {
-            var claimed = Math.Min(bytes, unclaimedBytes);
-            unclaimedBytes -= claimed;
-            olderUnclaimedBytes -= Math.Min(bytes - claimed, olderUnclaimedBytes);
+            var consumed = Math.Min(bytes, pendingBytes);
+            pendingBytes -= consumed;
+            olderPendingBytes -= Math.Min(bytes - consumed, olderPendingBytes);
             peakRequests = Math.Max(peakRequests, concurrentRequests);
             largestRequestBytes = Math.Max(largestRequestBytes, bytes);
             UpdateCharge();
@@ -106,8 +106,8 @@ internal sealed class HeaderMeter
     {
         lock (gate)
         {
-            olderUnclaimedBytes = unclaimedBytes;
-            unclaimedBytes = 0;
+            olderPendingBytes = pendingBytes;
+            pendingBytes = 0;
             olderPeakRequests = peakRequests;
             // The connection's parser keeps buffers that fit its largest request.
             peakRequests = 1;
@@ -118,7 +118,7 @@ internal sealed class HeaderMeter
     private void UpdateCharge()
     {
         var retainedBytes = Math.Max(peakRequests, olderPeakRequests) * (MemoryCosts.Stream + largestRequestBytes);
-        var bytes = unclaimedBytes + olderUnclaimedBytes + retainedBytes;
+        var bytes = pendingBytes + olderPendingBytes + retainedBytes;
         if (bytes != chargedBytes)
             connection.Charge(bytes - chargedBytes);
         chargedBytes = bytes;

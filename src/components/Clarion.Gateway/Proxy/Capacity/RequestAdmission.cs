@@ -51,7 +51,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         Release(exchange);
         exchange.Downstream.Connection.RemoveRequest(exchange);
         // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
-        // they would otherwise claim bytes from the header meter that belong to another stream.
+        // they would otherwise take bytes from the header meter that belong to another stream.
         if (exchange.HeaderBytes > MaxReusedHeaderBytes)
             exchange.Context.Request.Headers.Clear();
     }

@@ -18,7 +18,7 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
     private const string Scheme = "Bearer";
 
     /// <summary>The claims of all policies. No claim can replace a header that affects routing or framing.</summary>
-    private readonly List<ClaimHeader> claims =
+    private readonly List<JwtClaimHeader> claims =
     [
         .. policies.SelectMany(policy => policy.Rule.ClaimsToHeaders ?? [])
             .Where(claim => HeaderRules.IsToken(claim.Header) && HeaderRules.IsAccessibleToAuthServer(claim.Header)),

@@ -43,7 +43,7 @@ internal static class TokenClaims
     /// <summary>Returns the request headers for the claims that a token has.</summary>
     /// <param name="token">A verified token, as the client sent it.</param>
     /// <returns>The headers, or null if a claim cannot be a header value.</returns>
-    public static List<(string Name, string Value)>? CreateHeaders(string token, IReadOnlyList<ClaimHeader> claims)
+    public static List<(string Name, string Value)>? CreateHeaders(string token, IReadOnlyList<JwtClaimHeader> claims)
     {
         var headers = new List<(string Name, string Value)>(claims.Count);
         try
