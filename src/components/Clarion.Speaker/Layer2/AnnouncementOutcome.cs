@@ -12,21 +12,13 @@ namespace Clarion.Speaker.Layer2;
 /// The interfaces that an L2Advertisement lists for the address but that cannot be used.
 /// </param>
 public sealed record AnnouncementOutcome(
-    IpAddress Address, ImmutableArray<string> Interfaces, ImmutableArray<UnusableInterface> UnusableInterfaces)
+    IpAddress Address, ValueArray<string> Interfaces, ValueArray<UnusableInterface> UnusableInterfaces)
 {
     /// <summary>
     /// Other hosts that use the address. On an interface with a conflict, the address is announced only if the other
     /// host is a cluster node or this node defends the address.
     /// </summary>
-    public ImmutableArray<AddressConflict> Conflicts { get; init; } = [];
-
-    public bool Equals(AnnouncementOutcome? other) =>
-        other is not null && Address == other.Address
-        && Interfaces.AsSpan().SequenceEqual(other.Interfaces.AsSpan())
-        && UnusableInterfaces.AsSpan().SequenceEqual(other.UnusableInterfaces.AsSpan())
-        && Conflicts.AsSpan().SequenceEqual(other.Conflicts.AsSpan());
-
-    public override int GetHashCode() => Address.GetHashCode();
+    public ValueArray<AddressConflict> Conflicts { get; init; } = [];
 }
 
 /// <summary>An address that this node should announce.</summary>

@@ -151,7 +151,7 @@ internal sealed record GracefulRestart(bool IsRestarting, int RestartTimeSeconds
     /// forwarding. If the list is empty, the speaker acts only as a helper, which retains the routes of restarting
     /// peers.
     /// </summary>
-    public ImmutableArray<IpFamily> Families { get; init; } = [];
+    public ValueArray<IpFamily> Families { get; init; } = [];
 
     public static GracefulRestart Read(WireReader value)
     {
@@ -179,11 +179,6 @@ internal sealed record GracefulRestart(bool IsRestarting, int RestartTimeSeconds
             writer.WriteByte(ForwardingBit);
         }
     }
-
-    public bool Equals(GracefulRestart? other) => other is not null && IsRestarting == other.IsRestarting
-        && RestartTimeSeconds == other.RestartTimeSeconds && Families.SequenceEqual(other.Families);
-
-    public override int GetHashCode() => RestartTimeSeconds;
 }
 
 /// <summary>The capability codes assigned by IANA.</summary>

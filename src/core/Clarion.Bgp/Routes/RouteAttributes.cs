@@ -10,7 +10,7 @@ public sealed record RouteAttributes(IpAddress NextHop)
     /// <summary>
     /// The AS_PATH as a single AS_SEQUENCE of at most 255 entries, nearest AS first. It is empty for iBGP peers.
     /// </summary>
-    public ImmutableArray<Asn> AsPath { get; init; } = [];
+    public ValueArray<Asn> AsPath { get; init; } = [];
 
     /// <summary>The MULTI_EXIT_DISC attribute. Routers prefer lower values.</summary>
     public uint? Med { get; init; }
@@ -19,13 +19,13 @@ public sealed record RouteAttributes(IpAddress NextHop)
     public uint? LocalPref { get; init; }
 
     /// <summary>The standard communities (RFC 1997), sorted.</summary>
-    public ImmutableArray<StandardCommunity> Communities { get; init; } = [];
+    public ValueArray<StandardCommunity> Communities { get; init; } = [];
 
     /// <summary>The extended communities (RFC 4360), sorted.</summary>
-    public ImmutableArray<ulong> ExtendedCommunities { get; init; } = [];
+    public ValueArray<ulong> ExtendedCommunities { get; init; } = [];
 
     /// <summary>The large communities (RFC 8092), sorted.</summary>
-    public ImmutableArray<LargeCommunity> LargeCommunities { get; init; } = [];
+    public ValueArray<LargeCommunity> LargeCommunities { get; init; } = [];
 
     /// <summary>Whether the attributes fit in an UPDATE message. Routes with larger attributes are not sent.</summary>
     public bool FitsInMessage => Update.UpdateWriter.FitsInMessage(this);
@@ -49,14 +49,4 @@ public sealed record RouteAttributes(IpAddress NextHop)
     public static long? ReadLinkBandwidth(ulong community) => community >> 48 == 0x4004
         ? (long)Math.Round(BitConverter.UInt32BitsToSingle((uint)community) / 125e6)
         : null;
-
-    public bool Equals(RouteAttributes? other) => other is not null
-        && NextHop == other.NextHop && Med == other.Med && LocalPref == other.LocalPref
-        && AsPath.AsSpan().SequenceEqual(other.AsPath.AsSpan())
-        && Communities.AsSpan().SequenceEqual(other.Communities.AsSpan())
-        && ExtendedCommunities.AsSpan().SequenceEqual(other.ExtendedCommunities.AsSpan())
-        && LargeCommunities.AsSpan().SequenceEqual(other.LargeCommunities.AsSpan());
-
-    public override int GetHashCode() =>
-        (NextHop, AsPath.Length, LocalPref, Communities.FirstOrDefault(), LargeCommunities.Length).GetHashCode();
 }

@@ -37,7 +37,7 @@ public sealed record PeerSettings(Asn LocalAsn, uint RouterId)
     public TimeSpan ConnectTime { get; init; } = DefaultConnectTime;
 
     /// <summary>The address families whose routes are advertised.</summary>
-    public ImmutableArray<IpFamily> Families { get; init; } = [IpFamily.IPv4];
+    public ValueArray<IpFamily> Families { get; init; } = [IpFamily.IPv4];
 
     /// <summary>
     /// Whether to ask the peer to retain the routes while this speaker restarts (graceful restart, RFC 4724).
@@ -46,14 +46,6 @@ public sealed record PeerSettings(Asn LocalAsn, uint RouterId)
 
     /// <summary>Whether to store the routes received from the peer. If false, they are counted and discarded.</summary>
     public bool KeepsReceivedRoutes { get; init; }
-
-    public bool Equals(PeerSettings? other) => other is not null && LocalAsn == other.LocalAsn
-        && RouterId == other.RouterId && PeerAs == other.PeerAs && HoldTime == other.HoldTime
-        && KeepaliveTime == other.KeepaliveTime && ConnectTime == other.ConnectTime
-        && HasGracefulRestart == other.HasGracefulRestart && KeepsReceivedRoutes == other.KeepsReceivedRoutes
-        && Families.SequenceEqual(other.Families);
-
-    public override int GetHashCode() => (LocalAsn, RouterId, PeerAs).GetHashCode();
 }
 
 /// <summary>A constraint on the AS number of a peer.</summary>

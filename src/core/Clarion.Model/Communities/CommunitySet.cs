@@ -10,9 +10,9 @@ public sealed record CommunitySet
 
     private const string LargePrefix = "large:";
 
-    public ImmutableArray<StandardCommunity> Standard { get; private init; } = [];
+    public ValueArray<StandardCommunity> Standard { get; private init; } = [];
 
-    public ImmutableArray<LargeCommunity> Large { get; private init; } = [];
+    public ValueArray<LargeCommunity> Large { get; private init; } = [];
 
     /// <summary>Parses a single community, such as <c>65000:100</c> or <c>large:65000:1:2</c>.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out CommunitySet? community)
@@ -54,12 +54,6 @@ public sealed record CommunitySet
             Large = [.. Large.Union(other.Large).Order()],
         };
     }
-
-    public bool Equals(CommunitySet? other) => other is not null
-        && Standard.AsSpan().SequenceEqual(other.Standard.AsSpan())
-        && Large.AsSpan().SequenceEqual(other.Large.AsSpan());
-
-    public override int GetHashCode() => (Standard.FirstOrDefault(), Large.FirstOrDefault()).GetHashCode();
 
     /// <summary>Formats the communities in BGPAdvertisement notation, separated by spaces.</summary>
     public override string ToString() => string.Join(' ',

@@ -14,7 +14,7 @@ namespace Clarion.Placement.Cluster;
 /// The addresses in <c>status.loadBalancer.ingress[].ip</c>, in order. There is at least one, and the first is used to
 /// rank the nodes.
 /// </param>
-public sealed record ServiceFacts(ServiceName Name, ImmutableArray<IpAddress> Addresses)
+public sealed record ServiceFacts(ServiceName Name, ValueArray<IpAddress> Addresses)
 {
     /// <summary>The Service's <c>spec.externalTrafficPolicy</c>.</summary>
     public TrafficPolicy TrafficPolicy { get; init; }
@@ -38,15 +38,6 @@ public sealed record ServiceFacts(ServiceName Name, ImmutableArray<IpAddress> Ad
     /// <c>clarion-lb.dev/weight</c>.
     /// </summary>
     public int Weight { get; init; } = 1;
-
-    /// <summary>Compares by value, including the elements of the address list.</summary>
-    public bool Equals(ServiceFacts? other) => other is not null && Name == other.Name && Weight == other.Weight
-        && TrafficPolicy == other.TrafficPolicy && AllowsSharedIp == other.AllowsSharedIp
-        && RecordedPool == other.RecordedPool
-        && Labels.Equals(other.Labels)
-        && Addresses.AsSpan().SequenceEqual(other.Addresses.AsSpan());
-
-    public override int GetHashCode() => Name.GetHashCode();
 }
 
 /// <summary>The placement-relevant fields of an EndpointSlice.</summary>
@@ -55,20 +46,15 @@ public sealed record ServiceFacts(ServiceName Name, ImmutableArray<IpAddress> Ad
 /// <param name="HasUsableEndpoint">Whether any endpoint on any node is ready or serving.</param>
 /// <param name="Nodes">The distinct nodes that have a ready or serving endpoint, sorted.</param>
 public sealed record EndpointFacts(
-    ServiceName Service, string Slice, bool HasUsableEndpoint, ImmutableArray<NodeName> Nodes)
+    ServiceName Service, string Slice, bool HasUsableEndpoint, ValueArray<NodeName> Nodes)
 {
     /// <summary>
     /// The number of ready endpoints on each of <see cref="Nodes"/>. An empty array means one per node.
     /// </summary>
-    public ImmutableArray<int> ReadyCounts { get; init; } = [];
+    public ValueArray<int> ReadyCounts { get; init; } = [];
 
     /// <summary>The members of <see cref="Nodes"/> whose endpoints are all terminating.</summary>
     public IEnumerable<NodeName> TerminatingNodes => Nodes.Where(node => GetReadyCount(node) == 0);
-
-    /// <summary>Compares by value, including the elements of the arrays.</summary>
-    public bool Equals(EndpointFacts? other) => other is not null && Service == other.Service && Slice == other.Slice
-        && HasUsableEndpoint == other.HasUsableEndpoint && Nodes.AsSpan().SequenceEqual(other.Nodes.AsSpan())
-        && ReadyCounts.AsSpan().SequenceEqual(other.ReadyCounts.AsSpan());
 
     public int GetReadyCount(NodeName node)
     {
@@ -77,8 +63,6 @@ public sealed record EndpointFacts(
             return 0;
         return ReadyCounts.IsEmpty ? 1 : ReadyCounts[index];
     }
-
-    public override int GetHashCode() => Slice.GetHashCode(StringComparison.Ordinal);
 }
 
 /// <summary>The placement-relevant fields of a Node.</summary>

@@ -13,16 +13,8 @@ public sealed record ServicePlacement(ServiceName Service, NodeName? Owner, Plac
     public bool IsAnnounced => Owner is not null || Reason == PlacementReason.AnnouncedByBgp;
 
     /// <summary>The announced addresses. Empty if there is no owner.</summary>
-    public ImmutableArray<IpAddress> Addresses { get; init; } = [];
+    public ValueArray<IpAddress> Addresses { get; init; } = [];
 
     /// <summary>The owner's interfaces on which the Service is announced. Empty means all usable interfaces.</summary>
-    public ImmutableArray<string> Interfaces { get; init; } = [];
-
-    /// <summary>Compares by value, including the elements of the arrays.</summary>
-    public bool Equals(ServicePlacement? other) => other is not null && Service == other.Service
-        && Owner == other.Owner && Reason == other.Reason
-        && Addresses.AsSpan().SequenceEqual(other.Addresses.AsSpan())
-        && Interfaces.AsSpan().SequenceEqual(other.Interfaces.AsSpan());
-
-    public override int GetHashCode() => Service.GetHashCode();
+    public ValueArray<string> Interfaces { get; init; } = [];
 }

@@ -1,29 +1,34 @@
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>The settings for connections to backends. A null property keeps the value of a broader policy.</summary>
-public sealed record UpstreamRule
+/// <remarks>
+/// Add a setting as a parameter without a default value, so that <see cref="Merge"/> and the reader of TrafficPolicies
+/// do not compile until they handle it.
+/// </remarks>
+/// <param name="ConnectTimeout">The timeout for establishing a connection to an endpoint.</param>
+/// <param name="ReadTimeout">
+/// The maximum time between two reads from the endpoint. It does not limit the whole response.
+/// </param>
+/// <param name="SendTimeout">The maximum time between two writes to the endpoint.</param>
+/// <param name="AllowedUpgrades">
+/// The allowed protocols of the <c>Upgrade</c> header, such as <c>websocket</c>. Empty allows none.
+/// </param>
+/// <param name="ReusesConnections">Whether a connection to an endpoint can serve more than one request.</param>
+/// <param name="HashBy">The parts of the key for consistent hashing, which are concatenated.</param>
+public sealed record UpstreamRule(
+    TimeSpan? ConnectTimeout,
+    TimeSpan? ReadTimeout,
+    TimeSpan? SendTimeout,
+    IReadOnlyList<string>? AllowedUpgrades,
+    bool? ReusesConnections,
+    HealthCheckRule? HealthCheck,
+    IReadOnlyList<HashInput>? HashBy)
 {
-    /// <summary>The timeout for establishing a connection to an endpoint.</summary>
-    public TimeSpan? ConnectTimeout { get; init; }
-
-    /// <summary>The maximum time between two reads from the endpoint. It does not limit the whole response.</summary>
-    public TimeSpan? ReadTimeout { get; init; }
-
-    /// <summary>The maximum time between two writes to the endpoint.</summary>
-    public TimeSpan? SendTimeout { get; init; }
-
-    /// <summary>
-    /// The allowed protocols of the <c>Upgrade</c> header, such as <c>websocket</c>. Empty allows none.
-    /// </summary>
-    public IReadOnlyList<string>? AllowedUpgrades { get; init; }
-
-    /// <summary>Whether a connection to an endpoint can serve more than one request.</summary>
-    public bool? ReusesConnections { get; init; }
-
-    public HealthCheckRule? HealthCheck { get; init; }
-
-    /// <summary>The parts of the key for consistent hashing, which are concatenated.</summary>
-    public IReadOnlyList<HashInput>? HashBy { get; init; }
+    /// <summary>Creates a rule that sets nothing.</summary>
+    public UpstreamRule()
+        : this(null, null, null, null, null, null, null)
+    {
+    }
 
     /// <summary>Takes each property from the most specific policy that sets it.</summary>
     /// <returns>The settings, or null if no policy has any.</returns>
@@ -32,16 +37,14 @@ public sealed record UpstreamRule
         ArgumentNullException.ThrowIfNull(policies);
         if (policies.Policies.IsEmpty || policies.Find(policy => policy.Upstream) is null)
             return null;
-        return new UpstreamRule
-        {
-            ConnectTimeout = policies.Find(policy => policy.Upstream?.ConnectTimeout),
-            ReadTimeout = policies.Find(policy => policy.Upstream?.ReadTimeout),
-            SendTimeout = policies.Find(policy => policy.Upstream?.SendTimeout),
-            AllowedUpgrades = policies.Find(policy => policy.Upstream?.AllowedUpgrades),
-            ReusesConnections = policies.Find(policy => policy.Upstream?.ReusesConnections),
-            HealthCheck = policies.Find(policy => policy.Upstream?.HealthCheck),
-            HashBy = policies.Find(policy => policy.Upstream?.HashBy),
-        };
+        return new UpstreamRule(
+            ConnectTimeout: policies.Find(policy => policy.Upstream?.ConnectTimeout),
+            ReadTimeout: policies.Find(policy => policy.Upstream?.ReadTimeout),
+            SendTimeout: policies.Find(policy => policy.Upstream?.SendTimeout),
+            AllowedUpgrades: policies.Find(policy => policy.Upstream?.AllowedUpgrades),
+            ReusesConnections: policies.Find(policy => policy.Upstream?.ReusesConnections),
+            HealthCheck: policies.Find(policy => policy.Upstream?.HealthCheck),
+            HashBy: policies.Find(policy => policy.Upstream?.HashBy));
     }
 }
 

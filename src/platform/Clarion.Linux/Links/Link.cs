@@ -66,10 +66,4 @@ public enum LinkFlags : uint
 }
 
 /// <summary>A snapshot of all network interfaces in this network namespace.</summary>
-public sealed record LinkSnapshot(ImmutableArray<Link> Links)
-{
-    public bool Equals(LinkSnapshot? other) =>
-        other is not null && Links.AsSpan().SequenceEqual(other.Links.AsSpan());
-
-    public override int GetHashCode() => Links.Length;
-}
+public sealed record LinkSnapshot(ValueArray<Link> Links);

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Gateway.Proxy.Filters;
@@ -6,14 +5,26 @@ namespace Clarion.Gateway.Proxy.Filters;
 /// <summary>
 /// The configuration that determines a request's filters. Scopes are equal if they refer to the same objects.
 /// </summary>
-/// <param name="Rule">The matched rule, or null if no rule matches.</param>
-internal readonly record struct FilterScope(GatewayPort Port, GatewayListener Listener, HttpRule? Rule)
+internal readonly record struct FilterScope
 {
+    private readonly ByReference<GatewayPort> port;
+    private readonly ByReference<GatewayListener> listener;
+    private readonly ByReference<HttpRule?> rule;
+
+    public FilterScope(GatewayPort port, GatewayListener listener, HttpRule? rule)
+    {
+        this.port = new ByReference<GatewayPort>(port);
+        this.listener = new ByReference<GatewayListener>(listener);
+        this.rule = new ByReference<HttpRule?>(rule);
+    }
+
+    public GatewayPort Port => port.Value;
+
+    public GatewayListener Listener => listener.Value;
+
+    /// <summary>The matched rule, or null if no rule matches.</summary>
+    public HttpRule? Rule => rule.Value;
+
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
     public string Owner => Rule?.Route ?? Port.Gateway;
-
-    public bool Equals(FilterScope other) => ReferenceEquals(Port, other.Port)
-        && ReferenceEquals(Listener, other.Listener) && ReferenceEquals(Rule, other.Rule);
-
-    public override int GetHashCode() => RuntimeHelpers.GetHashCode(Listener) ^ RuntimeHelpers.GetHashCode(Rule);
 }

@@ -21,9 +21,9 @@ namespace Clarion.Speaker.Layer2.Reporting;
 /// </param>
 internal sealed record ServiceReport(
     bool IsAnnounced,
-    ImmutableArray<string> Interfaces,
-    ImmutableArray<UnusableInterface> UnusableInterfaces,
-    ImmutableArray<(IpAddress Address, AddressConflict Conflict)> Conflicts)
+    ValueArray<string> Interfaces,
+    ValueArray<UnusableInterface> UnusableInterfaces,
+    ValueArray<(IpAddress Address, AddressConflict Conflict)> Conflicts)
 {
     /// <summary>The addresses that no external host blocks on any interface, separated by commas.</summary>
     public string IpsInService { get; private init; } = "";
@@ -70,13 +70,4 @@ internal sealed record ServiceReport(
             IpsInService = ipsInService,
         };
     }
-
-    public bool Equals(ServiceReport? other) => other is not null
-        && IsAnnounced == other.IsAnnounced
-        && IpsInService == other.IpsInService
-        && Interfaces.AsSpan().SequenceEqual(other.Interfaces.AsSpan())
-        && UnusableInterfaces.AsSpan().SequenceEqual(other.UnusableInterfaces.AsSpan())
-        && Conflicts.AsSpan().SequenceEqual(other.Conflicts.AsSpan());
-
-    public override int GetHashCode() => Interfaces.Length;
 }

@@ -58,16 +58,14 @@ internal static class ConnectionReader
                 context.RejectValue($"{Field}.allowedUpgrades", protocol, "Use a protocol name such as websocket.");
         }
 
-        return new UpstreamRule
-        {
-            ConnectTimeout = context.ReadDuration(upstream.ConnectTimeout, $"{Field}.connectTimeout", "10ms", "5m"),
-            ReadTimeout = context.ReadDuration(upstream.ReadTimeout, $"{Field}.readTimeout", "10ms", "720h"),
-            SendTimeout = context.ReadDuration(upstream.SendTimeout, $"{Field}.sendTimeout", "10ms", "720h"),
-            AllowedUpgrades = upstream.AllowedUpgrades,
-            ReusesConnections = upstream.ReuseConnections,
-            HealthCheck = upstream.HealthCheck is { } check ? ReadHealthCheck(check, context) : null,
-            HashBy = upstream.HashBy?.Select(input => ReadHashInput(input, context)).ToList(),
-        };
+        return new UpstreamRule(
+            ConnectTimeout: context.ReadDuration(upstream.ConnectTimeout, $"{Field}.connectTimeout", "10ms", "5m"),
+            ReadTimeout: context.ReadDuration(upstream.ReadTimeout, $"{Field}.readTimeout", "10ms", "720h"),
+            SendTimeout: context.ReadDuration(upstream.SendTimeout, $"{Field}.sendTimeout", "10ms", "720h"),
+            AllowedUpgrades: upstream.AllowedUpgrades,
+            ReusesConnections: upstream.ReuseConnections,
+            HealthCheck: upstream.HealthCheck is { } check ? ReadHealthCheck(check, context) : null,
+            HashBy: upstream.HashBy?.Select(input => ReadHashInput(input, context)).ToList());
     }
 
     private static void CheckTls(TlsPolicy? tls, PolicyContext context)
