@@ -28,7 +28,7 @@ public sealed partial class ThreatModelTests
             let declaration = $" {name.Groups["method"].Value}("
             where !filesByClass[name.Groups["class"].Value].Any(
                 file => File.ReadAllText(Repository.GetPath(file)).Contains(declaration, StringComparison.Ordinal))
-            select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the guarantee.");
+            select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the row.");
     }
 
     [GeneratedRegex(@"^\| Guarantee \| Test \|\n\|---\|---\|\n(?<row>\|.*\n)+", RegexOptions.Multiline)]

@@ -12,7 +12,7 @@ namespace Clarion.Tests.Unit.Ipam;
 public sealed class PoolVerdictTests
 {
     [Fact]
-    public void Selected_pool_has_verdict_Serves_and_the_next_pool_has_verdict_ComesLater()
+    public void Selected_pool_has_verdict_Selected_and_the_next_pool_has_verdict_LowerPriority()
     {
         var cluster = Cluster.Create(
             Cluster.CreatePool("a", "10.0.0.1-10.0.0.1"), Cluster.CreatePool("b", "10.0.0.2-10.0.0.2"));
@@ -48,7 +48,7 @@ public sealed class PoolVerdictTests
     }
 
     [Fact]
-    public void Every_pool_reports_ImpossibleRequest_when_no_pool_could_satisfy_the_Service()
+    public void Every_pool_reports_InvalidRequest_when_no_pool_could_satisfy_the_Service()
     {
         var cluster = Cluster.Create(Cluster.CreatePool("a", "10.0.0.0/24"));
         cluster.Put("malformed", request => request with
@@ -113,7 +113,7 @@ public sealed class PoolVerdictTests
     }
 
     [Fact]
-    public void Invalid_pool_has_verdict_HasMistake()
+    public void Invalid_pool_has_verdict_PoolInvalid()
     {
         var cluster = Cluster.Create();
         cluster.Configure(

@@ -79,7 +79,7 @@ public sealed class PlacementExplanationTests
     }
 
     [Fact]
-    public void Services_that_share_an_address_but_no_node_are_reported_as_NotInCommon()
+    public void Services_that_share_an_address_but_no_node_are_reported_as_SharedIpIneligible()
     {
         Handle([.. CreateReadyNodes("a", "b"), Observed(DefaultConfiguration),
             Observed(Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("s", "a"),

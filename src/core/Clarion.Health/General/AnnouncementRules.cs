@@ -87,7 +87,7 @@ internal sealed class AnnouncementRules : HealthRules
         var unobserved = cluster.Nodes.FirstOrDefault(
             node => (node.IsUnobserved || node.Report?.Layer2.OmittedAddresses > 0) && eligible.Contains(node.Name));
         if (unobserved is not null)
-            return SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
+            return SpeakerRules.CreateDataMissing(address, unobserved, cluster);
         if (eligible.Count == 0)
             return null;
         var lagging = eligible.Select(name => cluster.NodesByName[name])
@@ -118,7 +118,7 @@ internal sealed class AnnouncementRules : HealthRules
             ?? FindSession(address, cluster, session => session.OmittedPrefixes > 0).Node;
         return unobserved is null
             ? DescribeMissingRoute(address, cluster)
-            : SpeakerRules.CreateFactsMissing(address, unobserved, cluster);
+            : SpeakerRules.CreateDataMissing(address, unobserved, cluster);
 
         bool HasPeer(ObservedNode node) =>
             cluster.Configuration.Peers.Any(peer => ShouldAdvertise(address, node.Name, peer.Name, cluster));

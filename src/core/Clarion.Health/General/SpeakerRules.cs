@@ -10,7 +10,7 @@ internal sealed class SpeakerRules : HealthRules
         ListUncheckedNodes(cluster).Concat(cluster.Nodes.SelectMany(CheckNode)).Concat(CheckKubeProxies(cluster));
 
     /// <summary>Creates the finding for an IP whose announcement may be in a report that is missing or stale.</summary>
-    public static HealthFinding CreateFactsMissing(AddressFacts address, ObservedNode node, ObservedCluster cluster)
+    public static HealthFinding CreateDataMissing(AddressFacts address, ObservedNode node, ObservedCluster cluster)
     {
         var cause = cluster.Input.ReportsError is { } error
             ? $"the speakers' reports cannot be read: {error}"

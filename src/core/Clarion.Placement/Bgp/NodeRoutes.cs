@@ -108,7 +108,7 @@ public sealed class NodeRoutes
         var peerNames = ImmutableArray.CreateBuilder<string>();
         foreach (var (peer, names) in sessions)
         {
-            var addresses = eligibility.Service.Addresses.RemoveAll(address => !peer.CarriesFamily(address.Family));
+            var addresses = eligibility.Service.Addresses.ToImmutableArray().RemoveAll(address => !peer.CarriesFamily(address.Family));
             var peerRules = rules.RemoveAll(rule => !names.Any(rule.SelectsPeer));
             foreach (var address in addresses)
                 AddAddressRoutes(cluster.Configuration, peer.Name, address, peerRules, endpointCount);

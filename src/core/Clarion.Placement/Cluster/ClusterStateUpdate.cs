@@ -70,7 +70,7 @@ internal sealed class ClusterStateUpdate(ClusterState before)
 
     private bool Set(ServiceFacts service)
     {
-        Invariant.Check(!service.Addresses.IsDefaultOrEmpty, "a Service in the cluster state has an address");
+        Invariant.Check(!service.Addresses.IsEmpty, "a Service in the cluster state has an address");
         if (service.Equals(services.GetValueOrDefault(service.Name)))
             return false;
         RemoveFromAddressIndex(service.Name);

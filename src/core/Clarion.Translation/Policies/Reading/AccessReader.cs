@@ -62,7 +62,8 @@ internal sealed class AccessReader(PolicyContext context)
 
         return new JwtRule(
             jwt.Issuer, jwt.Audiences, jwt.Jwks?.ConfigMapRef is { } reference ? ReadJwks(reference) : null,
-            jwt.Jwks?.Url, jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList());
+            jwt.Jwks?.Url,
+            jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList());
     }
 
     public AuthServer Read(ExternalAuthPolicy auth)

@@ -204,7 +204,7 @@ public sealed class DiagnosisTests
     [InlineData("192.0.2.1111", "\"192.0.2.1111\" is not an IP address")]
     [InlineData("198.51.100.1", "198.51.100.1 is not in any pool")]
     [InlineData("2001:db8::1", "The Service requests 2001:db8::1, but its ClusterIPs are IPv4")]
-    public async Task Explain_command_reports_why_a_requested_IP_is_unusable_and_marks_no_pool_as_ComesLater(
+    public async Task Explain_command_reports_why_a_requested_IP_is_unusable_and_marks_no_pool_as_LowerPriority(
         string requestedIp, string expectedReason)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
