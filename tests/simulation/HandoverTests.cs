@@ -46,7 +46,8 @@ public sealed class HandoverTests
         foreach (var node in cluster.Nodes)
         {
             node.Handle(Endpoints("s0", [.. cluster.Nodes.Select(host => host.Name.Value)]));
-            node.Handle(Observed(Service("s0", address) with { TrafficPolicy = Model.Services.TrafficPolicy.Local }));
+            node.Handle(
+                Observed(Service("s0", address) with { TrafficPolicy = Model.Services.ExternalTrafficPolicy.Local }));
         }
 
         cluster.Run(1);

@@ -31,8 +31,8 @@ public static class FactsReader
             return null;
         return new ServiceFacts(request.Name, request.AssignedAddresses)
         {
-            TrafficPolicy = service.Spec.ExternalTrafficPolicy == nameof(TrafficPolicy.Local)
-                ? TrafficPolicy.Local : TrafficPolicy.Cluster,
+            TrafficPolicy = service.Spec.ExternalTrafficPolicy == nameof(ExternalTrafficPolicy.Local)
+                ? ExternalTrafficPolicy.Local : ExternalTrafficPolicy.Cluster,
             Labels = request.Labels,
             RecordedPool = request.RecordedPool,
             AllowsSharedIp = request is { SharingKey: not null, SharingScope: SharingScope.MetalLb },

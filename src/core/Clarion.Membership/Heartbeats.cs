@@ -99,8 +99,8 @@ internal sealed class Heartbeats(
             now - peer.LastSpeakerMessageAt < DigestOverdueAfter && !peer.Paths.IsDatagramOverdue(now);
         return peer.State switch
         {
-            PeerState.Dead => peer.IsWatched,
-            PeerState.SpeakerDead or PeerState.Left => true,
+            PeerLiveness.Dead => peer.IsWatched,
+            PeerLiveness.SpeakerDead or PeerLiveness.Left => true,
             _ => peer.IsWatched && !hasRecentMessage,
         };
     }

@@ -35,9 +35,9 @@ internal sealed class MemberStatusTracker(NodeName self, Peers peers)
         {
             var status = peer.State switch
             {
-                PeerState.Dead => hasEverReachedPeer ? MemberStatus.Gone : MemberStatus.Unheard,
-                PeerState.Left => MemberStatus.Leaving,
-                PeerState.SpeakerDead => MemberStatus.SpeakerGone,
+                PeerLiveness.Dead => hasEverReachedPeer ? MemberStatus.Gone : MemberStatus.Unheard,
+                PeerLiveness.Left => MemberStatus.Leaving,
+                PeerLiveness.SpeakerDead => MemberStatus.SpeakerGone,
                 _ => GetLivePeerStatus(peer, isStarting, canDetectSilence, now),
             };
             if (peer.UpdateReportedStatus(status))

@@ -7,7 +7,8 @@ namespace Clarion.Membership;
 /// <summary>
 /// Runs the gossip protocol of one speaker. It tracks which nodes are alive (<see cref="FailureDetector"/>) and which
 /// node claims each address. Choosing the owners is left to placement. This class dispatches inputs and timers:
-/// <see cref="MessageHandler"/> handles the peers' messages, and <see cref="LocalMember"/> tracks this node's phase.
+/// <see cref="GossipMessageHandler"/> handles the peers' messages, and <see cref="LocalMember"/> tracks this node's
+/// phase.
 /// </summary>
 /// <remarks>
 /// The protocol does no I/O and is not thread-safe. The owning loop passes all pending input to <c>Handle</c>, calls
@@ -22,7 +23,7 @@ public sealed class MembershipProtocol
     private readonly Heartbeats heartbeats;
     private readonly PathMonitor paths;
     private readonly LocalMember local;
-    private readonly MessageHandler messages;
+    private readonly GossipMessageHandler messages;
 
     /// <param name="self">The name of this node.</param>
     /// <param name="timing">The failure detection settings.</param>
@@ -40,7 +41,7 @@ public sealed class MembershipProtocol
         paths = new PathMonitor(self, peers, timing);
         var subprotocols = new Subprotocols(challenger, detector, claims, interfaces, heartbeats, paths);
         local = new LocalMember(self, peers, timing, nonces, subprotocols);
-        messages = new MessageHandler(self, peers, timing, local, subprotocols);
+        messages = new GossipMessageHandler(self, peers, timing, local, subprotocols);
     }
 
     /// <summary>The current membership. Every change produces a new instance.</summary>

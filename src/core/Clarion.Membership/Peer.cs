@@ -4,7 +4,7 @@ using Clarion.Membership.Wire;
 namespace Clarion.Membership;
 
 /// <summary>
-/// Holds this node's view of another node: its <see cref="PeerState"/> and the evidence for that state.
+/// Holds this node's view of another node: its <see cref="PeerLiveness"/> and the evidence for that state.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -68,12 +68,12 @@ internal sealed class Peer(Member member)
 
     public GossipEndpoint Endpoint => member.Endpoint;
 
-    public PeerState State { get; private set; } = PeerState.Alive;
+    public PeerLiveness State { get; private set; } = PeerLiveness.Alive;
 
     /// <summary>The suspicion in progress, or null. A dead peer has none.</summary>
     public Suspicion? Suspicion { get; private set; }
 
-    public bool IsDead => State == PeerState.Dead;
+    public bool IsDead => State == PeerLiveness.Dead;
 
     /// <summary>Whether the peer is dead because a kernel that used to ack probes has stopped doing so.</summary>
     public bool IsKernelDead { get; private set; }
@@ -91,7 +91,7 @@ internal sealed class Peer(Member member)
     /// Whether probe rounds can skip the peer, because only other nodes watch it and it has no pending work.
     /// </summary>
     public bool IsPassive =>
-        State == PeerState.Alive && !IsWatched && !WasProbed && MissedProbes == 0
+        State == PeerLiveness.Alive && !IsWatched && !WasProbed && MissedProbes == 0
         && ReportedStatus == MemberStatus.Unknown;
 
     /// <summary>Whether the peer was probed at the start of the current round.</summary>
@@ -296,7 +296,7 @@ internal sealed class Peer(Member member)
             return;
         }
 
-        State = PeerState.Dead;
+        State = PeerLiveness.Dead;
         IsKernelDead = Paths.Icmp == IcmpReachability.Reachable && !BlocksIcmp(timing);
         ClearSpeakerDeath();
         Pings.RecordDeath(GetLastContact() ?? suspicion.StartedAt - timing.LivenessWindow);
@@ -367,11 +367,11 @@ internal sealed class Peer(Member member)
             State = GetStateOfLiveNode();
     }
 
-    private PeerState GetStateOfLiveNode() => speakerState switch
+    private PeerLiveness GetStateOfLiveNode() => speakerState switch
     {
-        SpeakerState.Left or SpeakerState.LeftAndDead => PeerState.Left,
-        SpeakerState.Dead => PeerState.SpeakerDead,
-        _ => Suspicion is null ? PeerState.Alive : PeerState.Suspect,
+        SpeakerState.Left or SpeakerState.LeftAndDead => PeerLiveness.Left,
+        SpeakerState.Dead => PeerLiveness.SpeakerDead,
+        _ => Suspicion is null ? PeerLiveness.Alive : PeerLiveness.Suspect,
     };
 
     /// <summary>Returns the time of the last ack or speaker message, or null if it is not tracked.</summary>

@@ -13,7 +13,7 @@ internal sealed record FailureDetails(string Name = "", string Group = "", strin
 {
     public string Uid { get; init; } = "";
 
-    public IReadOnlyList<FailureCause> Causes { get; init; } = [];
+    public IReadOnlyList<FieldFailure> Causes { get; init; } = [];
 
     /// <summary>The retry delay, which is also sent in the <c>Retry-After</c> header, or 0 for none.</summary>
     public int RetryAfterSeconds { get; init; }
@@ -59,7 +59,7 @@ internal sealed record ApiFailure(int Code, string Reason, string Message, Failu
 
     public static readonly ApiFailure TooLargeToStore = new(500, "", "etcdserver: request is too large");
 
-    public IReadOnlyList<FailureCause> Causes => Details?.Causes ?? [];
+    public IReadOnlyList<FieldFailure> Causes => Details?.Causes ?? [];
 
     /// <summary>Whether the response is the message as plain text instead of a Status.</summary>
     public bool IsPlainText { get; init; }
@@ -105,19 +105,19 @@ internal sealed record ApiFailure(int Code, string Reason, string Message, Failu
         Conflict(kind.QualifiedKind, detail, new FailureDetails(name, kind.Group, kind.Kind));
 
     public static ApiFailure Forbidden(
-        ServedKind kind, string name, string detail, params IReadOnlyList<FailureCause> causes)
+        ServedKind kind, string name, string detail, params IReadOnlyList<FieldFailure> causes)
     {
         var subject = name.Length == 0 ? kind.QualifiedResource : $"{kind.QualifiedResource} \"{name}\"";
         return new ApiFailure(
             403, "Forbidden", $"{subject} is forbidden: {detail}", CreateDetails(kind, name) with { Causes = causes });
     }
 
-    public static ApiFailure Invalid(ServedKind kind, string name, params IReadOnlyList<FailureCause> causes) =>
+    public static ApiFailure Invalid(ServedKind kind, string name, params IReadOnlyList<FieldFailure> causes) =>
         Invalid(kind.QualifiedKind, new FailureDetails(name, kind.Group, kind.Kind) { Causes = causes });
 
     /// <summary>Creates the error for invalid request options.</summary>
     /// <param name="optionsKind">The kind of the options, for example <c>ListOptions</c>.</param>
-    public static ApiFailure InvalidOptions(string optionsKind, params IReadOnlyList<FailureCause> causes) =>
+    public static ApiFailure InvalidOptions(string optionsKind, params IReadOnlyList<FieldFailure> causes) =>
         Invalid($"{optionsKind}.meta.k8s.io", new FailureDetails("", "meta.k8s.io", optionsKind) { Causes = causes });
 
     /// <summary>
@@ -125,7 +125,7 @@ internal sealed record ApiFailure(int Code, string Reason, string Message, Failu
     /// </summary>
     public static ApiFailure InvalidPatch(string text, string error)
     {
-        var causes = new FailureCauseList();
+        var causes = new FieldFailureList();
         causes.AddInvalid("patch", text, error);
         return Invalid("", new FailureDetails() { Causes = causes.All });
     }
@@ -140,7 +140,7 @@ internal sealed record ApiFailure(int Code, string Reason, string Message, Failu
             504, "Timeout", $"Timeout: Too large resource version: {requested}, current: {current}",
             new FailureDetails
             {
-                Causes = [new FailureCause("ResourceVersionTooLarge", "Too large resource version", "")],
+                Causes = [new FieldFailure("ResourceVersionTooLarge", "Too large resource version", "")],
                 RetryAfterSeconds = 1,
             });
 

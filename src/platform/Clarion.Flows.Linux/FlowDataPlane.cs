@@ -16,7 +16,7 @@ public static class FlowDataPlane
     /// The current minute of any clock. A different value renews the lease of the rules.
     /// </param>
     /// <returns>The first error, or <see cref="Errno.None"/>.</returns>
-    public static Errno Apply(NodeNetwork node, IReadOnlyList<FlowPlan> plans, long leaseMinute) =>
+    public static Errno Apply(NodeFlowNetwork node, IReadOnlyList<FlowPlan> plans, long leaseMinute) =>
         NetlinkClient.Run(NetlinkSocket.NETLINK_ROUTE, client =>
         {
             var tunnels = new VxlanTunnels(client, node.Address.Family);

@@ -50,7 +50,7 @@ internal sealed class VxlanTunnels(NetlinkClient client, IpFamily family)
             .Add(IFLA_ADDRESS, remote == local ? ReceiverMac : SenderMac)
             .BeginNested(IFLA_LINKINFO).Add(IFLA_INFO_KIND, "vxlan").BeginNested(IFLA_INFO_DATA)
             .Add(IFLA_VXLAN_ID, (int)((IsIPv4 ? remote.Value : StableHash.Compute($"{remote}")) & 0xff_ffff))
-            .Add(IFLA_VXLAN_PORT, [NodeNetwork.TunnelPort >> 8, NodeNetwork.TunnelPort & 0xff])
+            .Add(IFLA_VXLAN_PORT, [NodeFlowNetwork.TunnelPort >> 8, NodeFlowNetwork.TunnelPort & 0xff])
             .Add(IFLA_VXLAN_LEARNING, [0]).Add(IsIPv4 ? IFLA_VXLAN_LOCAL : IFLA_VXLAN_LOCAL6, local);
         if (remote != local)
             request.Add(IsIPv4 ? IFLA_VXLAN_GROUP : IFLA_VXLAN_GROUP6, remote);
@@ -66,7 +66,7 @@ internal sealed class VxlanTunnels(NetlinkClient client, IpFamily family)
     /// <param name="mtu">The MTU in bytes.</param>
     public Errno BringUp(InterfaceIndex index, int mtu)
     {
-        var nextHop = NodeNetwork.GetTunnelNextHop(family);
+        var nextHop = NodeFlowNetwork.GetTunnelNextHop(family);
         var indexBytes = BitConverter.GetBytes(index.Value);
         var linkUpRequest = CreateLinkRequest(NetlinkMessage.RTM_NEWLINK, 0, LinkFlags.Up, index.Value)
             .Add(IFLA_MTU, mtu).BeginNested(IFLA_AF_SPEC).BeginNested(LibC.AF_INET).BeginNested(IFLA_INET_CONF)

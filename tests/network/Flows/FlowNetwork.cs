@@ -61,7 +61,7 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
         var plans = services.Select(service => FlowPlan.Create(service, nodes)).ToList();
         var subnet = Prefix.Create(GetNodeAddress(number), Address.BitCount - 8);
         var errno = await network.Nodes[number - 1].RunAsync(() => FlowDataPlane.Apply(
-            new NodeNetwork(
+            new NodeFlowNetwork(
                 GetNodeName(number), GetNodeAddress(number), subnet, [.. NodeNumbers.Select(GetNodeAddress)],
                 [InterfaceIndexes.Find("br0") ?? InterfaceIndexes.Find("eth0")!.Value])
             {

@@ -144,7 +144,7 @@ internal static class BgpCommand
         }
     }
 
-    private static void StartSession(Peer peer, BfdThread bfd, ILogger logger)
+    private static void StartSession(PeerDefinition peer, BfdThread bfd, ILogger logger)
     {
         desired = new DesiredSession(
             peer, (uint?)peer.RouterId?.Value ?? 0x0a090002, ImmutableDictionary<Prefix, RoutePolicy>.Empty)
@@ -178,7 +178,7 @@ internal static class BgpCommand
         session!.Loop.SetDesired(desired);
     }
 
-    private static Peer ParsePeer(string spec)
+    private static PeerDefinition ParsePeer(string spec)
     {
         var configuration = new ConfigurationTracker().Update(new ConfigurationInput()
         {

@@ -63,9 +63,12 @@ public sealed class MovingPodsTests
                 Observed(DefaultConfiguration with
                 {
                     L2Rules = [], BgpRules = [new BgpRule("all")],
-                    Peers = [new Peer("tor", new Asn(64500)) { Address = IpAddress.ParseOrThrow("192.0.2.1") }],
+                    Peers =
+                    [
+                        new PeerDefinition("tor", new Asn(64500)) { Address = IpAddress.ParseOrThrow("192.0.2.1") },
+                    ],
                 }),
-                Observed(Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
+                Observed(Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             ]);
         }
 

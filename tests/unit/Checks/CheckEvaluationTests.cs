@@ -127,7 +127,7 @@ public sealed class CheckEvaluationTests
     public void Summary_states_that_only_the_client_step_failed()
     {
         var client = ClientEvaluator.Evaluate(
-            CreateTarget(), ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)], []);
+            CreateTarget(), ClientAddress, null, [new ClientConnectFailure(80, 0, "No reply", IsRefused: false)], []);
 
         var result = CheckResult.Conclude([SynPassed, client], HealthState.Healthy);
 
@@ -138,7 +138,7 @@ public sealed class CheckEvaluationTests
     [Fact]
     public void Connection_that_stalls_after_the_SYN_ACK_points_to_a_stateful_firewall()
     {
-        var failure = new ConnectFailure(80, 0, "Not acknowledged", IsRefused: false) { HasSynAck = true };
+        var failure = new ClientConnectFailure(80, 0, "Not acknowledged", IsRefused: false) { HasSynAck = true };
 
         var client = ClientEvaluator.Evaluate(CreateTarget(), ClientAddress, null, [failure], []);
 
@@ -166,7 +166,7 @@ public sealed class CheckEvaluationTests
         var restricted = CreateTarget() with { SourceRanges = [Prefix.Create(CreateTarget().Address, 24)] };
         var noRoute = ClientEvaluator.DescribeMissingRoute(CreateTarget(), null, "Network is unreachable");
         var notAllowed = ClientEvaluator.Evaluate(
-            restricted, ClientAddress, null, [new ConnectFailure(80, 0, "No reply", IsRefused: false)], []);
+            restricted, ClientAddress, null, [new ClientConnectFailure(80, 0, "No reply", IsRefused: false)], []);
 
         Assert.EndsWith(": Network is unreachable.", noRoute.Message, StringComparison.Ordinal);
         Assert.Equal(CheckOutcome.Inconclusive, Conclude(SynPassed, noRoute));

@@ -18,7 +18,8 @@ public sealed class DataEvaluationTests
     public void Padded_SYNs_are_no_larger_than_the_MSS_allows(string address, int? mss, int? expected)
     {
         var ip = IpAddress.ParseOrThrow(address);
-        var ordinary = new TcpProbeRequest(ip, "eth0", ip, new NextHop.Node(new MacAddress(1)), [80], SynsPerPort: 8);
+        var ordinary = new TcpProbeRequest(
+            ip, "eth0", ip, new NextHop.AnnouncingNode(new MacAddress(1)), [80], SynsPerPort: 8);
         var response = new ProbeResponse { Ports = [new PortResult(80, 8, 8, 0) { Mss = mss }] };
 
         Assert.Equal(expected, CreateMtuEvaluator(ip).CreateRequest(ordinary, response)?.PacketBytes);

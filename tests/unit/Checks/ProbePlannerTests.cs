@@ -130,7 +130,7 @@ public sealed class ProbePlannerTests
         var path = Assert.Single(CheckScenario.Read(cluster).Planner.GetBgpNodePaths("n1"));
 
         Assert.Equal("n2 (eth1)", path.Origin.ToString());
-        Assert.Equal("02:00:00:00:01:01", Assert.IsType<NextHop.Node>(path.NextHop).Mac.ToString());
+        Assert.Equal("02:00:00:00:01:01", Assert.IsType<NextHop.AnnouncingNode>(path.NextHop).Mac.ToString());
     }
 
     [Fact]

@@ -154,7 +154,8 @@ public sealed class SynProbeTests
         string source, string address, Func<TcpSegment, byte[][]> getReplies)
     {
         var request = new TcpProbeRequest(
-            IpAddress.ParseOrThrow(address), "eth0", IpAddress.ParseOrThrow(source), new NextHop.Node(OwnerMac), [80],
+            IpAddress.ParseOrThrow(address), "eth0", IpAddress.ParseOrThrow(source),
+            new NextHop.AnnouncingNode(OwnerMac), [80],
             SynsPerPort: 4);
         var probe = new SynProbe(request, LocalMac, OwnerMac, 62_000, sequence: 1_000, Instant.Zero);
         var sent = new List<TcpSegment>();

@@ -89,7 +89,7 @@ public sealed class FlowPlanTests
         string pods, int prefixLength, string expectedTunnelEnds)
     {
         IpAddress[] nodeAddresses = [.. pods.Select((_, node) => CreateNode(node).Addresses[0])];
-        var network = new NodeNetwork(
+        var network = new NodeFlowNetwork(
             CreateNode(0).Name, nodeAddresses[0], Prefix.Create(nodeAddresses[0], prefixLength), nodeAddresses, []);
         Assert.Equal(expectedTunnelEnds, string.Join(' ', network.GetTunnelEndpoints([CreatePlan(pods)])));
     }

@@ -179,7 +179,7 @@ public sealed class PacketPathTests
             }
         }
 
-        var network = new NodeNetwork(CreateNode(1).Name, CreateNode(1).Addresses[0], default, [], []);
+        var network = new NodeFlowNetwork(CreateNode(1).Name, CreateNode(1).Addresses[0], default, [], []);
         Assert.DoesNotContain(
             FlowRules.CreateTable(network, [plan], 0).Chains, chain => chain.Name == $"pods-{Address}-Udp-1");
         Assert.Contains(
@@ -222,7 +222,7 @@ public sealed class PacketPathTests
         var status = new PathStatus(PathState.FragmentsBlocked, 1500);
         var port = CreateService("-1").Ports[0] with { Address = local };
         var plan = FlowPlan.Create(new FlowService("a", "b", [port]), [CreateNode(1) with { Addresses = [carrier] }]);
-        var network = new NodeNetwork(CreateNode(0).Name, local, default, [], [])
+        var network = new NodeFlowNetwork(CreateNode(0).Name, local, default, [], [])
         {
             Paths = new Dictionary<IpAddress, PathStatus> { [carrier] = status },
         };

@@ -15,7 +15,7 @@ internal sealed class RuleInterpreter
     public RuleInterpreter(FlowPlan plan, int node, Dictionary<IpAddress, PathStatus>? paths = null)
     {
         var (name, addresses, _) = Plans.CreateNode(node);
-        var network = new NodeNetwork(name, addresses[0], default, [], [new(1)]) { Paths = paths ?? [] };
+        var network = new NodeFlowNetwork(name, addresses[0], default, [], [new(1)]) { Paths = paths ?? [] };
         var table = FlowRules.CreateTable(network, [plan], 0);
         chains = table.Chains.ToDictionary(chain => chain.Name);
         outputRules =

@@ -40,20 +40,20 @@ public sealed class FailureDetectorTests
         {
             RunRound();
             detector.OnGatewayReply();
-            Assert.Equal(PeerState.Alive, peer.State);
+            Assert.Equal(PeerLiveness.Alive, peer.State);
         }
 
         RunRound();
         var suspectedAt = now;
-        Assert.Equal(PeerState.Suspect, peer.State);
+        Assert.Equal(PeerLiveness.Suspect, peer.State);
 
-        while (peer.State == PeerState.Suspect && detector.NextDeadline < detector.NextRoundAt)
+        while (peer.State == PeerLiveness.Suspect && detector.NextDeadline < detector.NextRoundAt)
         {
             now = detector.NextDeadline;
             detector.AdvanceSuspicions(now, outbox);
         }
 
-        Assert.Equal(PeerState.Dead, peer.State);
+        Assert.Equal(PeerLiveness.Dead, peer.State);
         Assert.Equal(Timing.SuspicionTimeout, now - suspectedAt);
     }
 
@@ -62,7 +62,7 @@ public sealed class FailureDetectorTests
     {
         for (var i = 0; i < 100; i++)
             RunRound();
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
         Assert.NotNull(detector.IsolatedSince);
     }
 

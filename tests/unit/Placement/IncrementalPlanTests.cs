@@ -89,7 +89,7 @@ public sealed class IncrementalPlanTests
         {
             < 4 => Observed(Service(service, $"10.0.0.{(bits >> 12) % 4}", $"fd00::{(bits >> 16) % 4}") with
             {
-                TrafficPolicy = (TrafficPolicy)((bits >> 20) & 1),
+                TrafficPolicy = (ExternalTrafficPolicy)((bits >> 20) & 1),
             }),
             4 => new PlacementInput.ServiceRemoved(Name(service)),
             < 7 => Endpoints(service, node, NodeNames[(bits >> 12) % 5]),

@@ -281,7 +281,8 @@ public sealed class LoadTests
     {
         var speakers = new SpeakerGroupFixture(hasGossip: true, ["a", "b"]);
         speakers.Handle("a", 1,
-            Observed(Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("s", "b"));
+            Observed(Service("s", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
+            Endpoints("s", "b"));
         speakers.Handle("a", 2);
         speakers.Handle("a", 3);
         Assert.Equal(new NodeName("b"), speakers["a"].Placements[Name("s")].Owner);

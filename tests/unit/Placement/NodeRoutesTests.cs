@@ -49,7 +49,8 @@ public sealed class NodeRoutesTests
     [Fact]
     public void Local_policy_prefers_ready_endpoints_and_falls_back_to_terminating_ones()
     {
-        Handle(BgpConfiguration, Observed(Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
+        Handle(BgpConfiguration,
+            Observed(Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             TerminatingEndpoints("a", "b"));
         Assert.Equal(("", "tor 10.0.0.1/32"), (FormatRoutes("a"), FormatRoutes("b")));
         Handle(BgpConfiguration, TerminatingEndpoints("a"));
@@ -83,7 +84,7 @@ public sealed class NodeRoutesTests
         };
         Handle(
             BgpConfiguration with { BgpRules = [aggregate] },
-            Observed(Service("local", "10.0.0.1", "fd00::5") with { TrafficPolicy = TrafficPolicy.Local }),
+            Observed(Service("local", "10.0.0.1", "fd00::5") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             Endpoints("local", "a"), Observed(Service("other", "10.0.0.2", "fd00::6")), Endpoints("other", "a"));
 
         Assert.Equal("tor 10.0.0.0/24, tor 10.0.0.1/32, tor fd00::4/126, tor fd00::5/128", FormatRoutes("a"));
@@ -107,7 +108,8 @@ public sealed class NodeRoutesTests
                     new BgpRule("site") { Communities = ParseCommunity("2:2") },
                 ],
             },
-            Observed(Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("web", "a"));
+            Observed(Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
+            Endpoints("web", "a"));
         var hostRoute = GetRoutes("a").GetRoutes("tor").Single(route => route.Key.Length == 32);
         Assert.Equal("2:2", hostRoute.Value.Communities.ToString());
     }
@@ -151,7 +153,7 @@ public sealed class NodeRoutesTests
     [Fact]
     public void Weighted_route_carries_the_local_endpoint_count_with_the_Local_policy()
     {
-        int?[] GetWeights(TrafficPolicy policy, params BgpRule[] rules)
+        int?[] GetWeights(ExternalTrafficPolicy policy, params BgpRule[] rules)
         {
             Handle(
                 BgpConfiguration with { BgpRules = [.. rules] },
@@ -163,9 +165,9 @@ public sealed class NodeRoutesTests
         }
 
         var weighted = new BgpRule("a") { IsWeighted = true };
-        Assert.Equal([1, 3], GetWeights(TrafficPolicy.Local, weighted));
-        Assert.Equal([null, null], GetWeights(TrafficPolicy.Cluster, weighted));
-        Assert.Equal([null, null], GetWeights(TrafficPolicy.Local, weighted, new BgpRule("b")));
+        Assert.Equal([1, 3], GetWeights(ExternalTrafficPolicy.Local, weighted));
+        Assert.Equal([null, null], GetWeights(ExternalTrafficPolicy.Cluster, weighted));
+        Assert.Equal([null, null], GetWeights(ExternalTrafficPolicy.Local, weighted, new BgpRule("b")));
     }
 
     [Fact]
@@ -275,7 +277,7 @@ public sealed class NodeRoutesTests
                 .Select(node => $"{node.Node} {node.Reason}")));
     }
 
-    private static Peer CreatePeer(string name, string address = "192.0.2.1") => new(name, new Asn(64500))
+    private static PeerDefinition CreatePeer(string name, string address = "192.0.2.1") => new(name, new Asn(64500))
     {
         PeerAsn = new Asn(64501), Address = IpAddress.ParseOrThrow(address), IsDualStack = true,
     };

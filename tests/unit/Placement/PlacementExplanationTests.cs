@@ -48,7 +48,7 @@ public sealed class PlacementExplanationTests
             Observed(CreateNodeInZone("f")),
         ];
         Handle([.. nodes, Observed(CreateConfiguration(Pool("p", "10.0.0.0-10.255.255.255"), rule)),
-            Observed(Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
+            Observed(Service("s", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             Endpoints("s", "a", "f")]);
         Assert.Equal(
             [
@@ -62,7 +62,7 @@ public sealed class PlacementExplanationTests
     public void Explanation_uses_the_planned_owner_when_the_rank_favors_another_node()
     {
         Handle([.. CreateReadyNodes("node-a", "node-b", "node-c"), Observed(DefaultConfiguration),
-            Observed(Service("earlier", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
+            Observed(Service("earlier", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             Endpoints("earlier", "node-b")]);
         Handle(CreateServiceInputs());
         Assert.Equal(["node-c Owner", "node-b Successor", "node-a Successor"], GetNodeReasons("s"));
@@ -82,8 +82,10 @@ public sealed class PlacementExplanationTests
     public void Services_that_share_an_address_but_no_node_are_reported_as_SharedIpIneligible()
     {
         Handle([.. CreateReadyNodes("a", "b"), Observed(DefaultConfiguration),
-            Observed(Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("s", "a"),
-            Observed(Service("t", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }), Endpoints("t", "b")]);
+            Observed(Service("s", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
+            Endpoints("s", "a"),
+            Observed(Service("t", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
+            Endpoints("t", "b")]);
         Assert.Equal(["a Owner", "b NoLocalEndpoint"], GetNodeReasons("s"));
         Assert.Equal(["a NoLocalEndpoint", "b SharedIpIneligible"], GetNodeReasons("t"));
     }

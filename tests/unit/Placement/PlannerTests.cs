@@ -157,7 +157,7 @@ public sealed class PlannerTests
     [Fact]
     public void Local_policy_follows_the_endpoints()
     {
-        var local = Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local };
+        var local = Service("s", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local };
         Start(Observed(DefaultConfiguration), Observed(local), Endpoints("s", "a"));
         Assert.Equal("a Ranked", DescribePlacement("s"));
 
@@ -171,7 +171,7 @@ public sealed class PlannerTests
     [Fact]
     public void Local_policy_uses_a_terminating_endpoint_only_when_no_node_has_a_ready_one()
     {
-        var local = Service("s", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local };
+        var local = Service("s", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local };
         PlacementInput CreateSlice(params string[] nodes) => new PlacementInput.EndpointsUpdated(
             new EndpointFacts(local.Name, "s-1", true, [.. nodes.Select(node => new NodeName(node))])
             {

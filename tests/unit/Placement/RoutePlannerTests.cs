@@ -17,7 +17,11 @@ public sealed class RoutePlannerTests
         L2Rules = [], BgpRules = [new BgpRule("all")],
         Peers =
         [
-            new Peer("tor", new Asn(64500)) { PeerAsn = new Asn(64501), Address = IpAddress.ParseOrThrow("192.0.2.1") },
+            new PeerDefinition("tor", new Asn(64500))
+            {
+                PeerAsn = new Asn(64501),
+                Address = IpAddress.ParseOrThrow("192.0.2.1"),
+            },
         ],
     };
 
@@ -28,7 +32,7 @@ public sealed class RoutePlannerTests
 
     public RoutePlannerTests() => Handle(
         Observed(Node("a")), Observed(Node("b")), ReadyPod("a"), ReadyPod("b"), Observed(BgpConfiguration),
-        Observed(Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }));
+        Observed(Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }));
 
     [Fact]
     public void Node_waits_for_kube_proxy_when_another_node_already_advertises()

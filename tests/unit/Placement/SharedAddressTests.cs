@@ -63,8 +63,8 @@ public sealed class SharedAddressTests
     [Fact]
     public void Owner_must_be_eligible_for_all_Services_and_a_Service_without_a_common_node_is_excluded()
     {
-        Handle(Observed(Service("one", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
-            Observed(Service("two", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local }),
+        Handle(Observed(Service("one", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
+            Observed(Service("two", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             Endpoints("one", "a", "b"), Endpoints("two", "b", "c"));
         Assert.Equal(new NodeName("b"), GetOwner("one"));
         Assert.Equal(new NodeName("b"), GetOwner("two"));

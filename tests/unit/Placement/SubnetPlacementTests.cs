@@ -59,7 +59,7 @@ public sealed class SubnetPlacementTests
     [Fact]
     public void Node_without_an_address_serves_a_local_Service_whose_pod_runs_only_there()
     {
-        var service = Service("web", "10.0.0.1") with { TrafficPolicy = TrafficPolicy.Local };
+        var service = Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local };
         Start(service, "", "eth1 10.0.0.0/24|eth1|eth1 10.0.0.0/24");
 
         Handle(Endpoints("web", "b"));

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using Clarion.Primitives;
+
 namespace Clarion.Tests.Unit.Primitives;
 
 public sealed class ValueArrayTests

@@ -47,7 +47,7 @@ internal static class BgpRoutesCommand
     /// <param name="filters">Includes only routes that overlap one of these prefixes. Null includes all routes.</param>
     public static TableSection CreateTable(DryRun dryRun, IReadOnlyList<Prefix>? filters)
     {
-        var routes = SentRoute.ReadAll(dryRun.Health.Nodes.Values).Where(route => filters?.Any(
+        var routes = ReportedRoute.ReadAll(dryRun.Health.Nodes.Values).Where(route => filters?.Any(
             filter => filter.Contains(route.Prefix.Network) || route.Prefix.Contains(filter.Network)) != false);
         var rows =
             from route in routes
@@ -74,7 +74,7 @@ internal static class BgpRoutesCommand
         return CommandOutcome.FromDocument(
             new Document([table, .. explanation.Select(section => section with { IsHumanReadableOnly = true }),
                 dryRun.CreateNotCheckedSection(
-                    [.. dryRun.Health.Unchecked, .. SentRoute.DescribeOmissions(dryRun.Health.Nodes.Values)])]),
+                    [.. dryRun.Health.Unchecked, .. ReportedRoute.DescribeOmissions(dryRun.Health.Nodes.Values)])]),
             hasProblem: false);
     }
 
@@ -104,7 +104,7 @@ internal static class BgpRoutesCommand
     }
 
     private static Cell[] CreateRow(
-        Prefix prefix, SentAttributes attributes, List<SentRoute> routes, ClusterHealth health)
+        Prefix prefix, SentAttributes attributes, List<ReportedRoute> routes, ClusterHealth health)
     {
         var addresses = health.Addresses.Values.Where(verdict => prefix.Contains(verdict.Address));
         if (prefix.Length == prefix.Network.BitCount)

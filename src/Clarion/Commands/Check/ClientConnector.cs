@@ -43,7 +43,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
 
         var results = await Task.WhenAll(
             target.TcpPorts.Select(port => ConnectRepeatedlyAsync(target, port, cancellationToken)));
-        var failures = results.Select(result => result.Failure).OfType<ConnectFailure>().ToList();
+        var failures = results.Select(result => result.Failure).OfType<ClientConnectFailure>().ToList();
 
         // Requests follow only if small packets work, so that their failure points to their size or the application.
         var client = new ApplicationClient(time);
@@ -70,7 +70,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
     private static async Task<string?> FindClusterLocationAsync(
         ClusterSession session, IEnumerable<Node> nodes, CancellationToken cancellationToken)
     {
-        var localAddresses = AddressTable.Read().Select(entry => entry.Address).ToHashSet();
+        var localAddresses = KernelAddressTable.Read().Select(entry => entry.Address).ToHashSet();
         if (nodes.FirstOrDefault(node => CheckInputReader.ReadNodeAddresses(node).Any(localAddresses.Contains))
             is { } localNode)
             return $"on node {localNode.Metadata.Name}";
@@ -156,7 +156,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
             catch (SocketException exception)
             {
                 var isRefused = exception.SocketErrorCode == SocketError.ConnectionRefused;
-                var failure = new ConnectFailure(port, successes, exception.Message, isRefused);
+                var failure = new ClientConnectFailure(port, successes, exception.Message, isRefused);
                 return new PortConnections(packetBytes, failure);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -164,7 +164,8 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
                 var error = hasSynAck
                     ? "The SYN-ACK arrived, but the following packets were not acknowledged"
                     : $"No reply within {ConnectTimeout.TotalSeconds:0} s";
-                var failure = new ConnectFailure(port, successes, error, IsRefused: false) { HasSynAck = hasSynAck };
+                var failure =
+                    new ClientConnectFailure(port, successes, error, IsRefused: false) { HasSynAck = hasSynAck };
                 return new PortConnections(packetBytes, failure);
             }
         }
@@ -174,5 +175,5 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
 
     /// <param name="PacketBytes">The size of the largest IP packet that all connections to the port allow.</param>
     /// <param name="Failure">The first failed connection, or null.</param>
-    private sealed record PortConnections(int PacketBytes, ConnectFailure? Failure);
+    private sealed record PortConnections(int PacketBytes, ClientConnectFailure? Failure);
 }

@@ -23,7 +23,7 @@ internal sealed class ProxyDetector(IReadOnlyList<IpAddress> nodeAddresses, Time
     public async Task<int?> FindInterceptedPortAsync(CheckTarget target, CancellationToken cancellationToken)
     {
         // If the first hop can be a node, a pod with hostNetwork can accept a connection to a port of the Service.
-        var subnets = AddressTable.Read();
+        var subnets = KernelAddressTable.Read();
         var mayReachNode = nodeAddresses.Append(target.Address)
             .Any(address => subnets.Any(entry => entry.Subnet.Contains(address)));
         var ports = mayReachNode ? [GetUnusedPort(target)] : target.TcpPorts;

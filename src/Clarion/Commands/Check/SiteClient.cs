@@ -38,7 +38,7 @@ internal sealed class SiteClient(TimeProvider time)
 
     public async Task<StepResult> SendAsync(SiteRequest request, CancellationToken cancellationToken)
     {
-        var attempt = new Attempt(request);
+        var attempt = new RequestProgress(request);
         if (!Uri.TryCreate(request.Url, UriKind.Absolute, out var url))
             return attempt.CreateResult(StepStatus.Inconclusive, "was not sent, because the URL is invalid.");
         using var timeout = new CancellationTokenSource(Timeout, time);
@@ -72,7 +72,7 @@ internal sealed class SiteClient(TimeProvider time)
     }
 
     /// <summary>Records how far one request gets.</summary>
-    private sealed class Attempt(SiteRequest request)
+    private sealed class RequestProgress(SiteRequest request)
     {
         private bool isConnected;
         private bool isTrusted = true;

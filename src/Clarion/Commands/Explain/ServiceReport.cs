@@ -23,7 +23,7 @@ internal static class ServiceReport
             .. GetConfigurationFindings(dryRun, service),
             .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
-        var omittedRoutes = SentRoute.DescribeOmissions(dryRun.Health.Nodes.Values);
+        var omittedRoutes = ReportedRoute.DescribeOmissions(dryRun.Health.Nodes.Values);
         var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
         return CommandOutcome.FromDocument(
             new Document([

@@ -65,7 +65,7 @@ internal static class TrafficSections
     }
 
     private static Cell CreatePolicyCell(ServiceView service) =>
-        service.Object.Spec.ExternalTrafficPolicy == nameof(TrafficPolicy.Local)
+        service.Object.Spec.ExternalTrafficPolicy == nameof(ExternalTrafficPolicy.Local)
             ? new Cell("Local: only nodes with a ready endpoint announce, and traffic stays on the node", "Local")
             : new Cell("Cluster: the announcing node forwards traffic to any endpoint", "Cluster");
 

@@ -172,7 +172,7 @@ internal static class PlanApplyCommand
         select new[] { sameChange.Key.name, Cell.FromList(sameChange.Select(entry => entry.Node!).Distinct()),
             sameChange.First().change };
 
-    private static Dictionary<PeerConnectionKey, Peer> GetPeers(DryRun dryRun, string node) =>
+    private static Dictionary<PeerConnectionKey, PeerDefinition> GetPeers(DryRun dryRun, string node) =>
         NodeRoutes.Compute(dryRun.Planner.ClusterState, new NodeName(node)).Peers.ToDictionary(
             peer => peer.ConnectionKey);
 
@@ -188,7 +188,7 @@ internal static class PlanApplyCommand
     }
 
     /// <summary>Describes how a BGP session would change, or returns null if it would not.</summary>
-    private static Cell? DescribeSessionChange(Peer? current, Peer? planned)
+    private static Cell? DescribeSessionChange(PeerDefinition? current, PeerDefinition? planned)
     {
         if (current is null)
             return new Cell("starts", "Begins");

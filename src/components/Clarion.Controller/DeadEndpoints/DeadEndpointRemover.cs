@@ -39,7 +39,7 @@ internal sealed class DeadEndpointRemover
     private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly Informer<Lease> leases;
-    private readonly GatewayInformers gateways;
+    private readonly GatewayBackendInformers gateways;
     private readonly EndpointGroupReader groups;
     private readonly PodReadinessWriter writer;
     private LoopSignal? activeSignal;
@@ -53,7 +53,7 @@ internal sealed class DeadEndpointRemover
         this.time = time;
         this.logger = logger;
         leases = new Informer<Lease>(client, Kinds.Lease, new InformerScope(LeaseNames.NodeNamespace), time, logger);
-        gateways = new GatewayInformers(client, options.GatewayNamespace ?? options.Namespace, time, logger)
+        gateways = new GatewayBackendInformers(client, options.GatewayNamespace ?? options.Namespace, time, logger)
         {
             WatchesIngresses = options.IsIngressEnabled,
         };

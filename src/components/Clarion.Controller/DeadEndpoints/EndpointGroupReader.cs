@@ -10,7 +10,8 @@ namespace Clarion.Controller.DeadEndpoints;
 /// Converts the cached EndpointSlices to the planner's groups. The slices name the pods, so the controller needs no
 /// cluster-wide watch on pods.
 /// </summary>
-internal sealed class EndpointGroupReader(ControllerInformers informers, GatewayInformers gateways, string lbClass)
+internal sealed class EndpointGroupReader(
+    ControllerInformers informers, GatewayBackendInformers gateways, string lbClass)
 {
     /// <summary>Returns all groups. The caches are read when the result is enumerated.</summary>
     public IEnumerable<EndpointGroup> Read()

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
 
 namespace Clarion.Controller.DeadEndpoints;
@@ -40,7 +41,7 @@ internal static class IngressBackends
     /// <summary>Returns the value of an ingress-nginx annotation, or null if it is missing or too long.</summary>
     private static string? FindAnnotation(Ingress ingress, string name)
     {
-        var value = ingress.Metadata.Annotations?.GetValueOrDefault(AnnotationSyntax.Prefix + name)?.Trim();
+        var value = ingress.Metadata.Annotations?.GetValueOrDefault(IngressAnnotationPrefixes.Nginx + name)?.Trim();
         return value?.Length <= AnnotationSyntax.MaxValueLength ? value : null;
     }
 }

@@ -7,8 +7,8 @@ using Clarion.Controller.StatusUpdates;
 using Clarion.Health.Layer2;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
-using Clarion.Model.Services;
 using Clarion.Kubernetes.Events;
+using Clarion.Model.Services;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller.Reporting;

@@ -49,7 +49,7 @@ public static class FlowServices
                 ValidationError = result.Count >= FlowPlan.MaxServices
                     ? FlowReason.TooManyServices : Validate(service, request.SharingKey is not null),
                 ValidationDetail = result.Count >= FlowPlan.MaxServices ? "" : DescribeInvalidAnnotation(service),
-                HasLocalTrafficPolicy = facts.TrafficPolicy == TrafficPolicy.Local,
+                HasLocalTrafficPolicy = facts.TrafficPolicy == ExternalTrafficPolicy.Local,
                 HasClientIpAffinity = service.Spec.SessionAffinity == "ClientIP",
                 IsSpread = ReadBooleanAnnotation(service, Annotations.Spread) == true,
                 SourceRanges = service.Spec.LoadBalancerSourceRanges is [_, ..] ranges ? ParsePrefixes(ranges) : null,

@@ -37,7 +37,8 @@ internal sealed class BfdBinding(BfdThread thread)
     /// <param name="sessionAddresses">The local and peer addresses of the BGP session.</param>
     /// <param name="onStateChanged">Called on the BFD thread when the BFD state changes. It must not block.</param>
     public void Update(
-        Peer peer, SessionParameters? session, SessionAddresses? sessionAddresses, Action onStateChanged, Instant now)
+        PeerDefinition peer, SessionParameters? session, SessionAddresses? sessionAddresses, Action onStateChanged,
+        Instant now)
     {
         if (State == BfdState.Up)
             lastUpOrStart = now;
@@ -53,7 +54,7 @@ internal sealed class BfdBinding(BfdThread thread)
         if (next is not var (parameters, addresses))
             return;
         // Routers treat iBGP peers as potentially multihop, and eBGP peers as directly connected.
-        var isMultihop = peer.IsMultihop || (session!.IsInternal && !AddressTable.IsOnLink(addresses.Peer));
+        var isMultihop = peer.IsMultihop || (session!.IsInternal && !KernelAddressTable.IsOnLink(addresses.Peer));
         var maxHops = isMultihop ? byte.MaxValue - parameters.MinimumTtl : 0;
         // Multihop BFD must not use echo (RFC 5883, section 3). Echo is also off for IPv6, because the kernel does not
         // loop back packets with link-local addresses.
@@ -72,7 +73,7 @@ internal sealed class BfdBinding(BfdThread thread)
     }
 
     /// <summary>Returns the BFD settings that are not in effect on an established BGP session.</summary>
-    public IEnumerable<SessionProblem> GetProblems(Peer peer, Instant now)
+    public IEnumerable<SessionProblem> GetProblems(PeerDefinition peer, Instant now)
     {
         if (peer is { BfdProfile: { } profile, Bfd: null })
         {

@@ -84,10 +84,10 @@ internal sealed class BgpStatusReporter(
             statusReconciler.Enqueue(service);
     }
 
-    private DesiredServiceStatus GetDesiredStatus(ServiceName service) =>
+    private DesiredAnnouncement GetDesiredStatus(ServiceName service) =>
         reportedRoutes!.Services.TryGetValue(service, out var peers)
-            ? new DesiredServiceStatus(true, peers)
-            : DesiredServiceStatus.None;
+            ? new DesiredAnnouncement(true, peers)
+            : DesiredAnnouncement.None;
 
     private void RecordNodeAssignedEvent(ServiceName name)
     {

@@ -9,7 +9,8 @@ namespace Clarion.Speaker.Bgp;
 /// <param name="Peer">The peer, with its TCP MD5 password resolved.</param>
 /// <param name="RouterId">The BGP Identifier of this node.</param>
 /// <param name="Routes">All routes to advertise to the peer.</param>
-internal sealed record DesiredSession(Peer Peer, uint RouterId, IReadOnlyDictionary<Prefix, RoutePolicy> Routes)
+internal sealed record DesiredSession(
+    PeerDefinition Peer, uint RouterId, IReadOnlyDictionary<Prefix, RoutePolicy> Routes)
 {
     /// <summary>
     /// Whether the routes come from a saved snapshot of the cluster, which may lack the most recent Services.

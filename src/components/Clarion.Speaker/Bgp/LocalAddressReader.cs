@@ -9,7 +9,7 @@ internal static class LocalAddressReader
 {
     /// <param name="node">This node's Node object, or null if it is unknown.</param>
     public static LocalAddresses Read(Node? node) =>
-        new LocalAddresses([.. AddressTable.Read().Select(ToLocalAddress)], GetInternalIps(node));
+        new LocalAddresses([.. KernelAddressTable.Read().Select(ToLocalAddress)], GetInternalIps(node));
 
     public static ImmutableArray<IpAddress> GetInternalIps(Node? node) => IpAddress.ParseDistinct(
         (node?.Status.Addresses ?? []).Where(address => address.Type == NodeAddress.InternalIP)

@@ -16,7 +16,7 @@ namespace Clarion.Speaker.Bgp;
 /// <param name="readAddresses">Reads the node's current addresses.</param>
 /// <param name="notify">Wakes the owner. It is called on any thread and must not block.</param>
 internal sealed class PeerConnector(
-    Peer peer, PeerListener? listener, Func<LocalAddresses> readAddresses, Action notify) : IDisposable
+    PeerDefinition peer, PeerListener? listener, Func<LocalAddresses> readAddresses, Action notify) : IDisposable
 {
     /// <summary>The maximum number of accepted connections that may wait for the session's loop.</summary>
     private const int MaxPendingConnections = 4;
@@ -122,7 +122,7 @@ internal sealed class PeerConnector(
             socket.Dispose();
     }
 
-    private static IPeerDiscovery? CreateDiscovery(Peer peer)
+    private static IPeerDiscovery? CreateDiscovery(PeerDefinition peer)
     {
         if (peer.Interface is not { } interfaceName)
             return null;

@@ -191,6 +191,7 @@ internal sealed class PeerListener : IAsyncDisposable
         if (target.Source is { } source && source != localAddress)
             return false;
         return target.SourceInterface is not { } interfaceName
-            || AddressTable.Read().Any(entry => entry.Address == localAddress && entry.Interface == interfaceName);
+            || KernelAddressTable.Read()
+                .Any(entry => entry.Address == localAddress && entry.Interface == interfaceName);
     }
 }

@@ -59,7 +59,7 @@ internal sealed class PeerSessionManager(
     public async Task UpdateAsync(NodeRoutes routes, bool isFromSnapshot)
     {
         ReportUnresolvedPeers(routes);
-        var desired = routes.Peers.Select(ResolvePassword).OfType<Peer>().ToDictionary(
+        var desired = routes.Peers.Select(ResolvePassword).OfType<PeerDefinition>().ToDictionary(
             peer => peer.ConnectionKey,
             peer => new DesiredSession(peer, (uint?)peer.RouterId?.Value ?? RouterId, routes.GetRoutes(peer.Name))
             {
@@ -130,7 +130,7 @@ internal sealed class PeerSessionManager(
     /// Returns the peer with the TCP MD5 password from its Secret, or null if no password is available. While the
     /// Secret is missing or invalid, an existing session keeps its last password.
     /// </summary>
-    private Peer? ResolvePassword(Peer peer)
+    private PeerDefinition? ResolvePassword(PeerDefinition peer)
     {
         if (peer.PasswordSecret is not { } name)
             return peer;
@@ -142,7 +142,7 @@ internal sealed class PeerSessionManager(
         return password is null ? null : peer with { Password = password };
     }
 
-    private void ReportMissingPasswords(ImmutableArray<Peer> peers)
+    private void ReportMissingPasswords(ImmutableArray<PeerDefinition> peers)
     {
         var previous = missingPasswordStatuses;
         missingPasswordStatuses =

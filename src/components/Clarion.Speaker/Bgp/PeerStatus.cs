@@ -65,7 +65,7 @@ internal sealed record PeerStatus(string Peer, string Address, PeerState State)
     /// <summary>The problems that exist although the session is established.</summary>
     public ImmutableArray<SessionProblem> Impairments => State == PeerState.Established ? Problems : [];
 
-    public static PeerStatus Create(Peer peer, PeerState state) =>
+    public static PeerStatus Create(PeerDefinition peer, PeerState state) =>
         new PeerStatus(
             peer.Name, peer.Interface ?? new IPEndPoint(peer.Address.ToIPAddress(), peer.Port).ToString(), state)
         {

@@ -14,7 +14,7 @@ internal static class ReturnPathCheck
     /// </summary>
     public static string? GetWarning(IpAddress localAddress)
     {
-        var addresses = AddressTable.Read();
+        var addresses = KernelAddressTable.Read();
         var interfaceName = addresses.FirstOrDefault(entry => entry.Address == localAddress).Interface;
         if (interfaceName is null or "lo" || !ReversePath.DropsRemoteClients(interfaceName))
             return null;

@@ -36,7 +36,7 @@ internal sealed class SessionAddresses(
 
     /// <summary>Selects the next hops if a poll is due or the override has changed.</summary>
     /// <returns>True if <see cref="BuildRoutes"/> must be called again.</returns>
-    public bool Poll(Peer peer, Instant now)
+    public bool Poll(PeerDefinition peer, Instant now)
     {
         if (now < nextPoll && peer.NextHop == appliedOverride)
             return false;
@@ -94,7 +94,7 @@ internal sealed class SessionAddresses(
         return result;
     }
 
-    private IpAddress? SelectNextHop(IpFamily family, Peer peer, LocalAddresses addresses)
+    private IpAddress? SelectNextHop(IpFamily family, PeerDefinition peer, LocalAddresses addresses)
     {
         IpAddress? current = NextHops.TryGetValue(family, out var inUse) ? inUse : null;
         if (peer.NextHop?.GetAddress(family) is { } fixedAddress)
@@ -114,7 +114,7 @@ internal sealed class SessionAddresses(
             : nextHop;
     }
 
-    private SessionProblem? CheckNextHop(IpFamily family, Peer peer, LocalAddresses addresses)
+    private SessionProblem? CheckNextHop(IpFamily family, PeerDefinition peer, LocalAddresses addresses)
     {
         SessionProblem Create(BgpProblemKind kind, string detail) => new(kind, detail, family);
 

@@ -29,7 +29,7 @@ internal sealed class UnservedPortFilter(ILogger logger)
     public void Apply(IEnumerable<Prefix> advertisedPrefixes, Instant now)
     {
         NextResync = now + ResyncInterval;
-        var subnets = AddressTable.Read().Select(entry => entry.Subnet)
+        var subnets = KernelAddressTable.Read().Select(entry => entry.Subnet)
             .Where(subnet => subnet.Length < subnet.Network.BitCount).ToList();
         // Skip prefixes on directly connected subnets. Packets to those subnets are not sent back to a router, and pods
         // may need to reach hosts there.

@@ -17,8 +17,8 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
     public bool HasPendingPath => statuses?.Values.Any(path => path.State == PathState.Pending) == true;
 
     /// <summary>Adds the latest path states to the node's networks.</summary>
-    public List<NodeNetwork> AddStatuses(
-        List<NodeNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
+    public List<NodeFlowNetwork> AddStatuses(
+        List<NodeFlowNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
     {
         // Continue with the results of the previous speaker, so that a restart does not move any flow.
         var previous = statuses ?? FlowDataPlane.ReadPaths();
@@ -40,12 +40,12 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
 
     /// <summary>Starts to probe the carriers of the plans, and stops probing all other nodes.</summary>
     public void Probe(
-        List<NodeNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
+        List<NodeFlowNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
     {
         var previouslyUnroutable = unroutable;
         unroutable = [];
 
-        int GetRouteMtu(NodeNetwork network, Carrier carrier)
+        int GetRouteMtu(NodeFlowNetwork network, Carrier carrier)
         {
             if (RouteMtu.Find(carrier.Address, out var error) is { } mtu)
                 return mtu;
@@ -54,7 +54,7 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
             return network.Mtu;
         }
 
-        ProbePlan? CreatePlan(NodeNetwork network)
+        ProbePlan? CreatePlan(NodeFlowNetwork network)
         {
             var targets =
                 from carrier in network.GetOtherCarriers(plans)

@@ -114,7 +114,7 @@ internal sealed class FlowRuleReconciler(
             // reports as running. The last such node may return shortly, and without rules its connections would be
             // reset.
             .Select(plan => plan.Ports.Count > 0 ? plan : FlowPlan.Create(plan.Service, knownNodes, stopped)).ToList();
-        List<NodeNetwork> networks = [];
+        List<NodeFlowNetwork> networks = [];
         if (check.Report.Reason == FlowReason.Stable)
         {
             networks = CreateNetworks(check, plans, knownNodes);
@@ -134,14 +134,14 @@ internal sealed class FlowRuleReconciler(
         return null;
     }
 
-    private List<NodeNetwork> CreateNetworks(NodeCheck nodeCheck, List<FlowPlan> plans, List<FlowNode> nodes)
+    private List<NodeFlowNetwork> CreateNetworks(NodeCheck nodeCheck, List<FlowPlan> plans, List<FlowNode> nodes)
     {
         var peers = nodes.SelectMany(node => node.Addresses).Distinct().Order().ToList();
         var networks = Families.Select(family => nodeCheck.CreateNetwork(options.Node, family, peers));
-        return paths.AddStatuses([.. networks.OfType<NodeNetwork>()], plans, nodes.ToDictionary(node => node.Name));
+        return paths.AddStatuses([.. networks.OfType<NodeFlowNetwork>()], plans, nodes.ToDictionary(node => node.Name));
     }
 
-    private NodeCheck Apply(List<FlowPlan> plans, List<NodeNetwork> networks, NodeCheck nodeCheck, Instant now)
+    private NodeCheck Apply(List<FlowPlan> plans, List<NodeFlowNetwork> networks, NodeCheck nodeCheck, Instant now)
     {
         // Use the wall clock, so that the old and the new speaker compute the same rules during a restart.
         var unixMinute = time.GetUtcNow().ToUnixTimeSeconds() / 60;
@@ -193,7 +193,7 @@ internal sealed class FlowRuleReconciler(
 /// <param name="Networks">The node's network and path states in each IP family.</param>
 internal sealed record ActiveFlowPlans(
     IReadOnlyList<FlowPlan> Plans, IReadOnlyList<NodeName> Nodes, InterfaceSubnet Link,
-    IReadOnlyList<NodeNetwork> Networks)
+    IReadOnlyList<NodeFlowNetwork> Networks)
 {
     /// <summary>Returns whether this node leaves the new flows of any port of a Service to kube-proxy.</summary>
     public bool FallsBack(FlowPlan plan) => Networks.Any(network => network.GetPorts([plan]).Any(

@@ -33,7 +33,7 @@ internal sealed record NodeCheck(
     /// <param name="clientInterfaces">The value of <c>--flow-interfaces</c>.</param>
     public static NodeCheck Run(IReadOnlyList<IpAddress> addresses, params IReadOnlyList<string> clientInterfaces)
     {
-        var allSubnets = AddressTable.Read();
+        var allSubnets = KernelAddressTable.Read();
         var localSubnets = addresses
             .Join(allSubnets, address => address, subnet => subnet.Address, (_, subnet) => subnet).ToList();
         var uplinks = localSubnets.Select(subnet => subnet.Interface).Union(clientInterfaces)
@@ -49,21 +49,21 @@ internal sealed record NodeCheck(
     /// <summary>Returns whether a local subnet has changed or an unsupported data plane has appeared.</summary>
     public bool HasNetworkChanged()
     {
-        var allSubnets = AddressTable.Read();
+        var allSubnets = KernelAddressTable.Read();
         return !allSubnets.IsEmpty
             && (!LocalSubnets.All(allSubnets.Contains) || FindDataPlaneProblem(allSubnets) is not null);
     }
 
     /// <summary>Describes the node's network in one IP family, or returns <c>null</c> if it has no address.</summary>
     /// <param name="peers">The addresses of all nodes.</param>
-    public NodeNetwork? CreateNetwork(NodeName node, IpFamily family, IEnumerable<IpAddress> peers)
+    public NodeFlowNetwork? CreateNetwork(NodeName node, IpFamily family, IEnumerable<IpAddress> peers)
     {
         if (LocalSubnets.Where(subnet => subnet.Address.Family == family).ToList() is not [var subnet, ..])
             return null;
 
         var link = Uplinks.First(uplink => uplink.Name == subnet.Interface);
         var physicalUplinks = Uplinks.Where(uplink => uplink.Index != ProbeRules.Loopback).DefaultIfEmpty(link);
-        return new NodeNetwork(
+        return new NodeFlowNetwork(
             node, subnet.Address, subnet.Subnet, [.. peers.Where(peer => peer.Family == family)],
             [.. Uplinks.Select(uplink => uplink.Index)])
         {

@@ -19,7 +19,7 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
     /// <param name="isApplied">Whether the kernel accepted the latest rules.</param>
     public StableFlowsSection Build(
         NodeCheck check,
-        IReadOnlyList<NodeNetwork> networks,
+        IReadOnlyList<NodeFlowNetwork> networks,
         IReadOnlyList<FlowPlan> plans,
         IEnumerable<NodeName> withoutSpeaker,
         bool isApplied)
@@ -67,10 +67,10 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
         };
     }
 
-    private StableFlowsPath CreatePath(NodeNetwork network, IpAddress carrier)
+    private StableFlowsPath CreatePath(NodeFlowNetwork network, IpAddress carrier)
     {
         var status = network.GetPath(carrier);
-        int? tunnelPort = network.NeedsTunnel(carrier) ? NodeNetwork.TunnelPort : null;
+        int? tunnelPort = network.NeedsTunnel(carrier) ? NodeFlowNetwork.TunnelPort : null;
         return new StableFlowsPath
         {
             Address = carrier.ToString(),

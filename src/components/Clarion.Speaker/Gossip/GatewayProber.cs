@@ -16,7 +16,7 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
 
     private readonly byte[] buffer = new byte[PacketSocket.MaxFrameLength];
-    private readonly List<Link> links = [];
+    private readonly List<GatewayLink> links = [];
     private Instant? refreshAt;
 
     /// <summary>Sends a probe to every gateway.</summary>
@@ -84,7 +84,7 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
                 continue;
             var filter = gateway.Family == IpFamily.IPv4 ? PacketFilter.Arp : PacketFilter.CreateNeighborDiscovery([]);
             if (PacketSocket.TryOpen(index, filter, out var socket, out _))
-                links.Add(new Link(name, socket!, mac, source.Address, new AddressProbe(index, gateway)));
+                links.Add(new GatewayLink(name, socket!, mac, source.Address, new AddressProbe(index, gateway)));
         }
     }
 
@@ -101,6 +101,6 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
             .Cast<InterfaceSubnet?>()
             .FirstOrDefault();
 
-    private readonly record struct Link(
+    private readonly record struct GatewayLink(
         string Interface, PacketSocket Socket, MacAddress LocalMac, IpAddress LocalAddress, AddressProbe Probe);
 }

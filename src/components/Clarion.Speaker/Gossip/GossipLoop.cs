@@ -40,7 +40,7 @@ internal sealed class GossipLoop : IDisposable
     private readonly GossipSockets[] allSockets;
     private readonly GatewayProber gatewayProber;
     private readonly GossipFrameSockets frameSockets;
-    private readonly DigestCache digestCache = new();
+    private readonly GossipDigestCache digestCache = new();
     private readonly Outbox<Transmission> outbox = new();
     private readonly byte[] datagramBuffer = new byte[GossipWriter.MaxMessageLength + GossipCipher.OverheadBytes];
     private readonly byte[] plaintextBuffer = new byte[GossipWriter.MaxMessageLength];

@@ -62,7 +62,7 @@ internal sealed class GossipThread(
 
     private void Run(SocketPoller poller, CancellationToken cancellationToken)
     {
-        using var gossip = new GossipLoop(options, Statistics, poller, AddressTable.Read, time, logger)
+        using var gossip = new GossipLoop(options, Statistics, poller, KernelAddressTable.Read, time, logger)
         {
             GetLinks = GetLinks,
         };

@@ -61,7 +61,7 @@ internal sealed class ServedInterfaceMonitor(
         lastInterfaces = interfaces;
         lastLabels = labels;
         refreshAt = now + RefreshInterval;
-        var subnets = configuration.L2Rules.IsEmpty ? [] : AddressTable.Read();
+        var subnets = configuration.L2Rules.IsEmpty ? [] : KernelAddressTable.Read();
         var served = new ServedInterfaceSelector(interfaces, subnets, name => DefaultGateway.Find(name) is not null)
             .Select(configuration, nodeAddress, labels);
         if (posted?.NodeAddress == nodeAddress && posted.Interfaces.SequenceEqual(served))

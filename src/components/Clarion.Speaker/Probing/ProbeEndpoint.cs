@@ -89,7 +89,7 @@ internal sealed class ProbeEndpoint(
 
     private async Task<ProbeResponse> ProbeAsync(ProbeRequest request, CancellationToken cancellationToken)
     {
-        var addresses = AddressTable.Read();
+        var addresses = KernelAddressTable.Read();
         var link = ProbeInterface.Read(request.Interface, getLinks(), addresses);
         var policy = new ProbePolicy(
             getServices(), addresses.Select(entry => entry.Address), getPeerAddresses().Concat(link?.Gateways ?? []),

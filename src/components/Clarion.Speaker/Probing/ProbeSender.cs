@@ -67,7 +67,7 @@ internal sealed class ProbeSender(TimeProvider time, ILogger logger)
     private async Task<ProbeResponse> SendSynsAsync(
         TcpProbeRequest request, ProbeInterface link, CancellationToken cancellationToken)
     {
-        if (request.NextHop is NextHop.Node node)
+        if (request.NextHop is NextHop.AnnouncingNode node)
             return await SendSynsAsync(request, link, node.Mac, cancellationToken);
 
         var router = ((NextHop.Router)request.NextHop).Address;

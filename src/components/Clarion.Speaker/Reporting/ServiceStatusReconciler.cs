@@ -67,7 +67,7 @@ internal sealed class ServiceStatusReconciler<TStatus>(
     /// <summary>Reconciles the next batch of queued Services. Returns false if there was nothing to process.</summary>
     /// <param name="getDesiredStatus">Returns the desired status of a Service.</param>
     public async Task<bool> ReconcileBatchAsync(
-        Func<ServiceName, DesiredServiceStatus> getDesiredStatus, CancellationToken cancellationToken)
+        Func<ServiceName, DesiredAnnouncement> getDesiredStatus, CancellationToken cancellationToken)
     {
         if (!informer.IsSynced)
             return false;
@@ -86,7 +86,7 @@ internal sealed class ServiceStatusReconciler<TStatus>(
 
     /// <summary>Computes the changes for a Service synchronously and then starts writing them.</summary>
     private Task<(ApiError? Error, TStatus? Created)> ReconcileAsync(
-        ServiceName service, DesiredServiceStatus desired, Instant now, CancellationToken cancellationToken)
+        ServiceName service, DesiredAnnouncement desired, Instant now, CancellationToken cancellationToken)
     {
         var desiredObject = new DesiredStatusObject(
             options.Namespace, options.Node.Value, CreateNodeOwnerReference(), service, desired.Names)
@@ -150,9 +150,9 @@ internal sealed class ServiceStatusReconciler<TStatus>(
 /// Whether this node announces the Service. Null means unknown, which leaves the existing status unchanged.
 /// </param>
 /// <param name="Names">The interfaces (layer 2) or peers (BGP) to list in the status.</param>
-internal readonly record struct DesiredServiceStatus(bool? IsAnnounced, ImmutableArray<string> Names)
+internal readonly record struct DesiredAnnouncement(bool? IsAnnounced, ImmutableArray<string> Names)
 {
-    public static readonly DesiredServiceStatus None = new(false, []);
+    public static readonly DesiredAnnouncement None = new(false, []);
 
     /// <inheritdoc cref="DesiredStatusObject.IpsInService"/>
     public string? IpsInService { get; init; }

@@ -30,7 +30,7 @@ public sealed record BasicAuthPolicy(
 /// <param name="ClaimsToHeaders">The claims that are copied to request headers.</param>
 public sealed record JwtPolicy(
     [property: Required, Length(1, 1_024)] string Issuer = "",
-    [property: Required] JwksSource? Jwks = null,
+    [property: Required] JwksLocation? Jwks = null,
     [property: Items(1, 16, MaxItemLength = 1_024)] IReadOnlyList<string>? Audiences = null,
     [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null);
 
@@ -38,7 +38,7 @@ public sealed record JwtPolicy(
 /// <param name="ConfigMapRef">The ConfigMap entry that contains the key set.</param>
 /// <param name="Url">The HTTPS URL from which the proxies fetch the key set.</param>
 [Rule(1, "has(self.configMapRef) != has(self.url)", "must have exactly one of configMapRef and url")]
-public sealed record JwksSource(
+public sealed record JwksLocation(
     PolicyConfigMapReference? ConfigMapRef = null,
     [property: Length(1, 2_048), Rule(1, "self.startsWith('https://')", "must start with https://")]
     string? Url = null);

@@ -41,13 +41,13 @@ public sealed record RegexRedirectPolicy(
 public sealed record ErrorPagePolicy(
     [property: Required, Items(1, 200), Rule(1, "self >= 400 && self <= 599", "must be from 400 to 599")]
     IReadOnlyList<int>? StatusCodes = null,
-    [property: Required] ResponseBody? Body = null);
+    [property: Required] ResponseBodySource? Body = null);
 
 /// <summary>A response that the proxy sends itself.</summary>
 /// <param name="StatusCode">The status code of the response.</param>
 /// <param name="Body">The source of the body. By default, the body is empty.</param>
 public sealed record DirectResponsePolicy(
-    [property: Required, Between(200, 599)] int StatusCode = 0, ResponseBody? Body = null);
+    [property: Required, Between(200, 599)] int StatusCode = 0, ResponseBodySource? Body = null);
 
 /// <summary>The source of a response body.</summary>
 /// <param name="Inline">The text of the body.</param>
@@ -59,7 +59,7 @@ public sealed record DirectResponsePolicy(
     "must have exactly one of inline, configMapRef and backendRef")]
 [Rule(2, "has(self.backendRef) ? !has(self.contentType) : !has(self.path)",
     "path requires backendRef, and contentType requires inline or configMapRef")]
-public sealed record ResponseBody(
+public sealed record ResponseBodySource(
     [property: Length(0, 65_536)] string? Inline = null,
     PolicyConfigMapReference? ConfigMapRef = null,
     PolicyServiceReference? BackendRef = null,

@@ -47,7 +47,7 @@ public static class ClientEvaluator
         CheckTarget target,
         IpAddress source,
         string? clusterLocation,
-        IReadOnlyList<ConnectFailure> failures,
+        IReadOnlyList<ClientConnectFailure> failures,
         IReadOnlyList<RequestResult> requests)
     {
         // An application that refuses connections or hangs does so for clients too, wherever the CLI runs.
@@ -162,7 +162,7 @@ public static class ClientEvaluator
         return new StepResult(CheckStep.Client, StepStatus.Failed, observation, reason);
     }
 
-    private static CheckReason GetReason(ConnectFailure failure)
+    private static CheckReason GetReason(ClientConnectFailure failure)
     {
         if (failure.IsRefused)
             return CheckReason.SynRefused;
@@ -176,7 +176,7 @@ public static class ClientEvaluator
 /// <param name="EarlierSuccesses">The number of connections to the same port that succeeded before.</param>
 /// <param name="Error">The operating system's description of the error, without a period.</param>
 /// <param name="IsRefused">Whether the error is ECONNREFUSED.</param>
-public sealed record ConnectFailure(int Port, int EarlierSuccesses, string Error, bool IsRefused)
+public sealed record ClientConnectFailure(int Port, int EarlierSuccesses, string Error, bool IsRefused)
 {
     /// <summary>Whether the connection failed after the SYN-ACK had arrived.</summary>
     public bool HasSynAck { get; init; }

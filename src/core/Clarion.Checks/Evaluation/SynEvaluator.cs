@@ -14,7 +14,7 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
     /// <summary>The number of retransmitted SYNs per port that is no longer attributed to random loss.</summary>
     private const int MinSuspiciousRetransmissions = 2;
 
-    private bool IsDirect => path.NextHop is NextHop.Node;
+    private bool IsDirect => path.NextHop is NextHop.AnnouncingNode;
 
     /// <summary>Returns the result for a probe that a speaker did not send.</summary>
     /// <param name="error">The cause, as a lowercase clause.</param>

@@ -25,12 +25,13 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
         IpAddress.ParseDistinct((node.Status.Addresses ?? []).Select(address => address.Address));
 
     /// <summary>Returns the addresses that BGPPeers specify, directly or through Node annotations.</summary>
-    public static IReadOnlySet<IpAddress> ReadPeerAddresses(IReadOnlyList<Peer> peers, IEnumerable<Node> nodes)
+    public static IReadOnlySet<IpAddress> ReadPeerAddresses(
+        IReadOnlyList<PeerDefinition> peers, IEnumerable<Node> nodes)
     {
         var perNode = peers.Where(peer => peer.NodeSources.PeerAddress is not null).SelectMany(peer => nodes
             .Where(node => peer.SelectsNode(LabelSet.From(node.Metadata.Labels)))
             .Select(node => peer.ResolveForNode(LabelSet.From(node.Metadata.Annotations), out _)));
-        return peers.Concat(perNode.OfType<Peer>()).Select(peer => peer.Address).ToHashSet();
+        return peers.Concat(perNode.OfType<PeerDefinition>()).Select(peer => peer.Address).ToHashSet();
     }
 
     /// <summary>Creates the target for one IP of a Service.</summary>
@@ -89,7 +90,7 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
     private static bool MayReach(CheckInterface link, IpAddress gateway) => link.IsOnLink(gateway)
         || (gateway.IsLinkLocal && link.Addresses.Any(local => local.Address.Family == IpFamily.IPv6));
 
-    private static IEnumerable<LocalAddress> ReadAddresses(HostInterface reported)
+    private static IEnumerable<SubnetAddress> ReadAddresses(HostInterface reported)
     {
         foreach (var cidr in reported.Addresses)
         {
@@ -107,12 +108,12 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
         }
     }
 
-    private static bool TryParseCidr(string text, out LocalAddress result)
+    private static bool TryParseCidr(string text, out SubnetAddress result)
     {
         result = default;
         if (!IpAddress.TryParse(text.Split('/')[0], out var address) || !Prefix.TryParse(text, out var subnet))
             return false;
-        result = new LocalAddress(address, subnet);
+        result = new SubnetAddress(address, subnet);
         return true;
     }
 

@@ -15,7 +15,7 @@ public sealed record CheckNode(
 /// <summary>An Ethernet interface that has a carrier.</summary>
 /// <param name="Gateways">The gateways of the node's routes through this interface.</param>
 public sealed record CheckInterface(
-    string Name, MacAddress Mac, ImmutableArray<LocalAddress> Addresses, ImmutableArray<IpAddress> Gateways)
+    string Name, MacAddress Mac, ImmutableArray<SubnetAddress> Addresses, ImmutableArray<IpAddress> Gateways)
 {
     /// <summary>Returns whether an address is in one of the interface's subnets.</summary>
     public bool IsOnLink(IpAddress address) => Addresses.Any(local => local.HasNeighbor(address));
@@ -32,7 +32,7 @@ public sealed record CheckInterface(
 }
 
 /// <summary>An address of an interface, with its subnet.</summary>
-public readonly record struct LocalAddress(IpAddress Address, Prefix Subnet)
+public readonly record struct SubnetAddress(IpAddress Address, Prefix Subnet)
 {
     /// <summary>
     /// Returns whether another address is in the subnet. The link-local prefix does not count, because every link has

@@ -31,7 +31,8 @@ public sealed record ProbeOrigin(CheckNode Node, CheckInterface Interface)
 public sealed record ProbePath(ProbeOrigin Origin, NextHop NextHop, string NextHopName)
 {
     /// <summary>The path in messages, such as <c>from n2 (eth0) to node n1</c>.</summary>
-    public string Description => $"from {Origin} {(NextHop is NextHop.Node ? "to" : "through")} {NextHopName}";
+    public string Description =>
+        $"from {Origin} {(NextHop is NextHop.AnnouncingNode ? "to" : "through")} {NextHopName}";
 
     /// <summary>Creates the request for the origin's speaker, or returns null if no source address is usable.</summary>
     public TcpProbeRequest? CreateRequest(CheckTarget target) => Origin.FindSource(target) is { } source

@@ -36,7 +36,7 @@ public sealed class ProbePlanner(CheckTarget target, IReadOnlyList<CheckNode> no
         .. GetNeighborOrigins()
             .Where(origin => origin == resolver || origin.Interface.SharesSubnetWith(resolver.Interface))
             .OrderByDescending(origin => origin == resolver)
-            .Select(origin => new ProbePath(origin, new NextHop.Node(mac), $"node {owner}")),
+            .Select(origin => new ProbePath(origin, new NextHop.AnnouncingNode(mac), $"node {owner}")),
     ];
 
     /// <summary>
@@ -55,7 +55,7 @@ public sealed class ProbePlanner(CheckTarget target, IReadOnlyList<CheckNode> no
         return
         [
             .. GetOrigins(other => other != node).Where(origin => origin.Interface.SharesSubnetWith(routedLink))
-                .Select(origin => new ProbePath(origin, new NextHop.Node(routedLink.Mac), $"node {node}")),
+                .Select(origin => new ProbePath(origin, new NextHop.AnnouncingNode(routedLink.Mac), $"node {node}")),
         ];
     }
 
@@ -90,7 +90,7 @@ public sealed class ProbePlanner(CheckTarget target, IReadOnlyList<CheckNode> no
     public IReadOnlyDictionary<IpAddress, string> GetEchoTargets(ProbePath path)
     {
         var targets = new Dictionary<IpAddress, string>();
-        if (path.NextHop is not NextHop.Node nextHop)
+        if (path.NextHop is not NextHop.AnnouncingNode nextHop)
             return targets;
         var announcer = FindNode(nextHop.Mac);
         var candidates = nodes.Where(node => node.Name == announcer || target.HasEndpointOn(node.Name))

@@ -47,7 +47,9 @@ public abstract record ProbeRequest(IpAddress Address, string Interface)
     {
         if (IpAddress.TryParse(getParameter("router"), out var router))
             return new NextHop.Router(router);
-        return MacAddress.TryParse(getParameter("mac"), out var mac) && !mac.IsGroup ? new NextHop.Node(mac) : null;
+        return MacAddress.TryParse(getParameter("mac"), out var mac) && !mac.IsGroup
+            ? new NextHop.AnnouncingNode(mac)
+            : null;
     }
 }
 
@@ -86,7 +88,7 @@ public sealed record TcpProbeRequest(
     {
         var nextHop = NextHop switch
         {
-            NextHop.Node node => $"mac={node.Mac}",
+            NextHop.AnnouncingNode node => $"mac={node.Mac}",
             NextHop.Router router => $"router={router.Address}",
             _ => "",
         };
@@ -101,7 +103,7 @@ public sealed record TcpProbeRequest(
 public abstract record NextHop
 {
     /// <summary>An announcing node, identified by the MAC address of its interface.</summary>
-    public sealed record Node(MacAddress Mac) : NextHop;
+    public sealed record AnnouncingNode(MacAddress Mac) : NextHop;
 
     /// <summary>A router, whose MAC address the speaker resolves. It must be a gateway or a BGP peer.</summary>
     public sealed record Router(IpAddress Address) : NextHop;

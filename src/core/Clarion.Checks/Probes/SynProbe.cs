@@ -23,7 +23,7 @@ public sealed class SynProbe : IProbe
     private readonly MacAddress localMac;
     private readonly MacAddress nextHopMac;
     private readonly ushort firstSourcePort;
-    private readonly List<Attempt> attempts = [];
+    private readonly List<SynState> attempts = [];
 
     /// <param name="firstSourcePort">The first of <see cref="TcpProbeRequest.SynCount"/> consecutive ports.</param>
     /// <param name="sequence">A random initial sequence number, which identifies the replies to this probe.</param>
@@ -49,7 +49,7 @@ public sealed class SynProbe : IProbe
             {
                 PaddingBytes = paddingBytes,
             };
-            attempts.Add(new Attempt(syn) { DueAt = now + (SynInterval * i) });
+            attempts.Add(new SynState(syn) { DueAt = now + (SynInterval * i) });
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class SynProbe : IProbe
     public IReadOnlyList<PortResult> GetResults() =>
         [.. attempts.GroupBy(attempt => attempt.Syn.DestinationPort).Select(port => Summarize(port.Key, [.. port]))];
 
-    private static PortResult Summarize(int port, List<Attempt> portAttempts)
+    private static PortResult Summarize(int port, List<SynState> portAttempts)
     {
         int Count(Outcome outcome) => portAttempts.Count(attempt => attempt.Outcome == outcome);
         var error = portAttempts.Find(attempt => attempt.Outcome == Outcome.IcmpError);
@@ -147,7 +147,7 @@ public sealed class SynProbe : IProbe
         attempt.IcmpKind = error.Kind;
     }
 
-    private Attempt? FindOpenAttempt(IpAddress localAddress, ushort localPort)
+    private SynState? FindOpenAttempt(IpAddress localAddress, ushort localPort)
     {
         var index = localPort - firstSourcePort;
         if (index < 0 || index >= attempts.Count)
@@ -158,7 +158,7 @@ public sealed class SynProbe : IProbe
     }
 
     /// <summary>The state of one SYN and its retransmissions.</summary>
-    private sealed class Attempt(TcpSegment syn)
+    private sealed class SynState(TcpSegment syn)
     {
         public TcpSegment Syn => syn;
 

@@ -113,8 +113,8 @@ public static class FlowReasons
             "Wait a few seconds, and check the speaker's log if this persists."),
         FlowReason.PathBlocked => (
             "Packets that a node forwards to another node do not arrive, so kube-proxy handles its new flows.",
-            $"Allow UDP port {NodeNetwork.TunnelPort} between nodes that use a tunnel, and allow packets with foreign "
-            + "source addresses between nodes in one subnet."),
+            $"Allow UDP port {NodeFlowNetwork.TunnelPort} between nodes that use a tunnel, and allow packets with "
+            + "foreign source addresses between nodes in one subnet."),
         FlowReason.PathDropsLargePackets => (
             "Large packets that a node forwards to another node do not arrive, so kube-proxy handles its new flows.",
             "Set the MTU of the nodes' interfaces to a size that the network between them carries."),

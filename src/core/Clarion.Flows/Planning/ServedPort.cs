@@ -17,7 +17,7 @@ public sealed record ServedPort(
     public bool LeavesPodSelectionToKubeProxy { get; init; }
 
     /// <summary>Applies a node's probe results to a planned port.</summary>
-    public static ServedPort Create(FlowPlan plan, PlannedPort planned, NodeNetwork node)
+    public static ServedPort Create(FlowPlan plan, PlannedPort planned, NodeFlowNetwork node)
     {
         var protocol = planned.Port.Protocol;
         var carriers = new List<Carrier>();

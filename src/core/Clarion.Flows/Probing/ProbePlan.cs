@@ -29,7 +29,8 @@ public sealed record ProbePlan(
     public IReadOnlySet<IpAddress> ReplyPeers { get; init; } = new HashSet<IpAddress>();
 
     /// <summary>Creates the plan, or returns <c>null</c> if the node has no flow rules in the IP family.</summary>
-    public static ProbePlan? Create(NodeNetwork node, IEnumerable<FlowPlan> plans, IReadOnlyList<ProbeTarget> targets)
+    public static ProbePlan? Create(
+        NodeFlowNetwork node, IEnumerable<FlowPlan> plans, IReadOnlyList<ProbeTarget> targets)
     {
         var ports = node.GetPorts(plans).Select(entry => entry.Planned.Port).ToList();
         if (ports.Count == 0)
@@ -61,7 +62,7 @@ public sealed record ProbeTarget(
 
     /// <summary>Creates a target with the packet sizes that the node's rules can forward to it.</summary>
     /// <param name="routeMtu">The MTU of the kernel's route to the carrier.</param>
-    public static ProbeTarget Create(NodeNetwork node, IpAddress address, int routeMtu)
+    public static ProbeTarget Create(NodeFlowNetwork node, IpAddress address, int routeMtu)
     {
         var clientMtu = Math.Min(node.ClientMtu, ProbeFrame.MaxPacketBytes);
         var isTunneled = node.NeedsTunnel(address);

@@ -96,11 +96,11 @@ public sealed class FlowRules
     private static readonly Match FromClient = MatchTtl(ComparisonOperator.GreaterThan, MaxForwardedTtl);
 
     private readonly Dictionary<string, Chain> chains = [];
-    private readonly NodeNetwork node;
+    private readonly NodeFlowNetwork node;
     private readonly NodeName self;
     private readonly long leaseMinute;
 
-    private FlowRules(NodeNetwork node, long leaseMinute)
+    private FlowRules(NodeFlowNetwork node, long leaseMinute)
     {
         this.node = node;
         self = node.Name;
@@ -111,7 +111,7 @@ public sealed class FlowRules
     /// <param name="leaseMinute">
     /// The current minute of any clock. A different value renames the leased sets, which renews the lease.
     /// </param>
-    public static RuleTable CreateTable(NodeNetwork node, IReadOnlyList<FlowPlan> plans, long leaseMinute)
+    public static RuleTable CreateTable(NodeFlowNetwork node, IReadOnlyList<FlowPlan> plans, long leaseMinute)
     {
         var family = node.Address.Family;
         var ports = node.GetPorts(plans).Select(entry => ServedPort.Create(entry.Plan, entry.Planned, node))
@@ -163,7 +163,7 @@ public sealed class FlowRules
     {
         var fromNode = CreateLeasedLookup(
             "nodes", new Key(Field.Source), node.Peers.Select(peer => new SetElement([peer.Value])));
-        var toTunnel = new Match(new Key(Field.DestinationPort), ComparisonOperator.Equal, NodeNetwork.TunnelPort);
+        var toTunnel = new Match(new Key(Field.DestinationPort), ComparisonOperator.Equal, NodeFlowNetwork.TunnelPort);
         var fromService = CreateLeasedLookup("answers", new Key(Field.Source, Field.Protocol, Field.SourcePort),
             ports.Select(served => CreatePortElement(served.Port, null)));
         return

@@ -21,10 +21,10 @@ internal static class Forwarding
     private static readonly Hook RestoreHook = new("filter", HookPoint.Output, -350);
 
     /// <summary>Creates the rules that send a copy of a packet to a carrier and drop the original.</summary>
-    public static Statement[][] CreateRules(NodeNetwork node, IpAddress carrier)
+    public static Statement[][] CreateRules(NodeFlowNetwork node, IpAddress carrier)
     {
         var send = node.Tunnels.TryGetValue(carrier, out var tunnel)
-            ? new Duplicate(NodeNetwork.GetTunnelNextHop(carrier.Family), tunnel)
+            ? new Duplicate(NodeFlowNetwork.GetTunnelNextHop(carrier.Family), tunnel)
             : new Duplicate(carrier);
         return carrier.Family == IpFamily.IPv4
             ? [[Matches.Fragmentable, new SetFragmentFlags(Set: ReservedFlag)], [send, new Drop()]]

@@ -54,7 +54,7 @@ public static class ProbeRules
     }
 
     /// <summary>Creates the chains that send probes to the given carriers and that receive probes and acks.</summary>
-    internal static IEnumerable<Chain> CreateChains(NodeNetwork node, IEnumerable<IpAddress> carriers)
+    internal static IEnumerable<Chain> CreateChains(NodeFlowNetwork node, IEnumerable<IpAddress> carriers)
     {
         var targets = new List<SetElement>();
         foreach (var address in carriers)

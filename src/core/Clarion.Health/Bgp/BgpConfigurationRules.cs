@@ -61,7 +61,7 @@ internal sealed class BgpConfigurationRules : HealthRules
             Fix = "",
         };
 
-    private static IEnumerable<string> CheckPeer(Peer peer, List<Session> sessions, ObservedCluster cluster)
+    private static IEnumerable<string> CheckPeer(PeerDefinition peer, List<Session> sessions, ObservedCluster cluster)
     {
         var nodes = sessions.Where(session => session.Peer.Name == peer.Name).Select(session => session.Node).ToList();
         if (nodes.Count == 0 && !cluster.Nodes.IsEmpty)
@@ -73,7 +73,7 @@ internal sealed class BgpConfigurationRules : HealthRules
             yield return $"reads its next hop from the annotation {name}, which none of its nodes has; add it";
     }
 
-    private static IEnumerable<string> CheckProfile(string name, ImmutableArray<Peer> peers)
+    private static IEnumerable<string> CheckProfile(string name, ImmutableArray<PeerDefinition> peers)
     {
         var users = peers.RemoveAll(peer => peer.BfdProfile != name);
         // A spare profile is harmless if every peer already has one.
@@ -178,5 +178,5 @@ internal sealed class BgpConfigurationRules : HealthRules
     }
 
     /// <summary>A node with its version of a peer that selects it.</summary>
-    private sealed record Session(NodeFacts Node, Peer Peer);
+    private sealed record Session(NodeFacts Node, PeerDefinition Peer);
 }

@@ -34,7 +34,7 @@ internal sealed class ObservedCluster
     public Configuration Configuration => State.Configuration;
 
     /// <summary>The active BGPPeers.</summary>
-    public IReadOnlyDictionary<string, Peer> PeersByName { get; }
+    public IReadOnlyDictionary<string, PeerDefinition> PeersByName { get; }
 
     /// <summary>All nodes, sorted by name.</summary>
     public ImmutableArray<ObservedNode> Nodes { get; }

@@ -15,7 +15,7 @@ public sealed class ObservedService(ManagedService service, ClusterState cluster
     public ServiceRequest Request => service.Request;
 
     /// <summary>Whether <c>spec.externalTrafficPolicy</c> is Local.</summary>
-    public bool IsLocal => Resource.Spec.ExternalTrafficPolicy == nameof(TrafficPolicy.Local);
+    public bool IsLocal => Resource.Spec.ExternalTrafficPolicy == nameof(ExternalTrafficPolicy.Local);
 
     /// <summary>The advertisements and nodes that may announce the Service. It requires a Service with an IP.</summary>
     public ServiceEligibility Eligibility => field ??= new ServiceEligibility(cluster, Name, nodes);

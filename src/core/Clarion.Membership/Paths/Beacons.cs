@@ -27,7 +27,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
     private const int SilentAfterIntervals = 4;
 
     /// <summary>The links on which beacons have arrived, at most one per served interface and watched peer.</summary>
-    private readonly List<Link> links = [];
+    private readonly List<BeaconLink> links = [];
     private ImmutableArray<Transmission> transmissions = [];
     private Instant nextBeaconAt;
 
@@ -88,7 +88,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
         var link = links.Find(known => known.Peer == sender && known.Interface == localInterface);
         if (link is null)
         {
-            link = new Link(sender, localInterface);
+            link = new BeaconLink(sender, localInterface);
             links.Add(link);
         }
 
@@ -142,7 +142,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
     private bool ReceivesNoBeacons(string localInterface) =>
         SilentLinks.Any(link => link.Interface == localInterface && !link.ReceivesOtherNodes);
 
-    private sealed class Link(Peer peer, string localInterface)
+    private sealed class BeaconLink(Peer peer, string localInterface)
     {
         public Peer Peer => peer;
 

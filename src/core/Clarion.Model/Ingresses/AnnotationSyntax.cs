@@ -6,9 +6,6 @@ namespace Clarion.Model.Ingresses;
 /// <summary>The formats that several annotations of ingress-nginx share.</summary>
 public static class AnnotationSyntax
 {
-    /// <summary>The prefix of the annotations of ingress-nginx.</summary>
-    public const string Prefix = "nginx.ingress.kubernetes.io/";
-
     /// <summary>The limit on the length of a value that is not a list, in characters.</summary>
     public const int MaxValueLength = 2_048;
 

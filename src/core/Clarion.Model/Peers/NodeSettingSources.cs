@@ -44,8 +44,8 @@ public sealed record NodeSettingSources(string? LocalAsn, string? PeerAsn, strin
             ReadName(Annotations.PeerAddressFrom), ReadName(Annotations.NextHopFrom));
     }
 
-    /// <inheritdoc cref="Peer.ResolveForNode"/>
-    internal Peer? Apply(Peer peer, LabelSet nodeAnnotations, out string? error)
+    /// <inheritdoc cref="PeerDefinition.ResolveForNode"/>
+    internal PeerDefinition? Apply(PeerDefinition peer, LabelSet nodeAnnotations, out string? error)
     {
         error = null;
         var resolved = peer with { NodeSources = None };
@@ -81,7 +81,7 @@ public sealed record NodeSettingSources(string? LocalAsn, string? PeerAsn, strin
         return resolved;
     }
 
-    private static Peer? Reject(string name, LabelSet nodeAnnotations, string hint, out string error)
+    private static PeerDefinition? Reject(string name, LabelSet nodeAnnotations, string hint, out string error)
     {
         const int MaxQuotedLength = 100;
         error = nodeAnnotations[name] is { } value

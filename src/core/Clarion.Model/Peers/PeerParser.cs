@@ -6,7 +6,7 @@ using Clarion.Model.Validation;
 
 namespace Clarion.Model.Peers;
 
-/// <summary>Validates a <c>metallb.io/v1beta2</c> BGPPeer and converts it to a <see cref="Peer"/>.</summary>
+/// <summary>Validates a <c>metallb.io/v1beta2</c> BGPPeer and converts it to a <see cref="PeerDefinition"/>.</summary>
 internal static class PeerParser
 {
     public const int MaxPort = 16_384;
@@ -23,7 +23,7 @@ internal static class PeerParser
     private const int MinHoldSeconds = 3;
     private const int KeepalivesPerHoldTime = 3;
 
-    public static Parsed<Peer> Parse(BgpPeer peer)
+    public static Parsed<PeerDefinition> Parse(BgpPeer peer)
     {
         var errors = ValidationErrorCollector.Create("BGPPeer", peer.Metadata);
         var spec = peer.Spec;
@@ -50,7 +50,7 @@ internal static class PeerParser
                 "spec.peerPort", ValidationReason.OutOfRange, $"{spec.PeerPort} is out of range; use 1 to {MaxPort}");
         }
 
-        var parsed = new Peer(peer.Metadata.Name, new Asn(spec.LocalAsn ?? spec.MyAsn))
+        var parsed = new PeerDefinition(peer.Metadata.Name, new Asn(spec.LocalAsn ?? spec.MyAsn))
         {
             PeerAsn = spec.PeerAsn is { } asn and not 0 ? new Asn(asn) : null,
             IsInternal = NullIfEmpty(spec.DynamicAsn) is { } dynamicAsn ? dynamicAsn == "internal" : null,
@@ -59,7 +59,7 @@ internal static class PeerParser
             IsGateway = isGateway,
             // A v1beta1 object can have port 0, which means the default port (see
             // docs/decisions/0102-bgppeer-versions.md).
-            Port = spec.PeerPort is { } port and not 0 ? port : Peer.DefaultPort,
+            Port = spec.PeerPort is { } port and not 0 ? port : PeerDefinition.DefaultPort,
             SourceAddress = ReadAddress(spec.SourceAddress, "sourceAddress", errors),
             SourceInterface = NullIfEmpty(peer.Metadata.Annotations?.GetValueOrDefault(Annotations.SourceInterface)),
             HoldTime = holdTime,

@@ -7,13 +7,13 @@ namespace Clarion.Model.Peers;
 /// <summary>Warns about the settings of a BGPPeer that are accepted but do not take effect as written.</summary>
 internal static class PeerWarnings
 {
-    public static void Add(BgpPeer resource, Peer peer, ValidationErrorCollector errors)
+    public static void Add(BgpPeer resource, PeerDefinition peer, ValidationErrorCollector errors)
     {
         foreach (var (field, detail) in CheckFields(resource, peer).Concat(CheckAddresses(peer)))
             errors.AddWarning(field, ValidationReason.SettingIgnored, detail);
     }
 
-    private static IEnumerable<(string Field, string Detail)> CheckFields(BgpPeer resource, Peer peer)
+    private static IEnumerable<(string Field, string Detail)> CheckFields(BgpPeer resource, PeerDefinition peer)
     {
         var spec = resource.Spec;
         if (spec.DisableMp == true)
@@ -45,7 +45,7 @@ internal static class PeerWarnings
         }
     }
 
-    private static IEnumerable<(string Field, string Detail)> CheckAddresses(Peer peer)
+    private static IEnumerable<(string Field, string Detail)> CheckAddresses(PeerDefinition peer)
     {
         var hasFixedAddress = peer.Address != default && peer.NodeSources.PeerAddress is null;
         if (peer.SourceAddress is { } source)

@@ -42,7 +42,7 @@ public static class ServiceParser
         var metadata = service.Metadata;
         var spec = service.Spec;
         var annotations = metadata.Annotations;
-        var isLocal = spec.ExternalTrafficPolicy == nameof(TrafficPolicy.Local);
+        var isLocal = spec.ExternalTrafficPolicy == nameof(ExternalTrafficPolicy.Local);
         var requestedAddresses = ReadRequestedAddresses(service, out var error);
         var weight = ReadWeight(service, out var warning);
         var name = new ServiceName(metadata.Namespace ?? "", metadata.Name);

@@ -122,7 +122,7 @@ public enum FamilyPolicy
 }
 
 /// <summary>Kubernetes <c>spec.externalTrafficPolicy</c>.</summary>
-public enum TrafficPolicy
+public enum ExternalTrafficPolicy
 {
     Cluster,
     Local,

@@ -13,7 +13,7 @@ namespace Clarion.Model.Tracking;
 internal static class BgpDuplicates
 {
     /// <param name="peers">The active peers, oldest first.</param>
-    public static IEnumerable<ValidationError> FindDuplicatePeers(ImmutableArray<Peer> peers) =>
+    public static IEnumerable<ValidationError> FindDuplicatePeers(ImmutableArray<PeerDefinition> peers) =>
         from sameConnection in peers.GroupBy(peer => (peer.ConnectionKey, peer.NodeSources.PeerAddress))
         from peer in sameConnection.Skip(1)
         let older = sameConnection
@@ -40,7 +40,7 @@ internal static class BgpDuplicates
     /// Returns whether two peers select the same nodes, judging by their selectors alone. Different selectors that
     /// happen to match the same node are not detected.
     /// </summary>
-    private static bool TargetSameNodes(Peer left, Peer right) =>
+    private static bool TargetSameNodes(PeerDefinition left, PeerDefinition right) =>
         left.NodeSelectors.IsEmpty || right.NodeSelectors.IsEmpty
         || FormatSelectors(left.NodeSelectors) == FormatSelectors(right.NodeSelectors);
 

@@ -15,7 +15,7 @@ namespace Clarion.Model.Tracking;
 /// </summary>
 internal sealed class BgpTracker
 {
-    private readonly ObjectTracker<BgpPeer, Peer> peers = new(
+    private readonly ObjectTracker<BgpPeer, PeerDefinition> peers = new(
         PeerParser.Parse, peer => JsonSerializer.SerializeToUtf8Bytes(peer.Spec, ApiJson.Default.BgpPeerSpec));
 
     private readonly ObjectTracker<BgpAdvertisement, BgpRule> rules = new(
@@ -47,9 +47,9 @@ internal sealed class BgpTracker
         var bfdProfiles = profiles.OldestFirst.ToDictionary(
             profile => profile.Current.Metadata.Name, profile => profile.UpdateActiveValue(errors),
             StringComparer.Ordinal);
-        ImmutableArray<Peer> activePeers =
+        ImmutableArray<PeerDefinition> activePeers =
         [
-            .. peers.OldestFirst.Select(peer => peer.UpdateActiveValue(errors)).OfType<Peer>()
+            .. peers.OldestFirst.Select(peer => peer.UpdateActiveValue(errors)).OfType<PeerDefinition>()
                 .Select(peer => ResolveBfdProfile(peer, bfdProfiles, warnings)),
         ];
         var names = ResolveCommunityNames(errors);
@@ -76,8 +76,8 @@ internal sealed class BgpTracker
     /// Resolves a peer's BFD profile. A missing profile is only a warning: a session without BFD detects failures more
     /// slowly, but rejecting the peer would leave the router without any routes.
     /// </summary>
-    private static Peer ResolveBfdProfile(
-        Peer peer, Dictionary<string, BfdParameters?> profiles, List<ValidationError> warnings)
+    private static PeerDefinition ResolveBfdProfile(
+        PeerDefinition peer, Dictionary<string, BfdParameters?> profiles, List<ValidationError> warnings)
     {
         if (peer.BfdProfile is not { } name)
             return peer;

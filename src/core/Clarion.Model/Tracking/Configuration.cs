@@ -35,7 +35,7 @@ public sealed record Configuration
     /// <summary>
     /// Gets the BGP peers, oldest first. A node opens one session per router, with the settings of the oldest peer.
     /// </summary>
-    public ImmutableArray<Peer> Peers { get; init; } = [];
+    public ImmutableArray<PeerDefinition> Peers { get; init; } = [];
 
     /// <summary>Gets the sorted names of the BFDProfiles, including those that no peer uses.</summary>
     public ImmutableArray<string> BfdProfiles { get; init; } = [];

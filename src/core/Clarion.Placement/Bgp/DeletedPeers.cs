@@ -8,8 +8,8 @@ namespace Clarion.Placement.Bgp;
 /// </summary>
 internal sealed class DeletedPeers(TimeSpan gracePeriod)
 {
-    private readonly Dictionary<string, (Peer Peer, Instant Until)> deleted = new(StringComparer.Ordinal);
-    private ImmutableArray<Peer> previousPeers = [];
+    private readonly Dictionary<string, (PeerDefinition Peer, Instant Until)> deleted = new(StringComparer.Ordinal);
+    private ImmutableArray<PeerDefinition> previousPeers = [];
 
     /// <summary>
     /// When the next grace period ends and <see cref="Update"/> must be called again, or null if none is running.
@@ -19,7 +19,7 @@ internal sealed class DeletedPeers(TimeSpan gracePeriod)
     /// <summary>
     /// Returns the configured peers, followed by the deleted peers that are still in their grace period.
     /// </summary>
-    public ImmutableArray<Peer> Update(ImmutableArray<Peer> configuredPeers, Instant now)
+    public ImmutableArray<PeerDefinition> Update(ImmutableArray<PeerDefinition> configuredPeers, Instant now)
     {
         var names = configuredPeers.Select(peer => peer.Name).ToHashSet(StringComparer.Ordinal);
         foreach (var peer in previousPeers.Where(peer => !names.Contains(peer.Name)))

@@ -17,21 +17,22 @@ public sealed class NodeRoutes
 
     private readonly Dictionary<string, Dictionary<Prefix, RoutePolicy>> routes = new(StringComparer.Ordinal);
     private readonly Dictionary<ServiceName, ImmutableArray<string>> services = [];
-    private readonly ImmutableArray<(Peer Peer, ImmutableArray<string> Names)> sessions;
+    private readonly ImmutableArray<(PeerDefinition Peer, ImmutableArray<string> Names)> sessions;
     private bool isGracefulShutdown;
 
-    private NodeRoutes(ImmutableArray<(Peer Peer, ImmutableArray<string> Names)> sessions) => this.sessions = sessions;
+    private NodeRoutes(ImmutableArray<(PeerDefinition Peer, ImmutableArray<string> Names)> sessions) =>
+        this.sessions = sessions;
 
     public static NodeRoutes None { get; } = new([]);
 
     /// <summary>The BGP peers that the node maintains a session with.</summary>
-    public IEnumerable<Peer> Peers => sessions.Select(session => session.Peer);
+    public IEnumerable<PeerDefinition> Peers => sessions.Select(session => session.Peer);
 
     /// <summary>
     /// The peers that select the node but have no session, because a Node annotation that they require is missing or
     /// invalid. The error is a lowercase clause with a fix.
     /// </summary>
-    public ImmutableArray<(Peer Peer, string Error)> UnresolvedPeers { get; private init; } = [];
+    public ImmutableArray<(PeerDefinition Peer, string Error)> UnresolvedPeers { get; private init; } = [];
 
     /// <summary>The sorted names of the peers that receive each advertised Service's routes.</summary>
     public IReadOnlyDictionary<ServiceName, ImmutableArray<string>> Services => services;
@@ -62,8 +63,8 @@ public sealed class NodeRoutes
             return None;
         if (isGracefulShutdown)
             node = node with { IsExcluded = false, IsCordoned = false };
-        var peers = new List<Peer>();
-        var unresolvedPeers = ImmutableArray.CreateBuilder<(Peer Peer, string Error)>();
+        var peers = new List<PeerDefinition>();
+        var unresolvedPeers = ImmutableArray.CreateBuilder<(PeerDefinition Peer, string Error)>();
         foreach (var peer in cluster.Configuration.Peers.Where(peer => peer.SelectsNode(node.Labels)))
         {
             if (peer.ResolveForNode(node.Annotations, out var error) is { } resolved)
@@ -93,7 +94,8 @@ public sealed class NodeRoutes
     /// <summary>
     /// Groups BGPPeers that describe the same session. The oldest object defines the session's settings.
     /// </summary>
-    private static ImmutableArray<(Peer Peer, ImmutableArray<string> Names)> GetSessions(IEnumerable<Peer> peers) =>
+    private static ImmutableArray<(PeerDefinition Peer, ImmutableArray<string> Names)> GetSessions(
+        IEnumerable<PeerDefinition> peers) =>
     [
         .. peers.GroupBy(peer => peer.ConnectionKey)
             .Select(duplicates => (duplicates.First(), duplicates.Select(peer => peer.Name).ToImmutableArray())),
@@ -102,13 +104,14 @@ public sealed class NodeRoutes
     private void AddServiceRoutes(ClusterState cluster, NodeEligibility<BgpRule> eligibility, NodeFacts node)
     {
         // With externalTrafficPolicy Local, the number of local endpoints can weight the route.
-        int? endpointCount = eligibility.Service.TrafficPolicy == TrafficPolicy.Cluster ? null
+        int? endpointCount = eligibility.Service.TrafficPolicy == ExternalTrafficPolicy.Cluster ? null
             : cluster.Endpoints[eligibility.Service.Name].Values.Sum(slice => slice.GetReadyCount(node.Name));
         var rules = eligibility.Rules.RemoveAll(rule => !rule.SelectsNode(node.Labels));
         var peerNames = ImmutableArray.CreateBuilder<string>();
         foreach (var (peer, names) in sessions)
         {
-            var addresses = eligibility.Service.Addresses.ToImmutableArray().RemoveAll(address => !peer.CarriesFamily(address.Family));
+            var addresses = eligibility.Service.Addresses.ToImmutableArray()
+                .RemoveAll(address => !peer.CarriesFamily(address.Family));
             var peerRules = rules.RemoveAll(rule => !names.Any(rule.SelectsPeer));
             foreach (var address in addresses)
                 AddAddressRoutes(cluster.Configuration, peer.Name, address, peerRules, endpointCount);

@@ -27,7 +27,7 @@ internal sealed class TerminatingEndpointHold
         foreach (var deleted in services.Keys.Where(name => !cluster.Services.ContainsKey(name)).ToList())
             services.Remove(deleted);
         foreach (var service in cluster.Services.Values.Where(
-            candidate => candidate.TrafficPolicy == TrafficPolicy.Local))
+            candidate => candidate.TrafficPolicy == ExternalTrafficPolicy.Local))
         {
             if (!cluster.Endpoints.TryGetValue(service.Name, out var slices))
                 continue;

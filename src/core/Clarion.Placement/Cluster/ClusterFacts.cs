@@ -17,7 +17,7 @@ namespace Clarion.Placement.Cluster;
 public sealed record ServiceFacts(ServiceName Name, ValueArray<IpAddress> Addresses)
 {
     /// <summary>The Service's <c>spec.externalTrafficPolicy</c>.</summary>
-    public TrafficPolicy TrafficPolicy { get; init; }
+    public ExternalTrafficPolicy TrafficPolicy { get; init; }
 
     /// <summary>
     /// The Service's <c>metadata.labels</c>. Advertisements match their serviceSelectors against these labels.

@@ -62,7 +62,7 @@ internal sealed class NodeEligibility<TRule>
         if (reason != PlacementReason.Ranked)
             return null;
         var eligibility = new NodeEligibility<TRule>(service, rules, checkProtocolEligibility);
-        if (service.TrafficPolicy == TrafficPolicy.Local)
+        if (service.TrafficPolicy == ExternalTrafficPolicy.Local)
             eligibility.nodesWithLocalEndpoints = eligibility.GetNodesWithLocalEndpoints(cluster, slices);
         return eligibility;
     }

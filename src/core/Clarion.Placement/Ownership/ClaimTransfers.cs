@@ -26,7 +26,7 @@ internal sealed class ClaimTransfers(NodeName self)
     private static readonly Backoff RetryBackoff = new(RingTraversalTime * 2, TimeSpan.FromHours(1));
 
     /// <summary>The last attempt for each group, keyed by the group's first Service.</summary>
-    private readonly Dictionary<ServiceName, Attempt> attempts = [];
+    private readonly Dictionary<ServiceName, TransferAttempt> attempts = [];
 
     private readonly List<(IpAddress Address, NodeName Destination, TransferCause Cause)> pending = [];
 
@@ -142,14 +142,14 @@ internal sealed class ClaimTransfers(NodeName self)
         var predecessor = ring.Contains(self) ? self : lastAttempt?.Destination ?? self;
         var destination = ring[(ring.IndexOf(predecessor) + 1) % ring.Count];
         var retryAt = now + RetryBackoff.GetDelay(retryCount);
-        attempts[service] = new Attempt(now, retryAt, retryCount, ring, destination);
+        attempts[service] = new TransferAttempt(now, retryAt, retryCount, ring, destination);
         NextDeadline = Instant.Earliest(NextDeadline, retryAt);
 
         foreach (var address in eligibility.Included.SelectMany(included => included.Service.Addresses).Distinct())
             pending.Add((address, destination, cause));
     }
 
-    private sealed record Attempt(
+    private sealed record TransferAttempt(
         Instant StartedAt, Instant RetryAt, int RetryCount, List<NodeName> Ring, NodeName Destination)
     {
         /// <summary>Whether another node owned the group when it was last placed.</summary>

@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
@@ -19,12 +20,6 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 internal sealed class IngressState
 {
-    /// <summary>The prefixes of the annotations with which ingress-nginx, NGINX and Traefik restrict access.</summary>
-    private static readonly string[] GuardedPrefixes =
-    [
-        NginxAnnotations.Prefix, "ingress.kubernetes.io/", "nginx.org/", "nginx.com/", "traefik.ingress.kubernetes.io/",
-    ];
-
     private readonly IngressReader spec;
     private readonly BackendResolver backends;
     private readonly bool needsGuard;
@@ -71,8 +66,7 @@ internal sealed class IngressState
         }
 
         needsGuard = Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
-            || (ingress.Metadata.Annotations?.Keys ?? []).Any(
-                name => GuardedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
+            || (ingress.Metadata.Annotations?.Keys ?? []).Any(IngressAnnotationPrefixes.IsKnown);
         BudgetDemand = IngressCost.CreateDemand(this, FindBackends(), needsGuard, references, backends);
     }
 

@@ -90,8 +90,9 @@ internal static class PolicyCost
         return count;
     }
 
-    private static IEnumerable<ResponseBody> GetBodies(TrafficPolicySpec spec) =>
-        (spec.ErrorPages ?? []).Select(page => page.Body).Append(spec.DirectResponse?.Body).OfType<ResponseBody>();
+    private static IEnumerable<ResponseBodySource> GetBodies(TrafficPolicySpec spec) =>
+        (spec.ErrorPages ?? []).Select(page => page.Body).Append(spec.DirectResponse?.Body)
+            .OfType<ResponseBodySource>();
 
     private static IEnumerable<PolicyConfigMapReference> GetConfigMaps(TrafficPolicySpec spec) => GetBodies(spec)
         .Select(body => body.ConfigMapRef).Append(spec.Jwt?.Jwks?.ConfigMapRef).OfType<PolicyConfigMapReference>();

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Clarion.EmbeddedApiServer.Access;
 
-/// <summary>A fixed set of permissions that replaces RBAC. <see cref="Authorizer"/> contains the rules.</summary>
+/// <summary>A fixed set of permissions that replaces RBAC. <see cref="RoleAuthorizer"/> contains the rules.</summary>
 internal enum ApiUserRole
 {
     /// <summary>Can only access the health and version endpoints.</summary>
@@ -94,7 +94,7 @@ internal sealed record ApiUser(string Name, string Uid, IReadOnlyList<string> Gr
 /// Authorizes requests by role. Clarion's components can read everything, and can write the resources that they use to
 /// report their state.
 /// </summary>
-internal static class Authorizer
+internal static class RoleAuthorizer
 {
     private static readonly string[] ReadVerbs = ["get", "list", "watch"];
 

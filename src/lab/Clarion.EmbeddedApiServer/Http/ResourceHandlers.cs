@@ -25,7 +25,7 @@ internal sealed class ResourceHandlers(
         var resource = request.Path.Subresource.Length == 0
             ? request.Kind.Plural
             : $"{request.Kind.Plural}/{request.Path.Subresource}";
-        if (!Authorizer.IsAllowed(request.User.Role, verb, resource))
+        if (!RoleAuthorizer.IsAllowed(request.User.Role, verb, resource))
             return ApiResponses.WriteFailureAsync(request.Context, CreateForbiddenFailure(request, verb, resource));
         return verb == "watch"
             ? RespondAsync(request, verb)

@@ -43,9 +43,9 @@ internal sealed class ListMerger(StrategicMergePatch strategicMerge, SchemaNode 
         var list = items.OfType<JsonObject>().ToList();
         if (order is null)
             return ToJsonArray(list);
-        var orderedKeys = order.EnumerateObjects().Select(item => FailureCauseList.FormatValue(item[key])).ToList();
-        var orderedItems = list.Where(item => orderedKeys.Contains(FailureCauseList.FormatValue(item[key])))
-            .OrderBy(item => orderedKeys.IndexOf(FailureCauseList.FormatValue(item[key]))).ToList();
+        var orderedKeys = order.EnumerateObjects().Select(item => FieldFailureList.FormatValue(item[key])).ToList();
+        var orderedItems = list.Where(item => orderedKeys.Contains(FieldFailureList.FormatValue(item[key])))
+            .OrderBy(item => orderedKeys.IndexOf(FieldFailureList.FormatValue(item[key]))).ToList();
         var unlistedItems = list.Except(orderedItems).ToList();
 
         // An unlisted item was added by another client. Keep each such item after its original predecessor.

@@ -12,7 +12,7 @@ namespace Clarion.EmbeddedApiServer.Reads;
 internal static class ListWriter
 {
     /// <summary>Streams a list of objects, or of their metadata, from the stored JSON.</summary>
-    public static async Task WriteObjectsAsync(ResourceRequest request, ListPage page, bool isMetadataOnly)
+    public static async Task WriteObjectsAsync(ResourceRequest request, StoredPage page, bool isMetadataOnly)
     {
         ApiResponses.SetHeaders(request.Context, 200, ApiResponses.JsonContentType);
         var output = request.Context.Response.BodyWriter;
@@ -38,7 +38,7 @@ internal static class ListWriter
     }
 
     public static Task WriteTableAsync(
-        ResourceRequest request, ListPage page, TableRequest table, DateTimeOffset now) =>
+        ResourceRequest request, StoredPage page, TableRequest table, DateTimeOffset now) =>
         ApiResponses.WriteJsonAsync(request.Context, 200, ServerTable.FromList(
             request.Kind, CreateListMetadata(request.Kind, page),
             page.Objects.Select(item => VersionConverter.ToJsonObject(request.Kind, item)),
@@ -50,7 +50,7 @@ internal static class ListWriter
     private static string GetTypeMetaPrefix(ServedKind kind) =>
         $"{{\"kind\":\"{kind.Kind}\",\"apiVersion\":\"{kind.ApiVersion}\",";
 
-    private static string GetListPrefix(ServedKind kind, ListPage page, bool isMetadataOnly)
+    private static string GetListPrefix(ServedKind kind, StoredPage page, bool isMetadataOnly)
     {
         var (listKind, apiVersion) = isMetadataOnly
             ? ("PartialObjectMetadataList", "meta.k8s.io/v1")
@@ -59,7 +59,7 @@ internal static class ListWriter
         return $"{{\"kind\":\"{listKind}\",\"apiVersion\":\"{apiVersion}\",\"metadata\":{metadata},\"items\":[";
     }
 
-    private static JsonObject CreateListMetadata(ServedKind kind, ListPage page)
+    private static JsonObject CreateListMetadata(ServedKind kind, StoredPage page)
     {
         var metadata = new JsonObject { ["resourceVersion"] = ResourceVersions.Format(page.Version) };
         if (page.Continue is not null)

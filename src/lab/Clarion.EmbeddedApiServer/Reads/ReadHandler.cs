@@ -12,7 +12,7 @@ using Clarion.Schemas;
 namespace Clarion.EmbeddedApiServer.Reads;
 
 /// <summary>The parameters of a list request (Kubernetes ListOptions).</summary>
-internal sealed record ListQuery
+internal sealed record ListOptions
 {
     public required ObjectSelector Selector { get; init; }
 
@@ -31,7 +31,7 @@ internal sealed record ListQuery
     public bool IsExact { get; private init; }
 
     /// <summary>Parses the query parameters. Most contradictory combinations are not rejected.</summary>
-    public static ApiOutcome<ListQuery> Parse(ResourceRequest request)
+    public static ApiOutcome<ListOptions> Parse(ResourceRequest request)
     {
         if (!ObjectSelector.Parse(request).TryGetValue(out var selector, out var failure))
             return failure;
@@ -44,7 +44,7 @@ internal sealed record ListQuery
         if (request.GetQueryParameter("continue") is { Length: > 0 } text)
             return ParseContinuation(selector, limit, version, text);
         var match = request.GetQueryParameter("resourceVersionMatch");
-        return new ListQuery
+        return new ListOptions
         {
             Selector = selector,
             // resourceVersion=0 accepts any version and ignores the limit.
@@ -54,13 +54,13 @@ internal sealed record ListQuery
         };
     }
 
-    private static ApiOutcome<ListQuery> ParseContinuation(
+    private static ApiOutcome<ListOptions> ParseContinuation(
         ObjectSelector selector, int limit, string version, string text)
     {
         if (version is not ("" or "0"))
             return ApiFailure.BadRequest("specifying resource version is not allowed when using continue");
         return ContinueToken.Parse(text) is { } token
-            ? new ListQuery
+            ? new ListOptions
             {
                 Selector = selector, Limit = Math.Min(limit, ApiServerLimits.MaxPageSize), Continue = token,
             }
@@ -109,7 +109,7 @@ internal sealed record ContinueToken(long Version, string StartKey)
 /// <param name="RemainingItemCount">
 /// The number of objects after this page, or <c>null</c> if they were not counted.
 /// </param>
-internal sealed record ListPage(
+internal sealed record StoredPage(
     long Version, IReadOnlyList<StoredObject> Objects, ContinueToken? Continue, int? RemainingItemCount);
 
 /// <summary>
@@ -149,7 +149,7 @@ internal sealed class ReadHandler(ObjectStore store, TimeProvider time)
     public async Task<ApiFailure?> ListAsync(ResourceRequest request)
     {
         if (!request.Format.TryGetValue(out var format, out var failure)
-            || !ListQuery.Parse(request).TryGetValue(out var query, out failure))
+            || !ListOptions.Parse(request).TryGetValue(out var query, out failure))
             return failure;
         if (query.Version is { } version && !await store.WaitForVersionAsync(version, time, request.RequestAborted))
             return ApiFailure.VersionTooLarge(version, store.Version);
@@ -168,7 +168,7 @@ internal sealed class ReadHandler(ObjectStore store, TimeProvider time)
         return null;
     }
 
-    private ListSnapshot? FindSnapshot(ServedKind kind, ListQuery query)
+    private ListSnapshot? FindSnapshot(ServedKind kind, ListOptions query)
     {
         if (query is { IsExact: true, Version: { } exactVersion })
             return store.ListAt(kind, exactVersion);
@@ -177,18 +177,18 @@ internal sealed class ReadHandler(ObjectStore store, TimeProvider time)
         return token.Version > store.Version ? null : store.ListAt(kind, token.Version);
     }
 
-    private static ListPage GetPage(ListSnapshot snapshot, ListQuery query)
+    private static StoredPage GetPage(ListSnapshot snapshot, ListOptions query)
     {
         var start = query.Continue?.StartKey ?? "";
         var matching = snapshot.Objects.SkipWhile(stored => string.CompareOrdinal(stored.Key, start) < 0)
             .Where(query.Selector.Matches);
         if (query.Limit == 0)
-            return new ListPage(snapshot.Version, [.. matching], null, null);
+            return new StoredPage(snapshot.Version, [.. matching], null, null);
         var page = matching.Take(query.Limit + 1).ToList();
         if (page.Count <= query.Limit)
-            return new ListPage(snapshot.Version, page, null, null);
+            return new StoredPage(snapshot.Version, page, null, null);
         page.RemoveAt(query.Limit);
-        return new ListPage(
+        return new StoredPage(
             snapshot.Version, page, ContinueToken.CreateAfter(snapshot.Version, page[^1]),
             query.Selector.HasRequirements ? null : matching.Count() - query.Limit);
     }

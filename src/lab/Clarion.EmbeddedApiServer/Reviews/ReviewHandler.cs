@@ -53,7 +53,7 @@ internal sealed class ReviewHandler(ObjectStore store, TokenTable tokens)
         var seconds = spec.GetInt64("expirationSeconds") ?? DefaultExpirationSeconds;
         if (seconds is < MinExpirationSeconds or > uint.MaxValue)
         {
-            return ApiFailure.Invalid(TokenRequest, "", new FailureCause(
+            return ApiFailure.Invalid(TokenRequest, "", new FieldFailure(
                 "FieldValueInvalid", $"Invalid value: {seconds}: may not specify a duration less than 10 minutes",
                 "spec.expirationSeconds"));
         }
@@ -100,7 +100,7 @@ internal sealed class ReviewHandler(ObjectStore store, TokenTable tokens)
         var resource = attributes.GetString("subresource") is { } subresource
             ? $"{attributes.GetStringOrEmpty("resource")}/{subresource}"
             : attributes.GetStringOrEmpty("resource");
-        var isAllowed = Authorizer.IsAllowed(user.Role, attributes.GetStringOrEmpty("verb"), resource);
+        var isAllowed = RoleAuthorizer.IsAllowed(user.Role, attributes.GetStringOrEmpty("verb"), resource);
         return new JsonObject { ["allowed"] = isAllowed };
     }
 
@@ -108,7 +108,7 @@ internal sealed class ReviewHandler(ObjectStore store, TokenTable tokens)
     {
         var rules =
             from kind in ServedKinds.All
-            let verbs = kind.Verbs.Where(verb => Authorizer.IsAllowed(user.Role, verb, kind.Plural)).ToList()
+            let verbs = kind.Verbs.Where(verb => RoleAuthorizer.IsAllowed(user.Role, verb, kind.Plural)).ToList()
             where verbs.Count > 0
             select new JsonObject
             {

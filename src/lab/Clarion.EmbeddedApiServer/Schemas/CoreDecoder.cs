@@ -149,18 +149,18 @@ internal sealed class CoreDecoder(string rootTypeName)
     {
         "byte" => ValidateBase64(text),
         "date-time" when text.Length > 0 && !WireTime.IsValidTime(text) =>
-            $"parsing time {FailureCauseList.FormatValue(text)} as \"2006-01-02T15:04:05Z07:00\": "
-                + $"cannot parse {FailureCauseList.FormatValue(text)} as \"2006\"",
+            $"parsing time {FieldFailureList.FormatValue(text)} as \"2006-01-02T15:04:05Z07:00\": "
+                + $"cannot parse {FieldFailureList.FormatValue(text)} as \"2006\"",
         "date-time-micro" when text.Length > 0 && !WireTime.IsValidMicroTime(text) =>
-            $"parsing time {FailureCauseList.FormatValue(text)} as \"2006-01-02T15:04:05.000000Z07:00\": "
+            $"parsing time {FieldFailureList.FormatValue(text)} as \"2006-01-02T15:04:05.000000Z07:00\": "
                 + DescribeMicroTimeError(text),
         _ => null,
     };
 
     // Go reports the part of the input at which parsing failed.
     private static string DescribeMicroTimeError(string text) => text.Length >= 19 && WireTime.IsValidTime(text)
-        ? $"cannot parse {FailureCauseList.FormatValue(text[19..])} as \".000000\""
-        : $"cannot parse {FailureCauseList.FormatValue(text)} as \"2006\"";
+        ? $"cannot parse {FieldFailureList.FormatValue(text[19..])} as \".000000\""
+        : $"cannot parse {FieldFailureList.FormatValue(text)} as \"2006\"";
 
     private static string? ValidateBase64(string text)
     {

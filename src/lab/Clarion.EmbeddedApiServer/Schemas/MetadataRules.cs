@@ -36,7 +36,7 @@ internal static class MetadataRules
     /// Reports attempts to change <c>uid</c> or <c>deletionTimestamp</c>, and then restores all immutable fields from
     /// the stored metadata.
     /// </summary>
-    public static void PrepareForUpdate(JsonObject metadata, JsonObject stored, FailureCauseList causes)
+    public static void PrepareForUpdate(JsonObject metadata, JsonObject stored, FieldFailureList causes)
     {
         foreach (var name in (string[])["uid", "deletionTimestamp"])
         {
@@ -51,7 +51,7 @@ internal static class MetadataRules
     }
 
     /// <summary>Validates the name, labels, annotations, finalizers and owner references.</summary>
-    public static void Validate(JsonObject metadata, ServedKind kind, FailureCauseList causes)
+    public static void Validate(JsonObject metadata, ServedKind kind, FieldFailureList causes)
     {
         // Unlike a name, a generateName prefix may end with a hyphen.
         if (metadata.GetString("generateName")?.TrimEnd('-') is { Length: > 0 } prefix)
@@ -72,13 +72,13 @@ internal static class MetadataRules
             causes.Add(violation);
     }
 
-    private static void ValidateFormat(string format, string text, string path, FailureCauseList causes)
+    private static void ValidateFormat(string format, string text, string path, FieldFailureList causes)
     {
         foreach (var error in StringFormats.Validate(format, text))
             causes.AddInvalid(path, text, error);
     }
 
-    private static void ValidateName(ServedKind kind, string name, string path, FailureCauseList causes)
+    private static void ValidateName(ServedKind kind, string name, string path, FieldFailureList causes)
     {
         if (kind != CoreKinds.Service && kind != CoreKinds.Namespace)
         {
@@ -91,7 +91,7 @@ internal static class MetadataRules
             ValidateFormat("dns1123Label", name, path, causes);
     }
 
-    private static void ValidateAnnotations(JsonObject? annotations, FailureCauseList causes)
+    private static void ValidateAnnotations(JsonObject? annotations, FieldFailureList causes)
     {
         var bytes = 0;
         foreach (var (key, value) in annotations ?? [])
@@ -104,7 +104,7 @@ internal static class MetadataRules
             causes.AddTooLong("metadata.annotations", MaxAnnotationBytes);
     }
 
-    private static void ValidateFinalizers(JsonArray? finalizers, ServedKind kind, FailureCauseList causes)
+    private static void ValidateFinalizers(JsonArray? finalizers, ServedKind kind, FieldFailureList causes)
     {
         var names = finalizers.EnumerateStrings().ToList();
         for (var i = 0; i < names.Count; i++)
@@ -118,7 +118,7 @@ internal static class MetadataRules
         }
     }
 
-    private static void ValidateNoNewFinalizers(JsonObject metadata, JsonObject stored, FailureCauseList causes)
+    private static void ValidateNoNewFinalizers(JsonObject metadata, JsonObject stored, FieldFailureList causes)
     {
         if (stored.GetString("deletionTimestamp") is null)
             return;

@@ -42,7 +42,7 @@ internal sealed class ObjectAdmission
 {
     private readonly ServedKind kind;
     private readonly SchemaNode schema;
-    private readonly FailureCauseList causes = new();
+    private readonly FieldFailureList causes = new();
     private readonly CoreDecoder decoder;
     private readonly ReportedFields unknownFields = new();
 

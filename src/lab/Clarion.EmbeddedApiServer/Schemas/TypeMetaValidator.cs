@@ -38,7 +38,7 @@ internal static class TypeMetaValidator
         if (!kind.IsCustom)
             return ApiFailure.BadRequest($"{bodyKind} in version \"{version}\" cannot be handled as a {kind.Kind}: "
                 + $"converting (v1.{bodyKind}) to (core.{kind.Kind}): unknown conversion");
-        var causes = new FailureCauseList();
+        var causes = new FieldFailureList();
         causes.AddInvalid("kind", bodyKind, $"must be {kind.Kind}");
         return ApiFailure.Invalid(
             kind with { Kind = bodyKind }, body.GetObject("metadata").GetStringOrEmpty("name"), causes.All);

@@ -12,7 +12,7 @@ internal static class ServiceFamilies
 
     /// <summary>Sets <c>ipFamilyPolicy</c> and <c>ipFamilies</c>, or reports why they are invalid.</summary>
     /// <param name="service">An admitted Service of a type that has cluster IPs.</param>
-    public static void ApplyDefaults(JsonObject service, bool isDualStackCluster, FailureCauseList causes)
+    public static void ApplyDefaults(JsonObject service, bool isDualStackCluster, FieldFailureList causes)
     {
         var spec = service.GetOrAddObject("spec");
         var families = spec.GetArray("ipFamilies").EnumerateStrings().ToList();

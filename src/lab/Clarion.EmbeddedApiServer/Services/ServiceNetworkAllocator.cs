@@ -24,7 +24,7 @@ internal sealed record PendingServiceAllocation(string Name)
     /// </summary>
     public ApiFailure? Failure => Causes.IsEmpty ? null : ApiFailure.Invalid(CoreKinds.Service, Name, Causes.All);
 
-    public FailureCauseList Causes { get; } = new();
+    public FieldFailureList Causes { get; } = new();
 
     public List<(RangeAllocator Range, UInt128 Number)> Allocated { get; } = [];
 

@@ -13,7 +13,7 @@ internal enum ChangeType
 /// The object after the write. For a deletion, it is the final content with the resource version of the deletion.
 /// </param>
 /// <param name="Previous">The object before the write, or <c>null</c> if the write created it.</param>
-internal sealed record ObjectChange(ChangeType Type, StoredObject Current, StoredObject? Previous);
+internal sealed record StoreChange(ChangeType Type, StoredObject Current, StoredObject? Previous);
 
 /// <summary>
 /// The most recent changes to one resource, oldest first. The oldest changes are evicted when a limit is exceeded. This
@@ -24,7 +24,7 @@ internal sealed record ObjectChange(ChangeType Type, StoredObject Current, Store
 /// <param name="maxBytes">The maximum total size of the retained objects. The newest change is always retained.</param>
 internal sealed class ChangeHistory(long oldestVersion, int maxChanges, long maxBytes)
 {
-    private readonly List<ObjectChange> changes = [];
+    private readonly List<StoreChange> changes = [];
     private long totalBytes;
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class ChangeHistory(long oldestVersion, int maxChanges, long max
     /// </summary>
     public long OldestVersion { get; private set; } = oldestVersion;
 
-    public void Add(ObjectChange change)
+    public void Add(StoreChange change)
     {
         changes.Add(change);
         totalBytes += change.Current.Json.Length;
@@ -46,7 +46,7 @@ internal sealed class ChangeHistory(long oldestVersion, int maxChanges, long max
     /// <summary>
     /// Returns up to <c>maxCount</c> changes after a version, which must not be older than <see cref="OldestVersion"/>.
     /// </summary>
-    public IReadOnlyList<ObjectChange> GetChangesAfter(long version, int maxCount)
+    public IReadOnlyList<StoreChange> GetChangesAfter(long version, int maxCount)
     {
         // Search from the end, because most watches are nearly up to date.
         var startIndex = changes.FindLastIndex(change => change.Current.ResourceVersion <= version) + 1;

@@ -12,7 +12,7 @@ internal sealed record ListSnapshot(long Version, IReadOnlyList<StoredObject> Ob
 /// <param name="Version">The current resource version of the store.</param>
 /// <param name="MoreAvailable">A task that completes when more changes may be available.</param>
 internal sealed record ChangeBatch(
-    long OldestVersion, IReadOnlyList<ObjectChange>? Changes, long Version, Task MoreAvailable);
+    long OldestVersion, IReadOnlyList<StoreChange>? Changes, long Version, Task MoreAvailable);
 
 /// <summary>
 /// Stores all objects in memory under a single sequence of resource versions. This type is thread-safe. A
@@ -110,7 +110,7 @@ internal sealed class ObjectStore
             var table = GetOrAddTable(kind);
             var previous = table.Objects.GetValueOrDefault(stored.Key);
             Commit(
-                table, new ObjectChange(previous is null ? ChangeType.Added : ChangeType.Modified, stored, previous));
+                table, new StoreChange(previous is null ? ChangeType.Added : ChangeType.Modified, stored, previous));
             return stored;
         }
     }
@@ -126,7 +126,7 @@ internal sealed class ObjectStore
             var stored = finalState.WithResourceVersion(version + 1);
             var table = GetOrAddTable(finalState.Kind);
             Commit(
-                table, new ObjectChange(ChangeType.Deleted, stored, table.Objects.GetValueOrDefault(finalState.Key)));
+                table, new StoreChange(ChangeType.Deleted, stored, table.Objects.GetValueOrDefault(finalState.Key)));
             return stored;
         }
     }
@@ -150,7 +150,7 @@ internal sealed class ObjectStore
             return (version, anyChange.NextChange);
     }
 
-    private void Commit(ObjectTable table, ObjectChange change)
+    private void Commit(ObjectTable table, StoreChange change)
     {
         version = change.Current.ResourceVersion;
         table.Apply(change);

@@ -21,7 +21,7 @@ internal sealed class ObjectTable(ChangeHistory history)
         history.GetChangesAfter(version, int.MaxValue).Reverse().Aggregate(
             Objects, (objects, change) => SetOrRemove(objects, change.Current.Key, change.Previous));
 
-    public void Apply(ObjectChange change)
+    public void Apply(StoreChange change)
     {
         Objects = SetOrRemove(Objects, change.Current.Key, change.Type == ChangeType.Deleted ? null : change.Current);
         history.Add(change);

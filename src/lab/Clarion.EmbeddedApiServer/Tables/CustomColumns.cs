@@ -47,7 +47,7 @@ internal static class CustomColumns
     {
         (_, null) => null,
         ("date", _) => HumanDuration.FormatSince(value.AsString(), now),
-        ("string", JsonObject or JsonArray) => FailureCauseList.FormatValue(value),
+        ("string", JsonObject or JsonArray) => FieldFailureList.FormatValue(value),
         ("string", _) => value.AsString() ?? value.ToJsonString(),
         ("integer" or "number", JsonValue) when value.GetValueKind() == JsonValueKind.Number => value.DeepClone(),
         ("boolean", JsonValue) when value.GetValueKind() is JsonValueKind.True or JsonValueKind.False =>

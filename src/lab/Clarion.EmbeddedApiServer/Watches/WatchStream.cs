@@ -103,7 +103,7 @@ internal sealed class WatchStream(
         return writer.FlushAsync(cancellationToken);
     }
 
-    private async Task SendAsync(IReadOnlyList<ObjectChange> changes, long version, CancellationToken cancellationToken)
+    private async Task SendAsync(IReadOnlyList<StoreChange> changes, long version, CancellationToken cancellationToken)
     {
         foreach (var change in changes)
         {
@@ -128,7 +128,7 @@ internal sealed class WatchStream(
     /// Sends a change as seen through the selector: ADDED when an object starts to match, and DELETED when it stops
     /// matching.
     /// </summary>
-    private void Send(ObjectChange change)
+    private void Send(StoreChange change)
     {
         var matchedBefore = change.Previous is { } previous && query.Selector.Matches(previous);
         var matchesNow = change.Type != ChangeType.Deleted && query.Selector.Matches(change.Current);

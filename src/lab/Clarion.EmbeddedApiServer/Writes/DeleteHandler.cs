@@ -60,7 +60,7 @@ internal sealed record DeleteOptions
     {
         var propagation = body.GetString("propagationPolicy") ?? request.GetQueryParameter("propagationPolicy");
         if (propagation is not ("" or "Foreground" or "Background" or "Orphan"))
-            return ApiFailure.InvalidOptions("DeleteOptions", FailureCause.NotSupported(
+            return ApiFailure.InvalidOptions("DeleteOptions", FieldFailure.NotSupported(
                 "propagationPolicy", $"\"{propagation}\"", "\"Foreground\", \"Background\", \"Orphan\", \"nil\""));
         string[] dryRun = [];
         if (body["dryRun"] is JsonArray dryRunArray)
@@ -68,7 +68,7 @@ internal sealed record DeleteOptions
         else if (request.GetQueryParameter("dryRun") is { Length: > 0 } text)
             dryRun = [text];
         if (dryRun.Any(item => item != "All"))
-            return ApiFailure.InvalidOptions("DeleteOptions", FailureCause.NotSupported(
+            return ApiFailure.InvalidOptions("DeleteOptions", FieldFailure.NotSupported(
                 "dryRun", $"[\"{string.Join("\",\"", dryRun)}\"]", "\"All\""));
         var preconditions = body.GetObject("preconditions");
         return new DeleteOptions
@@ -108,7 +108,7 @@ internal sealed class DeleteHandler(ObjectStore store, ObjectDeleter deleter)
             return failure;
         var deleted = deleter.DeleteAll(request.Kind, selector, options);
         await ListWriter.WriteObjectsAsync(
-            request, new ListPage(store.Version, deleted, null, null), isMetadataOnly: false);
+            request, new StoredPage(store.Version, deleted, null, null), isMetadataOnly: false);
         return null;
     }
 

@@ -128,7 +128,7 @@ internal sealed class ObjectWriter(ObjectStore store, WriteCommitter committer, 
             return null;
         return ApiFailure.Forbidden(
             target.Kind, name, $"unable to create new content in namespace {ns} because it is being terminated",
-            new FailureCause("NamespaceTerminating", $"namespace {ns} is being terminated", "metadata.namespace"));
+            new FieldFailure("NamespaceTerminating", $"namespace {ns} is being terminated", "metadata.namespace"));
     }
 
     /// <summary>
@@ -154,7 +154,7 @@ internal sealed class ObjectWriter(ObjectStore store, WriteCommitter committer, 
             return name;
         if (metadata.GetStringOrEmpty("generateName") is not { Length: > 0 } prefix)
         {
-            return ApiFailure.Invalid(kind, "", new FailureCause(
+            return ApiFailure.Invalid(kind, "", new FieldFailure(
                 "FieldValueRequired", "Required value: name or generateName is required", "metadata.name"));
         }
 

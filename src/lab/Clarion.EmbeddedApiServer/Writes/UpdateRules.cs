@@ -39,7 +39,7 @@ internal static class UpdateRules
         {
             return kind.AllowsUnconditionalUpdate
                 ? null
-                : ApiFailure.Invalid(kind, stored.Name, new FailureCause(
+                : ApiFailure.Invalid(kind, stored.Name, new FieldFailure(
                     "FieldValueInvalid", "Invalid value: 0: must be specified for an update",
                     "metadata.resourceVersion"));
         }

@@ -29,10 +29,10 @@ internal sealed record WriteOptions(bool IsDryRun, FieldValidation Validation)
     /// </summary>
     public static ApiOutcome<WriteOptions> Parse(ResourceRequest request, string kind)
     {
-        var causes = new List<FailureCause>();
+        var causes = new List<FieldFailure>();
         var dryRun = request.GetQueryParameter("dryRun");
         if (dryRun is not ("" or "All"))
-            causes.Add(FailureCause.NotSupported("dryRun", $"[\"{dryRun}\"]", "\"All\""));
+            causes.Add(FieldFailure.NotSupported("dryRun", $"[\"{dryRun}\"]", "\"All\""));
         var fieldValidation = request.GetQueryParameter("fieldValidation");
         FieldValidation? validation = fieldValidation switch
         {
@@ -43,7 +43,7 @@ internal sealed record WriteOptions(bool IsDryRun, FieldValidation Validation)
         };
         if (validation is null)
             causes.Add(
-                FailureCause.NotSupported(
+                FieldFailure.NotSupported(
                     "fieldValidation", $"\"{fieldValidation}\"", "\"\", \"Ignore\", \"Strict\", \"Warn\""));
         return causes.Count == 0
             ? new WriteOptions(dryRun == "All", validation!.Value)

@@ -34,7 +34,7 @@ internal static class BgpStep
     /// <summary>The target with the built-in router, which has no BFD and relies on the hold time of 3 s.</summary>
     private static readonly TimeSpan BuiltInRouterTarget = TimeSpan.FromSeconds(5);
 
-    public static async Task<StepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
+    public static async Task<TourStepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
     {
         var usesFrr = await lab.StartBgpAsync();
         var target = usesFrr ? FrrTarget : BuiltInRouterTarget;
@@ -53,7 +53,7 @@ internal static class BgpStep
         await unpluggedNode.RestoreAsync();
         await TourSteps.WaitUntilHealthyAsync(lab, cancellationToken);
         var (restoredDistribution, _) = await WaitForDistributionAsync(lab, server, nodes, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             $"all new connections succeed after {TourSteps.FormatMilliseconds(convergedAt - startedAt)}",
             TourSteps.FormatMilliseconds(target),
             HasPassed: true,

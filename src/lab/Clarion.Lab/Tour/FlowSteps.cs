@@ -32,7 +32,7 @@ internal static class FlowSteps
     /// Makes a node withdraw and then re-advertise its routes while its pod keeps running, so that the router rehashes
     /// all flows. Counts the connections that break.
     /// </summary>
-    public static async Task<StepResult> RehashAsync(RunningLab lab, CancellationToken cancellationToken)
+    public static async Task<TourStepResult> RehashAsync(RunningLab lab, CancellationToken cancellationToken)
     {
         var nodes = lab.Cluster.Nodes;
         var address = (await CreateServiceAsync(lab, StableService, "routed", cancellationToken))[0];
@@ -54,7 +54,7 @@ internal static class FlowSteps
 
         var brokenCount = stableConnections.BrokenCount;
         await lab.Services.DeleteAsync(StableService, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             $"{brokenCount} of {ConnectionCount} busy connections broken", "none", brokenCount == 0,
             $"without stable flows: {baselineConnections.BrokenCount} of {ConnectionCount}");
     }
@@ -63,7 +63,7 @@ internal static class FlowSteps
     /// Measures how LAN clients of one IP are distributed across the nodes, before and after a node other than the
     /// owner is unplugged.
     /// </summary>
-    public static async Task<StepResult> SpreadAsync(RunningLab lab, CancellationToken cancellationToken)
+    public static async Task<TourStepResult> SpreadAsync(RunningLab lab, CancellationToken cancellationToken)
     {
         var clients = await lab.Network.AddClientsAsync(ClientCount);
         var addresses = await CreateServiceAsync(lab, SpreadService, "lab", cancellationToken);
@@ -79,7 +79,7 @@ internal static class FlowSteps
         await unpluggedNode.RestoreAsync();
         await lab.Services.DeleteAsync(SpreadService, cancellationToken);
         await TourSteps.WaitUntilHealthyAsync(lab, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             $"{ClientCount} clients, {initialDistribution}", "even distribution", true,
             $"{unpluggedNode.Name} unplugged: {unpluggedDistribution}");
     }

@@ -29,7 +29,7 @@ internal static class GatewayStep
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    public static async Task<StepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
+    public static async Task<TourStepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
     {
         var firstNode = lab.Cluster.Nodes[0];
         var lastNode = lab.Cluster.Nodes[^1];
@@ -47,7 +47,7 @@ internal static class GatewayStep
         var shopCount = await CountResponsesAsync(lab, ShopHost, firstNode, timeoutSource.Token);
         var blogCount = await CountResponsesAsync(lab, BlogHost, lastNode, timeoutSource.Token);
         var expected = firstNode == lastNode ? RequestCount : RequestCount * 9 / 10;
-        return new StepResult(
+        return new TourStepResult(
             $"{2 * RequestCount} requests to {GatewayEndpoint.Address}", "routed by hostname and weight",
             Math.Abs(shopCount - expected) <= SplitTolerance && blogCount == RequestCount,
             $"{ShopHost}, split 90 to 10: {shopCount} to {firstNode.Name}, {RequestCount - shopCount} to "

@@ -43,7 +43,7 @@ internal sealed class GuidedTour(RunningLab lab, Screen screen)
         return hasPassed;
     }
 
-    private void PrintResult(TourStep step, StepResult result)
+    private void PrintResult(TourStep step, TourStepResult result)
     {
         screen.Print($"  {result.Verdict,-4}  {step.Name}: {result}");
         foreach (var detail in result.Details)
@@ -51,7 +51,7 @@ internal sealed class GuidedTour(RunningLab lab, Screen screen)
         lab.Events.Write("measured", ("name", step.Name), ("result", result.ToString()), ("verdict", result.Verdict));
     }
 
-    private async Task<StepResult> RunAsync(TourStep step, CancellationToken cancellationToken)
+    private async Task<TourStepResult> RunAsync(TourStep step, CancellationToken cancellationToken)
     {
         try
         {
@@ -61,7 +61,7 @@ internal sealed class GuidedTour(RunningLab lab, Screen screen)
             && exception is LabException or SocketException or OperationCanceledException)
         {
             var reason = exception is LabException ? exception.Message : "a connection could not be opened";
-            return new StepResult("failed", "no errors", false, reason.Split('\n'));
+            return new TourStepResult("failed", "no errors", false, reason.Split('\n'));
         }
     }
 }

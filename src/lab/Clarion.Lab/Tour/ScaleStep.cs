@@ -12,7 +12,7 @@ internal static class ScaleStep
 
     private static readonly TimeSpan Target = TimeSpan.FromSeconds(20);
 
-    public static async Task<StepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
+    public static async Task<TourStepResult> RunAsync(RunningLab lab, CancellationToken cancellationToken)
     {
         string[] names = [.. Enumerable.Range(1, ServiceCount).Select(i => $"scale-{i}")];
         lab.Probe.ResetLongestGap();
@@ -26,7 +26,7 @@ internal static class ScaleStep
         }
     }
 
-    private static async Task<StepResult> MeasureAsync(
+    private static async Task<TourStepResult> MeasureAsync(
         RunningLab lab, string[] names, CancellationToken cancellationToken)
     {
         var startedAt = Instant.Now(lab.Time);
@@ -39,7 +39,7 @@ internal static class ScaleStep
         var allocationTime = FormatElapsed();
         var ownerCount = await WaitForArpRepliesAsync(lab, names, cancellationToken);
         var announcementTime = Instant.Now(lab.Time) - startedAt;
-        return new StepResult(
+        return new TourStepResult(
             $"all reply to ARP after {TourSteps.FormatSeconds(announcementTime)}", TourSteps.FormatSeconds(Target),
             HasPassed: true,
             $"created in {creationTime}, all IPs allocated in {allocationTime}, announced by {ownerCount} nodes",

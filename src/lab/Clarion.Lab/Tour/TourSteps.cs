@@ -10,7 +10,7 @@ namespace Clarion.Lab.Tour;
 /// Runs the step and undoes the failures that it injected. It throws a <see cref="LabException"/> if the step cannot be
 /// completed.
 /// </param>
-internal sealed record TourStep(string Name, Func<RunningLab, CancellationToken, Task<StepResult>> RunAsync)
+internal sealed record TourStep(string Name, Func<RunningLab, CancellationToken, Task<TourStepResult>> RunAsync)
 {
     /// <summary>
     /// Whether the step requires root. A rootless lab skips such a step. For example, stable flows rewrite the packet
@@ -24,7 +24,8 @@ internal sealed record TourStep(string Name, Func<RunningLab, CancellationToken,
 /// <param name="Target">The target, as text.</param>
 /// <param name="HasPassed">Whether the load balancer behaved correctly, regardless of timing.</param>
 /// <param name="Details">Additional lines of output.</param>
-internal sealed record StepResult(string Measured, string Target, bool HasPassed, params IReadOnlyList<string> Details)
+internal sealed record TourStepResult(
+    string Measured, string Target, bool HasPassed, params IReadOnlyList<string> Details)
 {
     /// <summary>
     /// Whether the step missed its time target. This is not a failure, because the machine may be busy.
@@ -108,12 +109,13 @@ internal static class TourSteps
     public static string FormatSeconds(TimeSpan span) => $"{span.TotalSeconds:0.0} s";
 
     /// <summary>Measures the time from the start of the process to the client's first response.</summary>
-    private static async Task<StepResult> MeasureFirstResponseAsync(RunningLab lab, CancellationToken cancellationToken)
+    private static async Task<TourStepResult> MeasureFirstResponseAsync(
+        RunningLab lab, CancellationToken cancellationToken)
     {
         await lab.WaitUntilAsync("the first response", () => lab.Probe.FirstResponse.IsCompleted, cancellationToken);
         var elapsed = await lab.Probe.FirstResponse - lab.StartedAt;
         await WaitUntilHealthyAsync(lab, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             $"after {FormatMilliseconds(elapsed)}, from {lab.Probe.View.Backend}",
             FormatMilliseconds(FirstResponseTarget), HasPassed: true,
             $"load balancer IPs {string.Join(" and ", lab.Services.GetAddresses(RunningLab.FirstService))}, "
@@ -124,7 +126,8 @@ internal static class TourSteps
     }
 
     /// <summary>Sends one IPv4 and one IPv6 request from the client behind the router.</summary>
-    private static async Task<StepResult> MeasureRemoteClientAsync(RunningLab lab, CancellationToken cancellationToken)
+    private static async Task<TourStepResult> MeasureRemoteClientAsync(
+        RunningLab lab, CancellationToken cancellationToken)
     {
         var results = new List<string>();
         var longest = TimeSpan.Zero;
@@ -139,7 +142,7 @@ internal static class TourSteps
                 results.Add($"{address.Family} from {backend} after {FormatMilliseconds(elapsed)}");
         }
 
-        return new StepResult(
+        return new TourStepResult(
             results.Count == 0 ? "no response" : string.Join(", ", results),
             $"{FormatMilliseconds(RemoteClientTarget)} each",
             results.Count == 2)
@@ -149,7 +152,7 @@ internal static class TourSteps
     }
 
     /// <summary>Injects a failure into the announcing node, measures the failover, and restores the node.</summary>
-    private static async Task<StepResult> MeasureFailoverAsync(
+    private static async Task<TourStepResult> MeasureFailoverAsync(
         RunningLab lab, Func<LabNode, Task> injectFailure, CancellationToken cancellationToken)
     {
         var owner = lab.Cluster.Nodes.FirstOrDefault(node => node.Name == lab.OwnerMonitor.View.ByArp)
@@ -169,7 +172,7 @@ internal static class TourSteps
         await owner.RestoreAsync();
         await WaitUntilHealthyAsync(lab, cancellationToken);
         await Task.Delay(ObservationTime, lab.Time, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             $"gap {FormatMilliseconds(gap)}, IP moved from {owner.Name} to {successor}",
             FormatMilliseconds(FailoverTarget), HasPassed: true,
             $"{owner.Name} restored: gap {FormatMilliseconds(lab.Probe.View.LongestGap)}, announced by "
@@ -188,7 +191,7 @@ internal static class TourSteps
     }
 
     /// <summary>Kills and restarts each speaker in turn while long-lived connections send requests.</summary>
-    private static async Task<StepResult> MeasureSpeakerRestartsAsync(
+    private static async Task<TourStepResult> MeasureSpeakerRestartsAsync(
         RunningLab lab, CancellationToken cancellationToken)
     {
         await using var connections = await OpenBusyConnectionsAsync(lab, cancellationToken);
@@ -203,14 +206,14 @@ internal static class TourSteps
         }
 
         await Task.Delay(ObservationTime, lab.Time, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             $"{connections.BrokenCount} of {connections.Count} busy connections broken", "none",
             connections.BrokenCount == 0,
             $"longest gap for new connections: {FormatMilliseconds(lab.Probe.View.LongestGap)}");
     }
 
     /// <summary>Pauses the API server and checks that traffic is not affected.</summary>
-    private static async Task<StepResult> MeasureApiOutageAsync(RunningLab lab, CancellationToken cancellationToken)
+    private static async Task<TourStepResult> MeasureApiOutageAsync(RunningLab lab, CancellationToken cancellationToken)
     {
         await using var connections = await OpenBusyConnectionsAsync(lab, cancellationToken);
         var owner = lab.OwnerMonitor.View.ByArp;
@@ -231,7 +234,7 @@ internal static class TourSteps
         var ownerAfter = lab.OwnerMonitor.View.ByArp;
         var hasPassed = brokenCount == 0 && owner == ownerAfter;
         var allocationTime = await MeasureAllocationAsync(lab, cancellationToken);
-        return new StepResult(
+        return new TourStepResult(
             hasPassed ? "no outage" : "disruption",
             $"no gap over {FormatMilliseconds(ApiOutageGapTarget)}, no broken connections, no failover", hasPassed,
             $"longest gap {FormatMilliseconds(gap)}, {brokenCount} of {connections.Count} busy connections broken, "

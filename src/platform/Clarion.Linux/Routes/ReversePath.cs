@@ -52,7 +52,7 @@ public static class ReversePath
         }
     }
 
-    private static IpAddress? FindAnyLocalAddress() => AddressTable.Read()
+    private static IpAddress? FindAnyLocalAddress() => KernelAddressTable.Read()
         .Select(entry => (IpAddress?)entry.Address)
         .FirstOrDefault(address => address is { Family: IpFamily.IPv4, IsLoopback: false });
 }

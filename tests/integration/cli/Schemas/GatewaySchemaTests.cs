@@ -24,7 +24,7 @@ public sealed class GatewaySchemaTests
         var schema = ExperimentalSchemas.Value[(example.ApiVersion, example.Plural)];
         var value = example.Object.DeepClone();
         SchemaDefaults.Apply(value, schema);
-        var causes = new FailureCauseList();
+        var causes = new FieldFailureList();
         foreach (var violation in SchemaValidator.Validate(value, null, schema))
             causes.Add(violation);
         Assert.Equal(example.Causes, causes.All.Select(cause => cause.ToString()).Order(StringComparer.Ordinal));

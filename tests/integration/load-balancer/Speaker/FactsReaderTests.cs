@@ -23,7 +23,7 @@ public sealed class FactsReaderTests
 
         Assert.Equal(new ServiceName("ns", "web"), facts.Name);
         Assert.Equal(["10.0.0.1", "fd00::1"], facts.Addresses.Select(address => address.ToString()));
-        Assert.Equal(TrafficPolicy.Local, facts.TrafficPolicy);
+        Assert.Equal(ExternalTrafficPolicy.Local, facts.TrafficPolicy);
         Assert.Equal("app=x", facts.Labels.ToString());
         Assert.Equal(new PoolName("first"), facts.RecordedPool);
         Assert.True(facts.AllowsSharedIp);

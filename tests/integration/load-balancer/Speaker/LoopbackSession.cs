@@ -20,7 +20,7 @@ internal sealed class LoopbackSession : IAsyncDisposable
     public LoopbackSession(ILogger logger, TimeSpan? holdTime = null)
     {
         listener.Start();
-        var peer = new Peer("tor", new Asn(64500))
+        var peer = new PeerDefinition("tor", new Asn(64500))
         {
             PeerAsn = new Asn(64501),
             Address = IpAddress.ParseOrThrow("127.0.0.1"),

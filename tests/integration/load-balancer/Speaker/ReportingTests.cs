@@ -97,7 +97,7 @@ public abstract class ReportingTests(ServerFixture api)
         var nodes = new Informer<Node>(cluster.Client, Kinds.Node, new InformerScope(), time, NullLogger.Instance);
         var reconciler = new ServiceStatusReconciler<ServiceL2Status>(
             cluster.Client, StatusKinds.Layer2, statuses, nodes, options, time, NullLogger.Instance);
-        var announced = new DesiredServiceStatus(IsAnnounced: true, Names: []);
+        var announced = new DesiredAnnouncement(IsAnnounced: true, Names: []);
         reconciler.Enqueue(new ServiceName(cluster.Namespace, "web"));
         await reconciler.ReconcileBatchAsync(_ => announced, Cancellation);
         var first = Assert.Single(await cluster.ListStatusesAsync(Cancellation));

@@ -6,7 +6,7 @@ internal sealed class ConcurrencyCounters(string ns, NamespaceBudget budget) : K
     private OverflowCounters? overflow;
 
     /// <returns>A lease that the caller must release once, or null if the client has reached the limit.</returns>
-    public Lease? TryAcquire(LimitedClient client, int max)
+    public Slot? TryAcquire(LimitedClient client, int max)
     {
         lock (Gate)
         {
@@ -14,14 +14,14 @@ internal sealed class ConcurrencyCounters(string ns, NamespaceBudget budget) : K
             if (count + (overflow?.Get(client) ?? 0) >= max)
                 return null;
             if (TrySet(client.Key, count + 1))
-                return new Lease(this, client, IsOverflow: false);
+                return new Slot(this, client, IsOverflow: false);
             overflow ??= new OverflowCounters();
             overflow.Add(client, 1);
-            return new Lease(this, client, IsOverflow: true);
+            return new Slot(this, client, IsOverflow: true);
         }
     }
 
-    public void Release(Lease lease)
+    public void Release(Slot lease)
     {
         lock (Gate)
         {
@@ -42,5 +42,5 @@ internal sealed class ConcurrencyCounters(string ns, NamespaceBudget budget) : K
 
     /// <summary>One counted request or connection.</summary>
     /// <param name="IsOverflow">Whether it is counted in <see cref="OverflowCounters"/>.</param>
-    internal readonly record struct Lease(ConcurrencyCounters Counters, LimitedClient Client, bool IsOverflow);
+    internal readonly record struct Slot(ConcurrencyCounters Counters, LimitedClient Client, bool IsOverflow);
 }

@@ -22,7 +22,7 @@ internal sealed class ConnectionLimits(List<(ConnectionLimitRule Rule, Concurren
     /// <param name="headers">The request headers, or null for a TLS or TCP connection.</param>
     public Reservation Reserve(ClientAddress address, IHeaderDictionary? headers)
     {
-        var leases = new List<ConcurrencyCounters.Lease>(limits.Count);
+        var leases = new List<ConcurrencyCounters.Slot>(limits.Count);
         foreach (var (rule, counters) in limits)
         {
             if (LimitedClient.Identify(rule.Key, address, headers) is not { } client)
@@ -39,7 +39,7 @@ internal sealed class ConnectionLimits(List<(ConnectionLimitRule Rule, Concurren
         return new Reservation(leases, null);
     }
 
-    private static void Release(List<ConcurrencyCounters.Lease> leases)
+    private static void Release(List<ConcurrencyCounters.Slot> leases)
     {
         foreach (var lease in leases)
             lease.Counters.Release(lease);
@@ -49,7 +49,7 @@ internal sealed class ConnectionLimits(List<(ConnectionLimitRule Rule, Concurren
     /// <summary>The result of <see cref="Reserve"/>. Dispose it when the request or connection has ended.</summary>
     /// <param name="ReachedLimit">The limit that rejects the client, or null if the client is allowed.</param>
     internal readonly record struct Reservation(
-        List<ConcurrencyCounters.Lease> Leases, ConnectionLimitRule? ReachedLimit) : IDisposable
+        List<ConcurrencyCounters.Slot> Leases, ConnectionLimitRule? ReachedLimit) : IDisposable
     {
         public void Dispose() => Release(Leases);
     }

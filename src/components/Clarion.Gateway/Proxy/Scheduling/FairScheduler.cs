@@ -25,7 +25,7 @@ internal sealed class FairScheduler
     private const int MaxThreadPoolBacklog = 16;
 
     private readonly object gate = new();
-    private readonly RoundRobin<string, RoundRobin<IPAddress, Queue<Action>>> namespaces = new();
+    private readonly RoundRobinQueue<string, RoundRobinQueue<IPAddress, Queue<Action>>> namespaces = new();
 
     /// <summary>The scheduler of the process. It has one thread per core.</summary>
     public static FairScheduler Shared { get; } = Start(Environment.ProcessorCount);
@@ -106,7 +106,7 @@ internal sealed class FairScheduler
     }
 
     /// <summary>Keyed values that take turns in the order in which they were added.</summary>
-    private sealed class RoundRobin<TKey, TValue>
+    private sealed class RoundRobinQueue<TKey, TValue>
         where TKey : notnull
         where TValue : new()
     {

@@ -29,7 +29,7 @@ public sealed class HostNetwork
     /// <param name="routeError">Why the routes are incomplete, or <see cref="Errno.None"/>.</param>
     public static HostNetwork? Read(LinkSnapshot links, out Errno routeError)
     {
-        var addresses = AddressTable.Read();
+        var addresses = KernelAddressTable.Read();
         routeError = KernelRoutes.Read(out var routes);
         return addresses.IsEmpty ? null : new HostNetwork(links.Links, addresses, routes);
     }

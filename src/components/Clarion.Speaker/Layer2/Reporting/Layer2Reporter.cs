@@ -36,8 +36,8 @@ internal sealed class Layer2Reporter(
     /// <summary>
     /// The last report for each Service that this node owns, or <c>null</c> if its outcome is not known yet.
     /// </summary>
-    private ImmutableDictionary<ServiceName, ServiceReport?> reports =
-        ImmutableDictionary<ServiceName, ServiceReport?>.Empty;
+    private ImmutableDictionary<ServiceName, ServiceAnnouncement?> reports =
+        ImmutableDictionary<ServiceName, ServiceAnnouncement?>.Empty;
 
     public Instant LastIteration => signal.LastIteration;
 
@@ -91,11 +91,11 @@ internal sealed class Layer2Reporter(
 
     public void Dispose() => signal.Dispose();
 
-    private DesiredServiceStatus GetDesiredStatus(ServiceName service)
+    private DesiredAnnouncement GetDesiredStatus(ServiceName service)
     {
         if (!reports.TryGetValue(service, out var report))
-            return DesiredServiceStatus.None;
-        return new DesiredServiceStatus(report?.IsAnnounced, report?.Interfaces ?? [])
+            return DesiredAnnouncement.None;
+        return new DesiredAnnouncement(report?.IsAnnounced, report?.Interfaces ?? [])
         {
             IpsInService = report?.IpsInService,
         };
@@ -107,7 +107,7 @@ internal sealed class Layer2Reporter(
         var previous = reports;
         reports = services.Placements.ToImmutableDictionary(
             entry => entry.Key,
-            entry => ServiceReport.Create(entry.Value, latestOutcomes) ?? previous.GetValueOrDefault(entry.Key));
+            entry => ServiceAnnouncement.Create(entry.Value, latestOutcomes) ?? previous.GetValueOrDefault(entry.Key));
         foreach (var (service, report) in reports)
         {
             if (report is null || report.Equals(previous.GetValueOrDefault(service)))
@@ -121,7 +121,7 @@ internal sealed class Layer2Reporter(
     }
 
     /// <summary>Records Events for the differences between the previous and the current report.</summary>
-    private void RecordChanges(ServiceName service, ServiceReport report, ServiceReport? previous)
+    private void RecordChanges(ServiceName service, ServiceAnnouncement report, ServiceAnnouncement? previous)
     {
         if (!report.Conflicts.IsEmpty && !report.Conflicts.SequenceEqual(previous?.Conflicts ?? []))
             RecordConflicts(service, report);
@@ -146,7 +146,7 @@ internal sealed class Layer2Reporter(
         }
     }
 
-    private void RecordConflicts(ServiceName service, ServiceReport report)
+    private void RecordConflicts(ServiceName service, ServiceAnnouncement report)
     {
         var conflicts = string.Join("; ", report.Conflicts.Select(conflict =>
             $"{conflict.Address} on {conflict.Conflict.Interface} is used by {conflict.Conflict.Mac}"));

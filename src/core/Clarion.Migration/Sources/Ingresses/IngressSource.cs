@@ -175,8 +175,9 @@ internal sealed class IngressSource : IMigrationSource
                 || NginxAnnotationCatalog.Find(problem.Annotation[NginxAnnotations.Prefix.Length..]) is null;
         }
 
-        // F5 NGINX also uses the class nginx, and it reads nginx.org and nginx.com.
-        return !problem.Annotation.StartsWith("nginx.", StringComparison.Ordinal);
+        // The class nginx may belong to F5 NGINX, which does not ignore its own annotations.
+        var product = IngressAnnotationPrefixes.FindUnsupportedProduct(problem.Annotation);
+        return product != IngressAnnotationPrefixes.F5Product;
     }
 
     /// <summary>Returns whether an annotation only makes Traefik use HTTPS for hosts that all have TLS.</summary>

@@ -1,3 +1,5 @@
+using Clarion.Api.Vocabulary;
+
 namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>Classifies the keys of ingress-nginx's ConfigMap that are not converted.</summary>
@@ -70,7 +72,7 @@ internal static class NginxConfigKeys
             "no-auth-locations" => new Equivalent(
                 "Serve these paths from an Ingress and a class without authentication.", IsAccessControl: true),
             "ssl-redirect" or "force-ssl-redirect" =>
-                new Equivalent($"Set the annotation nginx.ingress.kubernetes.io/{key} on each Ingress."),
+                new Equivalent($"Set the annotation {IngressAnnotationPrefixes.Nginx}{key} on each Ingress."),
             _ => Has(AccessKeywords) ? Equivalent.Unknown : Equivalent.None,
         };
     }

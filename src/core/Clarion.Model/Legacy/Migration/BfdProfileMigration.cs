@@ -4,7 +4,8 @@ using Clarion.Model.Validation;
 namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Converts an entry of <c>bfd-profiles</c> to a BFDProfile.</summary>
-internal sealed class BfdProfileMigration(ObjectWriter writer, ObjectNames names, ValidationErrorCollector errors)
+internal sealed class BfdProfileMigration(
+    MigratedObjectBuilder writer, ObjectNames names, ValidationErrorCollector errors)
 {
     private const int MinIntervalMilliseconds = 10;
     private const int MaxIntervalMilliseconds = 60_000;
@@ -46,6 +47,6 @@ internal sealed class BfdProfileMigration(ObjectWriter writer, ObjectNames names
             return null;
         var objectName = names.GetOrCreate(name);
         string[] comments = objectName == name ? [] : [$"Renamed from \"{name}\"."];
-        return writer.Write(ObjectWriter.V1Beta1, "BFDProfile", objectName, spec, comments);
+        return writer.Write(MigratedObjectBuilder.V1Beta1, "BFDProfile", objectName, spec, comments);
     }
 }

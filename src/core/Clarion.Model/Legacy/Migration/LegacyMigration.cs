@@ -27,7 +27,7 @@ public static class LegacyMigration
 
         var errors = new ValidationErrorCollector(new ConfigurationSource("ConfigMap", document.Name));
         var reader = new LegacyReader(root, "", errors);
-        var writer = new ObjectWriter(ns);
+        var writer = new MigratedObjectBuilder(ns);
         var profileNames = new ObjectNames();
         var profileMigration = new BfdProfileMigration(writer, profileNames, errors);
         var peerMigration = new PeerMigration(writer, profileNames, errors);
@@ -61,7 +61,7 @@ public static class LegacyMigration
     }
 
     private static ImmutableArray<MigratedObject> ConvertCommunities(
-        JsonObject root, ObjectWriter writer, ValidationErrorCollector errors)
+        JsonObject root, MigratedObjectBuilder writer, ValidationErrorCollector errors)
     {
         const string Section = "bgp-communities";
         if (root[Section] is not JsonObject { Count: > 0 } aliases)
@@ -78,7 +78,7 @@ public static class LegacyMigration
                 .Select(alias => new JsonObject { ["name"] = alias.Key, ["value"] = alias.Value?.ToString() }),
         ]);
         var spec = new JsonObject { [Communities] = list };
-        return [writer.Write(ObjectWriter.V1Beta1, "Community", Communities, spec, [])];
+        return [writer.Write(MigratedObjectBuilder.V1Beta1, "Community", Communities, spec, [])];
     }
 }
 

@@ -6,7 +6,8 @@ using Clarion.Model.Validation;
 namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Converts an entry of <c>peers</c> to a BGPPeer and, if it has a password, a Secret.</summary>
-internal sealed class PeerMigration(ObjectWriter writer, ObjectNames profileNames, ValidationErrorCollector errors)
+internal sealed class PeerMigration(
+    MigratedObjectBuilder writer, ObjectNames profileNames, ValidationErrorCollector errors)
 {
     private const string DefaultHoldTime = "90s";
 
@@ -38,7 +39,7 @@ internal sealed class PeerMigration(ObjectWriter writer, ObjectNames profileName
             ["peerAddress"] = reader.ReadRequiredString("peer-address"),
         };
         SetIfNotEmpty(spec, "sourceAddress", reader.ReadOptionalString("source-address"));
-        if (reader.ReadNumber("peer-port", 1, PeerParser.MaxPort) is { } port and not Peer.DefaultPort)
+        if (reader.ReadNumber("peer-port", 1, PeerParser.MaxPort) is { } port and not PeerDefinition.DefaultPort)
             spec["peerPort"] = port;
         spec["holdTime"] = ReadDuration(reader, "hold-time", comments) ?? DefaultHoldTime;
         SetIfNotEmpty(spec, "keepaliveTime", ReadDuration(reader, "keepalive-time", comments));
@@ -54,7 +55,7 @@ internal sealed class PeerMigration(ObjectWriter writer, ObjectNames profileName
         var secret = ConvertPassword(reader, spec, name, comments);
         if (errors.Count > errorCountBefore)
             return [];
-        var peer = writer.Write(ObjectWriter.V1Beta2, "BGPPeer", name, spec, comments);
+        var peer = writer.Write(MigratedObjectBuilder.V1Beta2, "BGPPeer", name, spec, comments);
         return secret is null ? [peer] : [secret, peer];
     }
 

@@ -5,7 +5,7 @@ namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Converts an entry of <c>address-pools</c> to an IPAddressPool and its advertisements.</summary>
 internal sealed class PoolMigration(
-    ObjectWriter writer, Func<string, string> getPoolName, ValidationErrorCollector errors)
+    MigratedObjectBuilder writer, Func<string, string> getPoolName, ValidationErrorCollector errors)
 {
     private const int Ipv4Bits = 32;
     private const int Ipv6Bits = 128;
@@ -25,10 +25,11 @@ internal sealed class PoolMigration(
         var spec = CreatePoolSpec(pool, entry);
         var objects = new List<MigratedObject>
         {
-            writer.Write(ObjectWriter.V1Beta1, "IPAddressPool", name, spec, comments),
+            writer.Write(MigratedObjectBuilder.V1Beta1, "IPAddressPool", name, spec, comments),
         };
         if (pool.IsLayer2)
-            objects.Add(writer.Write(ObjectWriter.V1Beta1, "L2Advertisement", name, CreateAdvertisementSpec(name), []));
+            objects.Add(writer.Write(
+                MigratedObjectBuilder.V1Beta1, "L2Advertisement", name, CreateAdvertisementSpec(name), []));
         else
             objects.AddRange(ConvertBgpAdvertisements(pool, entry, name));
         return objects;
@@ -45,7 +46,8 @@ internal sealed class PoolMigration(
         if (errors.Count > errorCountBefore)
             return [];
         return specs.ConvertAll(spec =>
-            writer.Write(ObjectWriter.V1Beta1, "BGPAdvertisement", advertisementNames.CreateUnique(name), spec, []));
+            writer.Write(
+                MigratedObjectBuilder.V1Beta1, "BGPAdvertisement", advertisementNames.CreateUnique(name), spec, []));
     }
 
     private static JsonObject CreatePoolSpec(LegacyPool pool, JsonObject entry)

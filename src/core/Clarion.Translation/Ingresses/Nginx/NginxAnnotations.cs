@@ -1,12 +1,12 @@
 using Clarion.Api.Meta;
-using Clarion.Model.Ingresses;
+using Clarion.Api.Vocabulary;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
 /// <summary>Parses the annotations of ingress-nginx, and reports those of other ingress controllers.</summary>
 public static class NginxAnnotations
 {
-    public const string Prefix = AnnotationSyntax.Prefix;
+    public const string Prefix = IngressAnnotationPrefixes.Nginx;
 
     /// <summary>The limit on reported problems. It exceeds the number of annotations that ingress-nginx has.</summary>
     internal const int MaxProblems = 200;

@@ -12,20 +12,6 @@ internal static class UnreadAnnotations
     /// <summary>Kubernetes' limit on the length of an annotation's name without its prefix.</summary>
     private const int MaxNameLength = 63;
 
-    private static readonly Dictionary<string, string> ProductsByPrefix = new()
-    {
-        ["ingress.kubernetes.io"] = "an earlier or another ingress controller",
-        ["traefik.ingress.kubernetes.io"] = "Traefik",
-        ["haproxy.org"] = "HAProxy",
-        ["haproxy.com"] = "HAProxy",
-        ["haproxy-ingress.github.io"] = "HAProxy Ingress",
-        ["haproxy.router.openshift.io"] = "the OpenShift router",
-        ["nginx.org"] = "F5 NGINX",
-        ["nginx.com"] = "F5 NGINX",
-        ["appprotect.f5.com"] = "F5 NGINX",
-        ["appprotectdos.f5.com"] = "F5 NGINX",
-    };
-
     /// <summary>
     /// The parts of names that indicate an access control, or free-form configuration that can be one.
     /// </summary>
@@ -48,7 +34,7 @@ internal static class UnreadAnnotations
             if (annotation.Split('/', 2) is not [var prefix, var name])
                 continue;
             AnnotationProblem? problem = null;
-            if (ProductsByPrefix.TryGetValue(prefix, out var product))
+            if (IngressAnnotationPrefixes.FindUnsupportedProduct(annotation) is { } product)
             {
                 problem = DescribeForeign(annotation, name, value, product);
             }

@@ -63,7 +63,7 @@ internal sealed class TransformReader(PolicyContext context)
         var field = $"spec.errorPages[{index}]";
         return new ErrorPageRule(
             [.. (page.StatusCodes ?? []).Select(code => context.ReadNumber(code, $"{field}.statusCodes", 400, 599))],
-            ReadBody(page.Body ?? new ResponseBody(), $"{field}.body"));
+            ReadBody(page.Body ?? new ResponseBodySource(), $"{field}.body"));
     }
 
     /// <returns>The changes, or null if there are none.</returns>
@@ -119,7 +119,7 @@ internal sealed class TransformReader(PolicyContext context)
         return new HttpHeader("Strict-Transport-Security", value);
     }
 
-    private ResponseContent ReadBody(ResponseBody body, string field)
+    private ResponseContent ReadBody(ResponseBodySource body, string field)
     {
         object?[] sources = [body.Inline, body.ConfigMapRef, body.BackendRef];
         if (sources.Count(source => source is not null) != 1)

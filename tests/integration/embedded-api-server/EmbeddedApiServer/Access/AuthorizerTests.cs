@@ -29,5 +29,5 @@ public sealed class AuthorizerTests
     [InlineData(nameof(ApiUserRole.Anonymous), "get", "services", false)]
     public void Authorizer_grants_each_role_only_the_permissions_that_it_needs(
         string role, string verb, string resource, bool isAllowed) =>
-        Assert.Equal(isAllowed, Authorizer.IsAllowed(Enum.Parse<ApiUserRole>(role), verb, resource));
+        Assert.Equal(isAllowed, RoleAuthorizer.IsAllowed(Enum.Parse<ApiUserRole>(role), verb, resource));
 }

@@ -52,12 +52,12 @@ public sealed class ChangeHistoryTests
         for (var version = 1; version <= count; version++)
         {
             var stored = TestObjects.ToStoredObject(TestObjects.CreateConfigMap("a"), version);
-            history.Add(new ObjectChange(ChangeType.Modified, stored, null));
+            history.Add(new StoreChange(ChangeType.Modified, stored, null));
         }
 
         return history;
     }
 
-    private static IEnumerable<long> GetVersions(IEnumerable<ObjectChange> changes) =>
+    private static IEnumerable<long> GetVersions(IEnumerable<StoreChange> changes) =>
         changes.Select(change => change.Current.ResourceVersion);
 }

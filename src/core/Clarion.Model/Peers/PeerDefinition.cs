@@ -6,7 +6,7 @@ namespace Clarion.Model.Peers;
 /// <summary>A validated BGPPeer: a router that the nodes establish BGP sessions with.</summary>
 /// <param name="Name">The name of the object, which BGPAdvertisements refer to.</param>
 /// <param name="LocalAsn">The AS number that the nodes present to this peer.</param>
-public sealed record Peer(string Name, Asn LocalAsn)
+public sealed record PeerDefinition(string Name, Asn LocalAsn)
 {
     public const int DefaultPort = 179;
 
@@ -121,7 +121,7 @@ public sealed record Peer(string Name, Asn LocalAsn)
     /// <summary>Applies the settings that come from a Node's annotations.</summary>
     /// <param name="error">The reason for a null result, as a lowercase clause with a fix.</param>
     /// <returns>The node's version of the peer, or null if an annotation is missing or invalid.</returns>
-    public Peer? ResolveForNode(LabelSet nodeAnnotations, out string? error)
+    public PeerDefinition? ResolveForNode(LabelSet nodeAnnotations, out string? error)
     {
         error = null;
         return NodeSources == NodeSettingSources.None ? this : NodeSources.Apply(this, nodeAnnotations, out error);
@@ -142,10 +142,10 @@ public sealed record Peer(string Name, Asn LocalAsn)
     /// Returns whether an existing session can stay up when its settings change from this peer to <c>other</c>. Changed
     /// timers apply to the next session, and the password can change on a live session.
     /// </summary>
-    public bool CanReuseSession(Peer other) => SessionIdentity == other.SessionIdentity;
+    public bool CanReuseSession(PeerDefinition other) => SessionIdentity == other.SessionIdentity;
 
     /// <summary>Gets a copy without the settings that can change without a session reset.</summary>
-    private Peer SessionIdentity => this with
+    private PeerDefinition SessionIdentity => this with
     {
         Name = "",
         NodeSelectors = [],

@@ -7,7 +7,7 @@ namespace Clarion.Speaker.Gossip;
 /// Caches the last decoded digest of each sender. An idle speaker sends the same digest every second, so the cache
 /// lets the gossip thread run without allocations.
 /// </summary>
-internal sealed class DigestCache
+internal sealed class GossipDigestCache
 {
     /// <summary>
     /// The cache limit. It is far above the number of peers that monitor one node, so only a flood reaches it.

@@ -3,7 +3,7 @@ using Clarion.Membership.Wire;
 namespace Clarion.Membership;
 
 /// <summary>The failure detector's verdict on a peer. <see cref="Peer"/> documents the transitions.</summary>
-internal enum PeerState
+internal enum PeerLiveness
 {
     /// <summary>No failure is known or suspected. Every peer starts in this state.</summary>
     Alive,

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Controller.DeadEndpoints;
 
 /// <summary>Watches the Gateway proxies, and the objects that name the backends of Clarion's Gateways.</summary>
-internal sealed class GatewayInformers
+internal sealed class GatewayBackendInformers
 {
     private readonly TimeProvider time;
     private readonly Informer<GatewayClass> classes;
@@ -26,7 +26,7 @@ internal sealed class GatewayInformers
     private readonly Informer<IngressClass> ingressClasses;
     private readonly Informer<Ingress> ingresses;
 
-    public GatewayInformers(KubernetesClient client, string proxyNamespace, TimeProvider time, ILogger logger)
+    public GatewayBackendInformers(KubernetesClient client, string proxyNamespace, TimeProvider time, ILogger logger)
     {
         Informer<T> CreateOptionalInformer<T>(ObjectKind<T> kind)
             where T : class, IObject => new(client, kind, InformerScope.All, time, logger) { IsOptional = true };

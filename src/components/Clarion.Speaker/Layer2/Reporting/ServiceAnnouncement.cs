@@ -19,7 +19,7 @@ namespace Clarion.Speaker.Layer2.Reporting;
 /// <param name="Conflicts">
 /// The Service's addresses that are also used by an external host, with the details of each conflict.
 /// </param>
-internal sealed record ServiceReport(
+internal sealed record ServiceAnnouncement(
     bool IsAnnounced,
     ValueArray<string> Interfaces,
     ValueArray<UnusableInterface> UnusableInterfaces,
@@ -32,7 +32,7 @@ internal sealed record ServiceReport(
     /// Combines a placement with the outcomes of its addresses. Returns <c>null</c> while an outcome is unknown or out
     /// of date.
     /// </summary>
-    public static ServiceReport? Create(
+    public static ServiceAnnouncement? Create(
         ServicePlacement placement, IReadOnlyDictionary<IpAddress, AnnouncementOutcome> outcomes)
     {
         if (!placement.Addresses.All(outcomes.ContainsKey))
@@ -48,7 +48,12 @@ internal sealed record ServiceReport(
         var blocked = conflicts.Where(entry => !entry.Conflict.IsDefended).Select(entry => entry.Address);
         var ipsInService = string.Join(',', placement.Addresses.Except(blocked));
         if (placement.Interfaces.IsEmpty)
-            return new ServiceReport(activeInterfaces.Count > 0, [], [], conflicts) { IpsInService = ipsInService };
+        {
+            return new ServiceAnnouncement(activeInterfaces.Count > 0, [], [], conflicts)
+            {
+                IpsInService = ipsInService,
+            };
+        }
 
         var unusable = serviceOutcomes.SelectMany(outcome => outcome.UnusableInterfaces).DistinctBy(entry => entry.Name)
             .ToDictionary(entry => entry.Name);
@@ -65,7 +70,7 @@ internal sealed record ServiceReport(
                 .Order(StringComparer.Ordinal),
         ];
         var reasons = placement.Interfaces.Where(unusable.ContainsKey).Select(name => unusable[name]);
-        return new ServiceReport(!names.IsEmpty, names, names.IsEmpty ? [.. reasons] : [], conflicts)
+        return new ServiceAnnouncement(!names.IsEmpty, names, names.IsEmpty ? [.. reasons] : [], conflicts)
         {
             IpsInService = ipsInService,
         };

@@ -8,7 +8,7 @@ namespace Clarion.Membership;
 /// Handles the messages of other speakers. It decides which messages prove that their sender is alive, because any
 /// host on the link can replay an earlier message.
 /// </summary>
-internal sealed class MessageHandler(
+internal sealed class GossipMessageHandler(
     NodeName self, Peers peers, MembershipTiming timing, LocalMember local, Subprotocols subprotocols)
 {
     private readonly Challenger challenger = subprotocols.Challenger;

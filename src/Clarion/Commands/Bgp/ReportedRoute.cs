@@ -7,20 +7,21 @@ namespace Clarion.Commands.Bgp;
 
 /// <summary>A prefix that a node reports having sent to a BGP peer.</summary>
 /// <param name="Peer">The name of the BGPPeer.</param>
-internal sealed record SentRoute(NodeName Node, string Peer, Prefix Prefix, string NextHop, SentAttributes Attributes)
+internal sealed record ReportedRoute(
+    NodeName Node, string Peer, Prefix Prefix, string NextHop, SentAttributes Attributes)
 {
     /// <summary>The limit for one range of host routes, which only a forged report can exceed.</summary>
     private const int MaxRangeSize = 65_536;
 
     /// <summary>Returns the routes in the current reports of the nodes.</summary>
-    public static IEnumerable<SentRoute> ReadAll(IEnumerable<ObservedNode> nodes) =>
+    public static IEnumerable<ReportedRoute> ReadAll(IEnumerable<ObservedNode> nodes) =>
         from node in nodes
         from session in node.Report?.Bgp.Sessions ?? []
         where session.State == BgpSessionReport.Established
         from routes in session.Routes
         let attributes = SentAttributes.Create(routes)
         from prefix in routes.Prefixes.SelectMany(entry => Expand(entry).Take(MaxRangeSize))
-        select new SentRoute(node.Name, session.Peer, prefix, routes.NextHop, attributes);
+        select new ReportedRoute(node.Name, session.Peer, prefix, routes.NextHop, attributes);
 
     /// <summary>Returns one sentence for each session with entries that <see cref="ReadAll"/> omits.</summary>
     public static IEnumerable<string> DescribeOmissions(IEnumerable<ObservedNode> nodes) =>

@@ -5,7 +5,7 @@ using Clarion.Primitives;
 namespace Clarion.Tests.Unit.Membership;
 
 /// <summary>Tests the state transitions of <see cref="Peer"/>.</summary>
-public sealed class PeerStateTests
+public sealed class PeerLivenessTests
 {
     private static readonly MembershipTiming Timing = new();
     private static readonly Instant Now = Instant.Zero + TimeSpan.FromSeconds(100);
@@ -15,7 +15,7 @@ public sealed class PeerStateTests
     [Fact]
     public void New_peer_is_alive_and_passive()
     {
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
         Assert.True(peer.IsPassive);
     }
 
@@ -25,12 +25,12 @@ public sealed class PeerStateTests
     public void Suspect_peer_becomes_alive_when_the_suspicion_is_cleared(SuspicionSubject subject)
     {
         Suspect(subject);
-        Assert.Equal(PeerState.Suspect, peer.State);
+        Assert.Equal(PeerLiveness.Suspect, peer.State);
         Assert.False(peer.IsPassive);
         Assert.False(peer.CanSuspect(SuspicionSubject.Node, Now));
 
         peer.ClearSuspicion();
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class PeerStateTests
         MissProbes(Timing.MaxMissedProbes);
         Suspect(SuspicionSubject.Node);
         peer.OnProbeAck(Now, Now, Now);
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
         Assert.Equal(0, peer.MissedProbes);
     }
 
@@ -48,7 +48,7 @@ public sealed class PeerStateTests
     {
         Suspect(SuspicionSubject.Speaker);
         peer.OnProbeAck(Now, Now, Now);
-        Assert.Equal(PeerState.Suspect, peer.State);
+        Assert.Equal(PeerLiveness.Suspect, peer.State);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class PeerStateTests
         MissProbes(7);
         Suspect(SuspicionSubject.Node);
         peer.OnRefutedByWitness();
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
         Assert.Equal(5, peer.MissedProbes);
 
         MissProbes(2);
@@ -70,15 +70,15 @@ public sealed class PeerStateTests
     public void Dead_peer_cannot_be_suspected_and_stays_dead_until_it_is_revived()
     {
         DeclareDead(SuspicionSubject.Node);
-        Assert.Equal(PeerState.Dead, peer.State);
+        Assert.Equal(PeerLiveness.Dead, peer.State);
         Assert.False(peer.CanSuspect(SuspicionSubject.Node, Now));
 
         peer.OnSpeakerMessage(Now);
-        Assert.Equal(PeerState.Dead, peer.State);
+        Assert.Equal(PeerLiveness.Dead, peer.State);
         Assert.False(peer.IsSpeakerReachable(Now));
 
         peer.Revive(Now);
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
     [Fact]
@@ -86,10 +86,10 @@ public sealed class PeerStateTests
     {
         DeclareDead(SuspicionSubject.Speaker);
         peer.OnProbeAck(Now, Now, Now);
-        Assert.Equal(PeerState.SpeakerDead, peer.State);
+        Assert.Equal(PeerLiveness.SpeakerDead, peer.State);
 
         Assert.True(peer.OnSpeakerMessage(Now));
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class PeerStateTests
         MissProbes(Timing.MaxMissedProbes);
         peer.OnProofOfLife(Now + Timing.LivenessWindow);
         DeclareDead(SuspicionSubject.Speaker);
-        Assert.Equal(PeerState.Dead, peer.State);
+        Assert.Equal(PeerLiveness.Dead, peer.State);
     }
 
     [Fact]
@@ -106,12 +106,12 @@ public sealed class PeerStateTests
     {
         DeclareDead(SuspicionSubject.Speaker);
         Suspect(SuspicionSubject.Node);
-        Assert.Equal(PeerState.SpeakerDead, peer.State);
+        Assert.Equal(PeerLiveness.SpeakerDead, peer.State);
 
         peer.ConfirmSuspicion(Timing);
-        Assert.Equal(PeerState.Dead, peer.State);
+        Assert.Equal(PeerLiveness.Dead, peer.State);
         peer.Revive(Now);
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
     [Fact]
@@ -128,11 +128,11 @@ public sealed class PeerStateTests
     {
         peer.OnLeaveConfirmed(Now);
         peer.OnSpeakerMessage(Now);
-        Assert.Equal(PeerState.Left, peer.State);
+        Assert.Equal(PeerLiveness.Left, peer.State);
         Assert.False(peer.IsSpeakerReachable(Now));
 
         peer.OnRejoined();
-        Assert.Equal(PeerState.Alive, peer.State);
+        Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
     [Fact]
@@ -140,10 +140,10 @@ public sealed class PeerStateTests
     {
         peer.OnLeaveConfirmed(Now);
         DeclareDead(SuspicionSubject.Node);
-        Assert.Equal(PeerState.Dead, peer.State);
+        Assert.Equal(PeerLiveness.Dead, peer.State);
 
         peer.Revive(Now);
-        Assert.Equal(PeerState.Left, peer.State);
+        Assert.Equal(PeerLiveness.Left, peer.State);
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class PeerStateTests
     {
         peer.OnLeaveConfirmed(Now);
         DeclareDead(SuspicionSubject.Speaker);
-        Assert.Equal(PeerState.Left, peer.State);
+        Assert.Equal(PeerLiveness.Left, peer.State);
         Assert.False(peer.CanSuspect(SuspicionSubject.Speaker, Now + TimeSpan.FromMinutes(1)));
     }
 

@@ -9,10 +9,10 @@ namespace Clarion.EmbeddedApiServer.Schemas;
 /// <param name="Reason">The error type, for example <c>FieldValueInvalid</c>.</param>
 /// <param name="Message">The description, for example <c>Invalid value: 70000: must be between 1 and 65535</c>.</param>
 /// <param name="Field">The field path, for example <c>spec.ports[0].port</c>.</param>
-internal sealed record FailureCause(string Reason, string Message, string Field)
+internal sealed record FieldFailure(string Reason, string Message, string Field)
 {
-    public static FailureCause NotSupported(string field, string value, string supported) =>
-        new FailureCause("FieldValueNotSupported", $"Unsupported value: {value}: supported values: {supported}", field);
+    public static FieldFailure NotSupported(string field, string value, string supported) =>
+        new FieldFailure("FieldValueNotSupported", $"Unsupported value: {value}: supported values: {supported}", field);
 
     public JsonObject ToJson()
     {
@@ -28,29 +28,29 @@ internal sealed record FailureCause(string Reason, string Message, string Field)
 /// <summary>
 /// Collects the validation errors of an object, worded like <c>field.Error</c> in Kubernetes apimachinery.
 /// </summary>
-internal sealed class FailureCauseList
+internal sealed class FieldFailureList
 {
     private static readonly JsonSerializerOptions SerializerOptions =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private readonly List<FailureCause> causes = [];
+    private readonly List<FieldFailure> causes = [];
 
-    public IReadOnlyList<FailureCause> All => causes;
+    public IReadOnlyList<FieldFailure> All => causes;
 
     public bool IsEmpty => causes.Count == 0;
 
     public void AddInvalid(string field, JsonNode? value, string detail) =>
-        causes.Add(new FailureCause("FieldValueInvalid", $"Invalid value: {FormatValue(value)}: {detail}", field));
+        causes.Add(new FieldFailure("FieldValueInvalid", $"Invalid value: {FormatValue(value)}: {detail}", field));
 
     public void AddForbidden(string field, string detail) =>
-        causes.Add(new FailureCause("FieldValueForbidden", $"Forbidden: {detail}", field));
+        causes.Add(new FieldFailure("FieldValueForbidden", $"Forbidden: {detail}", field));
 
     public void AddRequired(string field, string detail = "") => causes.Add(
-        new FailureCause(
+        new FieldFailure(
             "FieldValueRequired", detail.Length == 0 ? "Required value" : $"Required value: {detail}", field));
 
     public void AddTooLong(string field, int maxBytes) =>
-        causes.Add(new FailureCause("FieldValueTooLong", $"Too long: may not be more than {maxBytes} bytes", field));
+        causes.Add(new FieldFailure("FieldValueTooLong", $"Too long: may not be more than {maxBytes} bytes", field));
 
     public void Add(SchemaViolation violation)
     {
@@ -64,22 +64,22 @@ internal sealed class FailureCauseList
                 break;
             case ViolationKind.Type:
                 var type = OpenApiTypes.GetTypeName(value);
-                causes.Add(new FailureCause(
+                causes.Add(new FieldFailure(
                     "FieldValueTypeInvalid",
                     $"Invalid value: \"{type}\": {path} in body must be of type {schema.TypeName}: \"{type}\"", path));
                 break;
             case ViolationKind.AllowedValues:
                 var supported = string.Join(", ", schema.AllowedValues.Select(text => $"\"{text}\""));
-                causes.Add(FailureCause.NotSupported(path, FormatValue(value), supported));
+                causes.Add(FieldFailure.NotSupported(path, FormatValue(value), supported));
                 break;
             case ViolationKind.Duplicate:
-                causes.Add(new FailureCause("FieldValueDuplicate", $"Duplicate value: {FormatValue(value)}", path));
+                causes.Add(new FieldFailure("FieldValueDuplicate", $"Duplicate value: {FormatValue(value)}", path));
                 break;
             case ViolationKind.MaxLength:
                 AddTooLong(path, schema.MaxLength!.Value);
                 break;
             case ViolationKind.MaxItems:
-                causes.Add(new FailureCause(
+                causes.Add(new FieldFailure(
                     "FieldValueTooMany", $"Too many: {CountItems(value)}: must have at most {schema.MaxItems} items",
                     path));
                 break;
@@ -88,7 +88,7 @@ internal sealed class FailureCauseList
                 break;
             case ViolationKind.Format:
                 var text = FormatValue(value);
-                causes.Add(new FailureCause(
+                causes.Add(new FieldFailure(
                     "FieldValueTypeInvalid",
                     $"Invalid value: {text}: {path} in body must be of type {schema.Format}: {text}", path));
                 break;
@@ -120,7 +120,7 @@ internal sealed class FailureCauseList
         else if (violation.Reason == "FieldValueForbidden")
             AddForbidden(violation.Path, violation.Detail);
         else if (violation.Value is JsonObject or JsonArray)
-            causes.Add(new FailureCause(violation.Reason, $"Invalid value: {violation.Detail}", violation.Path));
+            causes.Add(new FieldFailure(violation.Reason, $"Invalid value: {violation.Detail}", violation.Path));
         else
             AddInvalid(violation.Path, violation.Value, violation.Detail);
     }

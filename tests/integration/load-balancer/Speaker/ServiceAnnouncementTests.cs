@@ -12,7 +12,7 @@ using Clarion.Speaker.Layer2.Reporting;
 namespace Clarion.Tests.Integration.Speaker;
 
 /// <summary>Tests how placements become announcements, and how announcement outcomes become Service reports.</summary>
-public sealed class ServiceReportTests
+public sealed class ServiceAnnouncementTests
 {
     private static readonly NodeName Self = new("n1");
     private static readonly IpAddress Address = IpAddress.ParseOrThrow("10.0.0.1");
@@ -65,23 +65,23 @@ public sealed class ServiceReportTests
             [Address] = new(Address, ["eth1"], []) { Conflicts = [conflict] },
         };
 
-        Assert.Equal(expected, ServiceReport.Create(CreatePlacement("one"), outcomes)?.IpsInService);
+        Assert.Equal(expected, ServiceAnnouncement.Create(CreatePlacement("one"), outcomes)?.IpsInService);
     }
 
     [Fact]
     public void Report_is_null_while_the_outcome_is_unknown_or_older_than_the_placement()
     {
-        Assert.Null(ServiceReport.Create(CreatePlacement("one"), CreateOutcomes()));
-        Assert.Null(ServiceReport.Create(CreatePlacement("one", "eth1"), CreateOutcomesOnInterfaces("eth0")));
+        Assert.Null(ServiceAnnouncement.Create(CreatePlacement("one"), CreateOutcomes()));
+        Assert.Null(ServiceAnnouncement.Create(CreatePlacement("one", "eth1"), CreateOutcomesOnInterfaces("eth0")));
     }
 
     [Fact]
     public void Service_without_named_interfaces_is_announced_while_any_interface_is_usable()
     {
-        var report = ServiceReport.Create(CreatePlacement("one"), CreateOutcomesOnInterfaces("eth0"))!;
+        var report = ServiceAnnouncement.Create(CreatePlacement("one"), CreateOutcomesOnInterfaces("eth0"))!;
         Assert.True(report.IsAnnounced);
         Assert.Empty(report.Interfaces);
-        var unplugged = ServiceReport.Create(CreatePlacement("one"), CreateOutcomesOnInterfaces())!;
+        var unplugged = ServiceAnnouncement.Create(CreatePlacement("one"), CreateOutcomesOnInterfaces())!;
         Assert.False(unplugged.IsAnnounced);
         Assert.Empty(unplugged.UnusableInterfaces);
         Assert.NotEqual(report, unplugged);
@@ -97,7 +97,8 @@ public sealed class ServiceReportTests
                 new UnusableInterface("eth2", InterfaceVerdict.NotRunning),
                 new UnusableInterface("eth9", InterfaceVerdict.Missing),
             ]);
-        var report = ServiceReport.Create(CreatePlacement("one", "eth2", "eth1", "eth9"), CreateOutcomes(outcome))!;
+        var report = ServiceAnnouncement.Create(
+            CreatePlacement("one", "eth2", "eth1", "eth9"), CreateOutcomes(outcome))!;
 
         Assert.True(report.IsAnnounced);
         Assert.Equal(["eth1", "eth2"], report.Interfaces);
@@ -108,7 +109,7 @@ public sealed class ServiceReportTests
     {
         UnusableInterface[] rejected = [new("eth8", InterfaceVerdict.Missing), new("lo", InterfaceVerdict.Loopback)];
         var outcomes = CreateOutcomes(new AnnouncementOutcome(Address, [], [.. rejected]));
-        var report = ServiceReport.Create(CreatePlacement("one", "eth8", "lo"), outcomes)!;
+        var report = ServiceAnnouncement.Create(CreatePlacement("one", "eth8", "lo"), outcomes)!;
 
         Assert.False(report.IsAnnounced);
         Assert.Equal(rejected, report.UnusableInterfaces);
@@ -122,7 +123,7 @@ public sealed class ServiceReportTests
         var conflict = new AddressConflict("eth0", new MacAddress(0x0200_0000_0077), IsNode: false);
         var outcomes = CreateOutcomes(new AnnouncementOutcome(Address, [], []) { Conflicts = [conflict] });
 
-        var report = ServiceReport.Create(CreatePlacement("one", [.. interfaces]), outcomes)!;
+        var report = ServiceAnnouncement.Create(CreatePlacement("one", [.. interfaces]), outcomes)!;
 
         Assert.False(report.IsAnnounced);
         Assert.Equal([(Address, conflict)], report.Conflicts);
@@ -136,7 +137,7 @@ public sealed class ServiceReportTests
             Conflicts = [new AddressConflict("eth0", new MacAddress(0x0200_0000_0077), IsNode: true)],
         });
 
-        var report = ServiceReport.Create(CreatePlacement("one", "eth0"), outcomes)!;
+        var report = ServiceAnnouncement.Create(CreatePlacement("one", "eth0"), outcomes)!;
 
         Assert.True(report.IsAnnounced);
         Assert.Empty(report.Conflicts);

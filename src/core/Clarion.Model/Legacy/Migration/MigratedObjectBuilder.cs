@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Builds the JSON of migrated objects in one namespace.</summary>
-internal sealed class ObjectWriter(string ns)
+internal sealed class MigratedObjectBuilder(string ns)
 {
     public const string V1Beta1 = "metallb.io/v1beta1";
     public const string V1Beta2 = "metallb.io/v1beta2";

@@ -6,7 +6,7 @@ namespace Clarion.Flows.Planning;
 /// <param name="Uplinks">
 /// The interfaces that receive packets from clients and other nodes. The flow rules ignore packets from pods.
 /// </param>
-public sealed record NodeNetwork(
+public sealed record NodeFlowNetwork(
     NodeName Name,
     IpAddress Address,
     Prefix Subnet,

@@ -9,7 +9,7 @@ namespace Clarion.Linux.Links;
 /// Lists the addresses of all interfaces in this network namespace through netlink. The .NET API returns wrong results
 /// or throws while an interface is being added or removed, which happens constantly with pod interfaces.
 /// </summary>
-public static class AddressTable
+public static class KernelAddressTable
 {
     /// <summary>
     /// The length of <c>struct ifaddrmsg</c>: family, prefix length, flags, scope and interface index.

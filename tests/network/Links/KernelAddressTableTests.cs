@@ -5,14 +5,14 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Links;
 
-public sealed class AddressTableTests
+public sealed class KernelAddressTableTests
 {
     [Theory]
     [InlineData("127.0.0.9", true)]
     [InlineData("fe80::1", true)]
     [InlineData("233.252.0.1", false)]
     public void IsOnLink_is_true_when_an_interface_is_in_the_subnet_of_the_host(string host, bool isOnLink) =>
-        Assert.Equal(isOnLink, AddressTable.IsOnLink(IpAddress.ParseOrThrow(host)));
+        Assert.Equal(isOnLink, KernelAddressTable.IsOnLink(IpAddress.ParseOrThrow(host)));
 
     [Fact]
     public async Task Read_returns_existing_addresses_while_other_interfaces_are_added_and_removed()
@@ -27,7 +27,7 @@ public sealed class AddressTableTests
             Assert.True(NetworkNamespace.TryEnter(lan.Node.Name, out _));
             for (; !interfaceChurn.IsCompleted; readCount++)
             {
-                if (!AddressTable.Read().Any(entry => entry.Address == IpAddress.ParseOrThrow("10.9.0.1")))
+                if (!KernelAddressTable.Read().Any(entry => entry.Address == IpAddress.ParseOrThrow("10.9.0.1")))
                     missCount++;
             }
         });
