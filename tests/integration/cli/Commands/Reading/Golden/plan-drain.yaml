@@ -32,12 +32,12 @@ stranded:
 nodes:
 - node: n1
   load: 4
-  then: 0
+  newLoad: 0
 - node: n2
   load: 3
-  then: 3
+  newLoad: 3
 - node: n3
   load: 0
-  then: 3
+  newLoad: 3
 notChecked: []
 exit 1

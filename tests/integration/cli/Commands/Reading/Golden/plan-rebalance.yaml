@@ -15,12 +15,12 @@ moves:
 nodes:
 - node: n1
   load: 4
-  then: 2
+  newLoad: 2
 - node: n2
   load: 3
-  then: 3
+  newLoad: 3
 - node: n3
   load: 0
-  then: 2
+  newLoad: 2
 notChecked: []
 exit 0
