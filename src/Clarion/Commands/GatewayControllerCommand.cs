@@ -63,7 +63,7 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         ParseResult parsed, KubernetesClient client, ILoggerFactory loggers)
     {
         var identity = parsed.GetValue(PodName) is { Length: > 0 } pod ? pod : Environment.MachineName;
-        var component = new GatewayController(
+        var component = new GatewayControllerComponent(
             identity, parsed.GetRequiredValue(Namespace), parsed.GetValue(proxyPort), client, TimeProvider.System,
             loggers, parsed.GetValue(ingress))
         {

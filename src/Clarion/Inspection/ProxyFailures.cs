@@ -44,7 +44,7 @@ internal sealed record ProxyFailures(
             return CreateNotQueried($"the gateway controller has not filled Secret {secretKey} yet");
         var headers = new Dictionary<string, string>
         {
-            [ViewerAuthorizer.TokenHeader] = Encoding.ASCII.GetString(Convert.FromBase64String(token)),
+            [TokenAuthorizer.ViewerTokenHeader] = Encoding.ASCII.GetString(Convert.FromBase64String(token)),
         };
         var query = string.Join(
             '&', objects.Select(name => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(name)}"));

@@ -38,7 +38,7 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
     private async Task<(ComponentPod Pod, TView? View, ApiError? Error)> QueryPodAsync(
         KubernetesClient client, ComponentPod pod, string token, CancellationToken cancellationToken)
     {
-        var headers = new Dictionary<string, string> { [ViewerAuthorizer.TokenHeader] = token };
+        var headers = new Dictionary<string, string> { [TokenAuthorizer.ViewerTokenHeader] = token };
         var result = await client.GetFromPodAsync(
             (pod.Object.Metadata.Key, pod.StatusPort), Path, headers, Type, QueryTimeout,
             cancellationToken);

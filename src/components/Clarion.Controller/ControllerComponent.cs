@@ -84,7 +84,8 @@ public sealed class ControllerComponent : IDisposable
         {
             LastIteration = () => Volatile.Read(ref allocationLoop)?.LastIteration,
         };
-        ComponentMetrics.AddTo(Meter, [.. informers.All]);
+        InformerMetrics.AddTo(Meter, [.. informers.All]);
+        ProcessMetrics.AddTo(Meter);
         ControllerMetrics.RegisterUnannouncedGauge(
             Meter, () => elector.IsLeader ? informers.Services.Store.Objects : []);
         ControllerMetrics.RegisterHealthGauge(Meter, () => Volatile.Read(ref allocationLoop)?.Health);

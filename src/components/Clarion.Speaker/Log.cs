@@ -44,4 +44,21 @@ internal static partial class Log
 
     [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy reports that it is unhealthy; check its log")]
     public static partial void KubeProxyUnhealthy(ILogger logger);
+
+    [LoggerMessage(1391, LogLevel.Warning,
+        "Cannot serve 'clarion nodes' and similar commands on {Address} port {Port}: {Error}. Load balancing is not "
+        + "affected. Set --host to the node's IP address")]
+    public static partial void ViewListenFailed(ILogger logger, string address, int port, string error);
+
+    [LoggerMessage(1395, LogLevel.Warning,
+        "The API server is not responding; continuing with a snapshot of the cluster from {Seconds} s ago")]
+    public static partial void SnapshotRestored(ILogger logger, double seconds);
+
+    [LoggerMessage(1396, LogLevel.Warning, "Ignoring the snapshot {File}: {Error}")]
+    public static partial void SnapshotIgnored(ILogger logger, string file, string error);
+
+    [LoggerMessage(1397, LogLevel.Warning,
+        "Cannot write the snapshot {File}: {Error}. If this process restarts during an API server outage, it will "
+        + "have to wait for the API server")]
+    public static partial void SnapshotWriteFailed(ILogger logger, string file, string error);
 }

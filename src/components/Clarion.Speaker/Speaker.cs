@@ -84,7 +84,8 @@ public sealed class Speaker : IDisposable
             new HostedLoop(
                 "plan", RunPlanningLoopAsync) { LastIteration = () => Volatile.Read(ref planningLoop)?.LastIteration });
         loops.AddRange(planConsumers.SelectMany(consumer => consumer.Loops));
-        ComponentMetrics.AddTo(Meter, informers.All);
+        InformerMetrics.AddTo(Meter, informers.All);
+        ProcessMetrics.AddTo(Meter);
         ConfigurationMetrics.AddTo(Meter, () => Configuration);
         GossipMetrics.AddTo(Meter, gossip);
         foreach (var consumer in planConsumers)

@@ -29,7 +29,7 @@ public sealed partial class MetricDocumentTests
         using var speaker = SpeakerFactory.Create(
             new SpeakerOptions(new Primitives.NodeName("n"), "a", "b") { IsStableFlowsEnabled = true }, client,
             TimeProvider.System, NullLoggerFactory.Instance);
-        using var gateway = new GatewayController("a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
+        using var gateway = new GatewayControllerComponent("a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
         using var proxy = new GatewayProxy(
             new("a", 1), "", null, false, TimeProvider.System, NullLogger.Instance);
 

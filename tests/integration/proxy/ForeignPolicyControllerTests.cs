@@ -71,7 +71,7 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
     public async Task Route_fails_closed_until_the_policy_is_acknowledged()
     {
         await using var client = Connect(server.CreateConfiguration());
-        using var controller = new GatewayController(
+        using var controller = new GatewayControllerComponent(
             "pod", "default", FreePorts.Take(1)[0], client, TimeProvider.System, NullLoggerFactory.Instance);
         await using var tasks = new BackgroundTasks();
         tasks.Start(controller.RunAsync);

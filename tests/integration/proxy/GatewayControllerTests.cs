@@ -315,7 +315,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         await using var client = KubernetesClient.Connect(
             server.CreateConfiguration() with { Server = new Uri($"https://127.0.0.1:{apiPort}") }, TimeProvider.System,
             NullLoggerFactory.Instance);
-        using var controller = new GatewayController(
+        using var controller = new GatewayControllerComponent(
             pod, "default", proxyPort, client, clock, NullLoggerFactory.Instance)
         {
             AllowsExternalNames = true,

@@ -243,6 +243,6 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
 
     private Task<ApiResult<ProbeResponse>> SendProbeAsync(string token, string query) => lab.Client!.GetFromPodAsync(
         (new ObjectKey("metallb-system", "speaker-n2"), 17472), $"{ProbeRequest.Path}?interface=eth0&{query}",
-        new Dictionary<string, string> { [ViewerAuthorizer.TokenHeader] = token }, ProbeJson.Default.ProbeResponse,
+        new Dictionary<string, string> { [TokenAuthorizer.ViewerTokenHeader] = token }, ProbeJson.Default.ProbeResponse,
         FaultyLab.Timeout, Cancellation);
 }

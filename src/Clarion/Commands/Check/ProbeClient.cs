@@ -56,7 +56,7 @@ internal sealed class ProbeClient(ClusterSession session, IReadOnlyDictionary<st
         string node, ProbeRequest request, string token, CancellationToken cancellationToken)
     {
         var pod = speakersByNode[node];
-        var headers = new Dictionary<string, string> { [ViewerAuthorizer.TokenHeader] = token };
+        var headers = new Dictionary<string, string> { [TokenAuthorizer.ViewerTokenHeader] = token };
         for (var attempt = 1; ; attempt++)
         {
             var result = await session.Client.GetFromPodAsync(

@@ -11,6 +11,12 @@ namespace Clarion.Hosting.Http;
 /// </summary>
 public abstract class TokenAuthorizer(TimeProvider time)
 {
+    /// <summary>
+    /// The header that carries the CLI's token. The Authorization header cannot be used, because the API server's
+    /// proxy strips it.
+    /// </summary>
+    public const string ViewerTokenHeader = "Clarion-Token";
+
     /// <summary>The maximum token length in characters. A ServiceAccount token has about 1,200.</summary>
     public const int MaxTokenLength = 8_192;
 

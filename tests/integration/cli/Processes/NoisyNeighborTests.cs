@@ -234,7 +234,7 @@ public sealed class NoisyNeighborTests : IAsyncLifetime
     {
         await using var client = KubernetesClient.Connect(
             server!.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
-        using var controller = new GatewayController(
+        using var controller = new GatewayControllerComponent(
             "controller", "default", port, client, TimeProvider.System, NullLoggerFactory.Instance);
         await controller.RunAsync(cancellationToken);
     }

@@ -112,7 +112,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         await using var client = KubernetesClient.Connect(
             server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
-        using var controller = new GatewayController(
+        using var controller = new GatewayControllerComponent(
             "pod", "default", FreePorts.Take(1)[0], client, TimeProvider.System, logs, servesIngress: true)
         {
             DefaultLoadBalancerClass = "example.com/lb",

@@ -58,7 +58,7 @@ public sealed class FailuresEndpointTests : IDisposable
     private static async Task<(int Status, string Body)> QueryAsync(int port, string token, string route = "www")
     {
         using var client = new HttpClient();
-        client.DefaultRequestHeaders.Add(ViewerAuthorizer.TokenHeader, token);
+        client.DefaultRequestHeaders.Add(TokenAuthorizer.ViewerTokenHeader, token);
         try
         {
             using var response = await client.GetAsync(

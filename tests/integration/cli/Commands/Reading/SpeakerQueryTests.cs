@@ -113,7 +113,7 @@ public sealed class SpeakerQueryTests(EmbeddedApiServerFixture api)
         using var http = new HttpClient();
         using var request = new HttpRequestMessage(method ?? HttpMethod.Get, $"http://{Address}:{Port}{path}");
         if (token is not null)
-            request.Headers.Add(ViewerAuthorizer.TokenHeader, token);
+            request.Headers.Add(TokenAuthorizer.ViewerTokenHeader, token);
         using var response = await http.SendAsync(request, Cancellation);
         return response.StatusCode;
     }

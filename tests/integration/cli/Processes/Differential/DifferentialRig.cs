@@ -111,7 +111,7 @@ internal sealed class DifferentialRig : IAsyncDisposable
     {
         await using var client = KubernetesClient.Connect(
             apiServer.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
-        using var controller = new GatewayController(
+        using var controller = new GatewayControllerComponent(
             "pod", "default", ControllerPort, client, TimeProvider.System, controllerLogs, servesIngress: true);
         await controller.RunAsync(stop.Token);
     }

@@ -1,0 +1,108 @@
+using Clarion.Gateway.Distribution;
+using Clarion.Hosting.Lifecycle;
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Snapshots;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Gateway.Proxy;
+
+/// <summary>
+/// Holds the snapshot that the proxy has received, and persists it for restarts. The file is an append-only log of the
+/// controller's messages, and is compacted when the changes outgrow the full snapshot.
+/// </summary>
+/// <param name="file">The path of the file, or null to disable persistence.</param>
+public sealed class SnapshotCache(string? file, ILogger logger)
+{
+    private SnapshotAssembler assembler = new();
+
+    /// <summary>The number of bytes that can be appended before the file is compacted.</summary>
+    private long bytesUntilCompaction;
+
+    /// <summary>The version of the cached snapshot, or an empty string if there is none.</summary>
+    public string Version => assembler.Version;
+
+    /// <summary>The errors of the routes that are disabled in the snapshot.</summary>
+    public IEnumerable<ProxyError> Errors => assembler.Errors;
+
+    /// <returns>The snapshot to serve until a controller responds, or null if none was saved.</returns>
+    public async Task<RoutingSnapshot?> RestoreAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (file is null || !File.Exists(file))
+                return null;
+            using var messages = File.OpenRead(file);
+            while (messages.Position < messages.Length)
+            {
+                ApplyInMemory(await SnapshotMessages.ReadAsync(
+                    messages, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes,
+                    cancellationToken) ?? throw new IOException("The snapshot file contains an empty message."));
+            }
+        }
+        catch (Exception exception)
+            when (exception is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            // A crash can leave the last message truncated. The messages before it remain valid.
+            Log.SnapshotFileFailed(logger, file!, exception.Message);
+        }
+
+        return Version.Length == 0 ? null : assembler.Assemble();
+    }
+
+    /// <returns>The updated snapshot.</returns>
+    /// <exception cref="IOException">
+    /// The change applies to another version. The cache is cleared, so the controller sends a full snapshot next.
+    /// </exception>
+    public RoutingSnapshot Apply(SnapshotChange change)
+    {
+        ApplyInMemory(change);
+        if (file is not null)
+            Save(file, change);
+        return assembler.Assemble();
+    }
+
+    public void Clear()
+    {
+        assembler = new SnapshotAssembler();
+        bytesUntilCompaction = 0;
+        if (file is not null)
+            File.Delete(file);
+    }
+
+    private void ApplyInMemory(SnapshotChange change)
+    {
+        if (assembler.TryApply(change))
+            return;
+        assembler = new SnapshotAssembler();
+        throw new IOException($"The snapshot change from version \"{change.From}\" does not match the cache.");
+    }
+
+    /// <summary>
+    /// Appends the change or rewrites the file. In both cases, a crash leaves the previous snapshot readable.
+    /// </summary>
+    private void Save(string path, SnapshotChange change)
+    {
+        try
+        {
+            var message = SnapshotMessages.Encode(change);
+            if (change.From is not null && message.Length <= bytesUntilCompaction)
+            {
+                using var log = new FileStream(path, FileMode.Append, FileAccess.Write);
+                log.Write(message);
+                bytesUntilCompaction -= message.Length;
+                return;
+            }
+
+            if (change.From is not null)
+                message = SnapshotMessages.Encode(assembler.FullUpdate);
+            // The snapshot contains private keys.
+            PrivateFile.Replace(path, stream => stream.Write(message));
+            bytesUntilCompaction = message.Length;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            bytesUntilCompaction = 0;
+            Log.SnapshotFileFailed(logger, path, exception.Message);
+        }
+    }
+}

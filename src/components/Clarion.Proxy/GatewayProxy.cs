@@ -1,0 +1,115 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using Clarion.Gateway.Distribution;
+using Clarion.Gateway.Proxy.Failures;
+using Clarion.Hosting.Loops;
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Gateway.Proxy;
+
+/// <summary>
+/// The Gateway data plane. It serves the routing snapshots that it receives from a gateway controller, and keeps
+/// serving the last one while no controller is reachable. It has no access to the API server.
+/// </summary>
+/// <param name="controller">The address of the gateway controllers.</param>
+/// <param name="credentialsDirectory">
+/// The directory with the mutual TLS credentials. See <see cref="ProxyTrust.CreateClientOptions"/>.
+/// </param>
+/// <param name="snapshotFile">The file that keeps the last snapshot across restarts, or null to keep none.</param>
+/// <param name="isAccessLogEnabled">Whether to log every request.</param>
+public sealed partial class GatewayProxy(
+    DnsEndPoint controller,
+    string credentialsDirectory,
+    string? snapshotFile,
+    bool isAccessLogEnabled,
+    TimeProvider time,
+    ILogger logger) : IDisposable
+{
+    /// <summary>
+    /// How long the proxy keeps accepting connections during shutdown. Nodes keep sending new connections until
+    /// kube-proxy updates its rules, and kube-proxy syncs once per second.
+    /// </summary>
+    private static readonly TimeSpan ShutdownDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// The grace period for requests, WebSockets and connections that are still open after <see cref="ShutdownDelay"/>.
+    /// </summary>
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(5);
+
+    private readonly RequestStatistics statistics = new(time);
+    private readonly SnapshotCache cache = new(snapshotFile, logger);
+    private bool hasSnapshot;
+
+    /// <summary>The maximum duration of a graceful shutdown.</summary>
+    public static TimeSpan TerminationTimeout => ShutdownDelay + DrainTimeout + TimeSpan.FromSeconds(2);
+
+    /// <summary>The reason why the proxy is not ready, or null if it is ready.</summary>
+    public string? NotReadyReason =>
+        Volatile.Read(ref hasSnapshot) ? null : "waiting for the first snapshot from a controller";
+
+    public Meter Meter => statistics.Meter;
+
+    /// <summary>The handler that serves the recent failures to <c>clarion explain</c>.</summary>
+    public RequestDelegate FailuresHandler =>
+        new FailuresEndpoint(statistics.Failures, credentialsDirectory).HandleAsync;
+
+    public void Dispose() => statistics.Dispose();
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await using var server = new ProxyServer(logger, statistics, time, isAccessLogEnabled);
+        // The host name of a pod is the pod's name.
+        var client = new SnapshotClient(
+            new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);
+        if (await cache.RestoreAsync(cancellationToken) is { } savedSnapshot)
+            await TryApplyAsync(server, client, () => ActivateAsync(server, savedSnapshot));
+        await Supervisor.RunAsync(
+            "snapshots", token => client.RunAsync(change => OnMessageAsync(server, client, change), token), time,
+            logger, cancellationToken);
+        server.BeginDrain();
+        await Task.Delay(ShutdownDelay, time, CancellationToken.None);
+        using var drainSource = new CancellationTokenSource(DrainTimeout, time);
+        await server.StopAsync(drainSource.Token);
+    }
+
+    [LoggerMessage(1500, LogLevel.Information, "Loaded the first snapshot: {Ports} Gateway ports")]
+    private static partial void LogFirstSnapshotLoaded(ILogger logger, int ports);
+
+    /// <param name="change">The change, or null for a heartbeat, which retries the ports that failed to open.</param>
+    private Task<bool> OnMessageAsync(ProxyServer server, SnapshotClient client, SnapshotChange? change) =>
+        TryApplyAsync(
+            server, client,
+            change is null ? server.ReconcilePortsAsync : () => ActivateAsync(server, cache.Apply(change)));
+
+    /// <summary>
+    /// Applies an update and reports the result. After a failure, the previous snapshot stays active and the cache is
+    /// cleared, so that the controller sends a full snapshot next.
+    /// </summary>
+    private async Task<bool> TryApplyAsync(ProxyServer server, SnapshotClient client, Func<Task> apply)
+    {
+        try
+        {
+            await apply();
+        }
+        catch (Exception exception)
+        {
+            client.Reject(exception);
+            cache.Clear();
+            return false;
+        }
+
+        client.Acknowledge(cache.Version, [.. server.Errors, .. cache.Errors]);
+        return true;
+    }
+
+    private async Task ActivateAsync(ProxyServer server, RoutingSnapshot snapshot)
+    {
+        await server.ApplySnapshotAsync(snapshot);
+        if (!hasSnapshot)
+            LogFirstSnapshotLoaded(logger, snapshot.Ports.Count);
+        Volatile.Write(ref hasSnapshot, true);
+    }
+}

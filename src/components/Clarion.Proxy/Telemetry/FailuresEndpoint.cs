@@ -1,0 +1,59 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Clarion.Api.Views;
+using Clarion.Hosting.Http;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Gateway.Proxy.Failures;
+
+/// <summary>
+/// Serves the recent failures to <c>clarion explain</c>. A proxy cannot send a TokenReview, because it has no access to
+/// the API server. It therefore compares the request's token with a hash that it receives with its credentials.
+/// </summary>
+/// <param name="credentialsDirectory">The directory that contains <see cref="TokenHashFile"/>.</param>
+internal sealed class FailuresEndpoint(FailureLog failures, string credentialsDirectory)
+{
+    /// <summary>The file that contains the SHA-256 hash of the token.</summary>
+    public const string TokenHashFile = "viewer-token.sha256";
+
+    public static byte[] HashToken(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+
+    public async Task HandleAsync(HttpContext context)
+    {
+        byte[] expectedHash;
+        try
+        {
+            // Read the file for each request, because the kubelet replaces it when the token changes.
+            expectedHash = await File.ReadAllBytesAsync(
+                Path.Combine(credentialsDirectory, TokenHashFile), context.RequestAborted);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            await RejectAsync(
+                context, StatusCodes.Status503ServiceUnavailable, $"cannot verify the token: {exception.Message}");
+            return;
+        }
+
+        var token = context.Request.Headers[TokenAuthorizer.ViewerTokenHeader].ToString();
+        if (!CryptographicOperations.FixedTimeEquals(HashToken(token), expectedHash))
+        {
+            await RejectAsync(
+                context, StatusCodes.Status401Unauthorized,
+                $"header {TokenAuthorizer.ViewerTokenHeader} must contain the token from Secret "
+                    + ProxyFailuresView.TokenSecret);
+            return;
+        }
+
+        var view = failures.GetRecent([.. context.Request.Query[ProxyFailuresView.ObjectParameter]]);
+        context.Response.ContentType = "application/json";
+        await JsonSerializer.SerializeAsync(
+            context.Response.Body, view, ViewJson.Default.ProxyFailuresView, context.RequestAborted);
+    }
+
+    private static Task RejectAsync(HttpContext context, int status, string message)
+    {
+        context.Response.StatusCode = status;
+        return context.Response.WriteAsync(message + "\n", context.RequestAborted);
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Gateway.Proxy.Failures;
+using Clarion.Gateway.Proxy.Http;
+using Clarion.Hosting.Metrics;
+
+namespace Clarion.Gateway.Proxy;
+
+/// <summary>
+/// Records the proxy's metrics: requests, including local replies, and connection errors. It is thread-safe.
+/// </summary>
+internal sealed class RequestStatistics : IDisposable
+{
+    /// <summary>The cardinality limit for the <c>route</c> label. Further routes are counted together.</summary>
+    private const int MaxRoutes = 1_000;
+
+    private const string OverflowRoute = "others";
+
+    /// <summary>The upper bounds of the duration buckets, in seconds.</summary>
+    private static readonly double[] DurationBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+
+    private readonly ConcurrentDictionary<string, long[]> countsByRoute = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> errors = new(StringComparer.Ordinal);
+    private readonly Histogram<double> durations;
+
+    public RequestStatistics(TimeProvider time)
+    {
+        Failures = new FailureLog(time);
+        Meter = CreateMeter();
+        Capacity = new CapacityMetrics(Meter);
+        durations = Meter.CreateHistogram(
+            "clarion_gateway_request_duration_seconds", "s",
+            "Time from receiving the request headers until the end of the response.",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBounds });
+    }
+
+    /// <summary>The metrics of the proxy.</summary>
+    public Meter Meter { get; }
+
+    /// <summary>The failed requests and backend connections, by route and cause.</summary>
+    public FailureLog Failures { get; }
+
+    public CapacityMetrics Capacity { get; }
+
+    /// <summary>Returns the series of the metric for active health checks.</summary>
+    public Func<IEnumerable<Measurement<int>>> MeasureUnhealthyEndpoints { get; set; } = () => [];
+
+    /// <summary>The number of rejected or aborted connections, by reason.</summary>
+    public IReadOnlyDictionary<string, long> Errors => errors;
+
+    /// <param name="reason">A label value from a small, fixed set.</param>
+    public void CountError(string reason) => errors.AddOrUpdate(reason, 1, (_, count) => count + 1);
+
+    public void RecordRequest(Exchange exchange)
+    {
+        var route = exchange.Rule?.Route ?? "";
+        if (!countsByRoute.TryGetValue(route, out var counts))
+            counts = countsByRoute.GetOrAdd(countsByRoute.Count < MaxRoutes ? route : OverflowRoute, _ => new long[6]);
+        Interlocked.Increment(ref counts[Math.Clamp(exchange.Context.Response.StatusCode / 100, 0, 5)]);
+        durations.Record(exchange.Time.GetElapsedTime(exchange.StartTimestamp).TotalSeconds);
+    }
+
+    public void Dispose() => Meter.Dispose();
+
+    private Meter CreateMeter()
+    {
+        var meter = new Meter("Clarion.Gateway.Proxy");
+        meter.CreateObservableCounter(
+            "clarion_gateway_requests_total",
+            () => countsByRoute.SelectMany(route => route.Value.Index()
+                .Where(statusClass => statusClass.Item > 0)
+                .Select(statusClass => new Measurement<long>(
+                    statusClass.Item,
+                    new KeyValuePair<string, object?>("route", route.Key),
+                    new KeyValuePair<string, object?>("code", $"{statusClass.Index}xx")))),
+            null, "HTTP requests by route and status class, including requests that got a local reply.");
+        meter.CreateObservableCounter(
+            "clarion_gateway_connection_errors_total",
+            () => errors.Select(error => new Measurement<long>(
+                error.Value, new KeyValuePair<string, object?>("reason", error.Key))),
+            null, "Client connections and UDP sessions that were rejected or aborted.");
+        meter.CreateObservableCounter(
+            "clarion_gateway_failures_total", Failures.Measure, null,
+            "Responses with status 502, 503 or 504, aborted responses, and other failures of backend traffic.");
+        meter.CreateObservableGauge(
+            "clarion_gateway_unhealthy_endpoints", () => MeasureUnhealthyEndpoints(), null,
+            "Endpoints of a backend that fail an active health check of the routes in a namespace.");
+        meter.CreateObservableCounter(
+            "clarion_gateway_allocated_bytes_total", () => GC.GetTotalAllocatedBytes(), null,
+            "Bytes that the process has allocated on the managed heap.");
+        ProcessMetrics.AddTo(meter);
+        return meter;
+    }
+}
