@@ -100,7 +100,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         connection.Owner = owner;
         if (hasRequest)
         {
-            connection.AddRequest(new Exchange(new DefaultHttpContext().Features, TimeProvider.System));
+            connection.AddRequest(new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System));
             connection.Charge(MemoryCosts.Connection - connection.ChargedBytes);
         }
 

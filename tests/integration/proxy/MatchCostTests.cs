@@ -135,7 +135,7 @@ public sealed class MatchCostTests : ProxyTest
     };
 
     private static Exchange CreateExchange(string target) =>
-        new Exchange(new DefaultHttpContext().Features, TimeProvider.System)
+        new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System)
         {
             Target = target,
             ForwardedTarget = target,

@@ -52,8 +52,7 @@ public sealed class ObservationTests : ProxyTest
         using var metricsText = new MetricsText(statistics.Meter);
         for (var route = 0; route < 1_200; route++)
         {
-            var exchange = new Exchange(new DefaultHttpContext().Features, TimeProvider.System);
-            exchange.Start();
+            var exchange = new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System);
             exchange.Rule = CreateRule() with { Route = $"a/{route}" };
             statistics.RecordRequest(exchange);
         }

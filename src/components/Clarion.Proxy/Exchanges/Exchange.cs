@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Gateway.Proxy.Connections;
 using Clarion.Gateway.Proxy.Endpoints;
@@ -9,46 +8,39 @@ using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Gateway.Proxy.Http;
 
 /// <summary>
-/// The state of one request and its response. Kestrel reuses the instance for the next request on the same connection.
+/// The state of one request and its response. An instance is never reused, so nothing that a request has established,
+/// such as its user, can reach the next request on the connection.
 /// </summary>
-/// <param name="features">Kestrel's features of the HTTP/1.1 connection or the pooled HTTP/2 stream.</param>
-internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
+internal sealed class Exchange(RequestChannel channel, TimeProvider time)
 {
-    private readonly IHttpRequestFeature request = features.GetRequiredFeature<IHttpRequestFeature>();
-    private readonly IHttpRequestBodyDetectionFeature? bodyDetection = features.Get<IHttpRequestBodyDetectionFeature>();
-
-    public DefaultHttpContext Context { get; } = new(new StableFeatures(features));
+    public DefaultHttpContext Context { get; } = channel.Context;
 
     /// <summary>The clock for the timestamps and timeouts of the request.</summary>
     public TimeProvider Time => time;
 
     /// <summary>The request target as the client sent it, with one character per byte (Latin-1).</summary>
-    public string RawTarget => request.RawTarget;
+    public string RawTarget => channel.Request.RawTarget;
 
     /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>
-    public RequestFraming Framing { get; private set; }
+    public RequestFraming Framing { get; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
 
     /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
-    public ITlsHandshakeFeature? TlsHandshake { get; } = features.Get<ITlsHandshakeFeature>();
+    public ITlsHandshakeFeature? TlsHandshake => channel.TlsHandshake;
 
-    public RoutableRequest RoutableRequest => field ??= new(Context.Request);
+    public RoutableRequest RoutableRequest { get; } = new(channel.Context.Request) { Target = "" };
 
     /// <summary>Limits the work of <see cref="RuleSelector"/> for this request.</summary>
     public MatchMeter MatchMeter { get; } = new(0);
 
-    public Attempt Attempt => field ??= new(this);
-
     /// <summary>The client connection that the request arrived on.</summary>
-    public DownstreamConnection Downstream => field ??= Context.Features.GetRequiredFeature<DownstreamConnection>();
+    public DownstreamConnection Downstream => channel.Downstream;
 
     /// <summary>The client address reported by trusted proxies, or otherwise the connection's remote address.</summary>
-    [AllowNull]
     public ClientAddress Client { get => field ?? Downstream.Peer; set; }
 
     /// <summary>
@@ -94,7 +86,7 @@ internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
     public Activity? Span { get; set; }
 
     /// <summary>The arrival time of the request, in <see cref="TimeProvider"/> timestamp ticks.</summary>
-    public long StartTimestamp { get; private set; }
+    public long StartTimestamp { get; } = time.GetTimestamp();
 
     /// <summary>The normalized path and query that routes are matched against.</summary>
     public string Target { get => RoutableRequest.Target; set => RoutableRequest.Target = value; }
@@ -106,7 +98,6 @@ internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
     public string ForwardedTarget { get; set; } = "";
 
     /// <summary>The path and query for the backend. It is <see cref="ForwardedTarget"/> until a rewrite.</summary>
-    [AllowNull]
     public string UpstreamTarget { get => field ?? ForwardedTarget; set; }
 
     /// <summary>The matched rule, or null if no rule matches.</summary>
@@ -117,6 +108,12 @@ internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
 
     /// <summary>The key of the selected backend, or null if none was selected.</summary>
     public string? Backend { get; set; }
+
+    /// <summary>The upstream settings of the request's policies, or null if there are none.</summary>
+    public UpstreamRule? UpstreamSettings { get; set; }
+
+    /// <summary>The selector for the policy's health check or hash key, or null to select by load alone.</summary>
+    public PolicySelector? EndpointSelector { get; set; }
 
     /// <summary>The endpoint of the client's persistent session, or null if any endpoint can be used.</summary>
     public BackendEndpoint? SessionEndpoint { get; set; }
@@ -144,13 +141,6 @@ internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));
 
-    public void Start()
-    {
-        StartTimestamp = time.GetTimestamp();
-        Framing = RequestFraming.Read(Context, bodyDetection);
-        Target = "";
-    }
-
     /// <summary>Sets a local reply with the given HTTP status code and <see cref="LocalReplyReason"/>.</summary>
     public void SetLocalReply(int status, string reason)
     {
@@ -170,36 +160,5 @@ internal sealed class Exchange(IFeatureCollection features, TimeProvider time)
     {
         SetLocalReply(status, reason);
         Failure = failure;
-    }
-
-    /// <summary>Clears the request state, so that an idle connection does not keep an old snapshot in memory.</summary>
-    public void Reset()
-    {
-        Client = null;
-        Snapshot = null!;
-        Port = null!;
-        Listener = null;
-        Span = null;
-        Upgrade = null;
-        TrustedHeaders = null;
-        LoopEntries = default;
-        BasicAuthUser = null;
-        VerifiedTokens = null;
-        Attempt.Replay = null;
-        Attempt.Upstream = null!;
-        Attempt.Login = null;
-        Attempt.Settings = null;
-        Attempt.Selector = null;
-        Rule = null;
-        MaxBodyLength = long.MaxValue;
-        UpstreamTarget = null;
-        SelectedBackend = null;
-        Backend = null;
-        SessionEndpoint = null;
-        EndpointAddress = null;
-        Reason = null;
-        ContentFailure = null;
-        Failure = null;
-        RetriedFailures = null;
     }
 }

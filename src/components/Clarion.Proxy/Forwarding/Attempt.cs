@@ -7,9 +7,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Gateway.Proxy.Http;
 
-/// <summary>One attempt to forward a request to an endpoint. The exchange reuses the instance for retries.</summary>
+/// <summary>One attempt to forward a request to an endpoint. The retries of a request reuse the instance.</summary>
 internal sealed class Attempt(Exchange exchange)
 {
+    public Exchange Exchange => exchange;
+
     public HttpContext Context => exchange.Context;
 
     public RequestFraming Framing => exchange.Framing;
@@ -25,11 +27,8 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>The login whose private connections the request uses, or null for shared connections.</summary>
     public ConnectionLogin? Login { get; set; }
 
-    /// <summary>The settings of the request's policies, or null if there are none.</summary>
-    public UpstreamRule? Settings { get; set; }
-
-    /// <summary>The selector for the policy's health check or hash key, or null to select by load alone.</summary>
-    public PolicySelector? Selector { get; set; }
+    /// <inheritdoc cref="Exchange.UpstreamSettings"/>
+    public UpstreamRule? Settings => exchange.UpstreamSettings;
 
     /// <summary>Whether the connection can serve other requests. A login cannot work without that.</summary>
     public bool ReusesConnections => Settings?.ReusesConnections != false || Login is not null;

@@ -32,14 +32,16 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
     }
 
     /// <summary>Mirrors a completed request. A request whose body was not recorded in full is not mirrored.</summary>
-    public void Send(Exchange exchange, List<Mirror> mirrors)
+    public void Send(Attempt attempt, List<Mirror> mirrors)
     {
-        if (exchange.Attempt.Replay is null or { IsComplete: true, IsDiscarded: false })
-            mirrors.ForEach(mirror => Send(exchange, mirror, exchange.Attempt.Replay));
+        if (attempt.Replay is null or { IsComplete: true, IsDiscarded: false })
+            mirrors.ForEach(mirror => Send(attempt, mirror));
     }
 
-    private void Send(Exchange exchange, Mirror mirror, ReplayBuffer? replay)
+    private void Send(Attempt attempt, Mirror mirror)
     {
+        var exchange = attempt.Exchange;
+        var replay = attempt.Replay;
         var pool = exchange.Snapshot.GetEndpoints(mirror.Name);
         var endpoint = pool.Resolution.IsCompleted ? pool.Choose() : unresolved;
         var isLoop = LoopDetection.IsLoop(pool, exchange);
@@ -55,7 +57,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
             + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
         var message = HttpClientForwarder.CreateRequest(
             exchange.Context, upstream, endpoint, HttpClientForwarder.GetHttpVersion(mirror.UsesHttp2),
-            exchange.Attempt.Target,
+            attempt.Target,
             replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes),
             name => !ProtocolUpgrade.IsHttp1Header(name));
         LoopDetection.AddHop(pool, exchange, message);

@@ -49,14 +49,13 @@ internal sealed class RetryingForwarder : IDisposable
     /// <param name="target">The path and query to send to the endpoint.</param>
     public Task ForwardAsync(Exchange exchange, HttpRule rule, WeightedBackend backend, string target)
     {
-        var attempt = exchange.Attempt;
-        attempt.Target = target;
+        var attempt = new Attempt(exchange) { Target = target };
         attempt.Login = ConnectionLogins.Resolve(exchange, backend.Name!);
         attempt.Upstream = attempt.Login?.Upstream ?? exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
         var pool = exchange.Snapshot.GetEndpoints(backend.Name!);
-        return pool.Dns is null && attempt.Selector is null
-            ? RunAttemptsAsync(exchange, rule, backend, pool)
-            : PrepareAndRunAttemptsAsync(exchange, rule, backend, pool);
+        return pool.Dns is null && exchange.EndpointSelector is null
+            ? RunAttemptsAsync(attempt, rule, backend, pool)
+            : PrepareAndRunAttemptsAsync(attempt, rule, backend, pool);
     }
 
     /// <summary>
@@ -64,15 +63,15 @@ internal sealed class RetryingForwarder : IDisposable
     /// state machine, so waits that only some requests need belong in <see cref="PrepareAndRunAttemptsAsync"/>.
     /// </summary>
     private async Task RunAttemptsAsync(
-        Exchange exchange, HttpRule rule, WeightedBackend backend, IEndpointSelector endpoints)
+        Attempt attempt, HttpRule rule, WeightedBackend backend, IEndpointSelector endpoints)
     {
-        var attempt = exchange.Attempt;
+        var exchange = attempt.Exchange;
         var selectedMirrors = RequestMirrors.Choose(rule, backend);
         if ((rule.Retry is not null || selectedMirrors is not null) && exchange.Framing.HasBody)
             attempt.Replay = new ReplayBuffer();
         var retriesLeft = rule.Retry?.Attempts ?? 0;
         var failoversLeft = MaxFailovers;
-        while (TrySelectEndpoint(exchange, rule, endpoints))
+        while (TrySelectEndpoint(attempt, rule, endpoints))
         {
             attempt.IsLastResort = failoversLeft == 0 || endpoints.IsLastResort(attempt.Endpoint);
             attempt.RetriableStatusCodes = retriesLeft > 0 ? rule.Retry!.Codes : null;
@@ -82,7 +81,7 @@ internal sealed class RetryingForwarder : IDisposable
             {
                 result = attempt.ReusesConnections
                     ? await RunAttemptAsync(attempt, backend)
-                    : await RunOnPrivateConnectionAsync(exchange, backend);
+                    : await RunOnPrivateConnectionAsync(attempt, backend);
                 if (result == AttemptResult.StaleConnection && attempt.Replay is not { IsDiscarded: true })
                     result = await http1.ForwardOnNewConnectionAsync(attempt);
             }
@@ -94,9 +93,9 @@ internal sealed class RetryingForwarder : IDisposable
 
             var isFailover = result is AttemptResult.ConnectFailed or AttemptResult.Silent
                 && failoversLeft > 0 && endpoints.HasAlternativeTo(attempt.Endpoint);
-            if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(exchange, result))
+            if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(attempt, result))
             {
-                Finish(exchange, result);
+                Finish(attempt, result);
                 break;
             }
 
@@ -113,13 +112,14 @@ internal sealed class RetryingForwarder : IDisposable
         }
 
         if (selectedMirrors is not null)
-            mirrors.Send(exchange, selectedMirrors);
+            mirrors.Send(attempt, selectedMirrors);
     }
 
     /// <summary>Checks for a loop, and waits for the backend's first addresses and for its hash ring.</summary>
     private async Task PrepareAndRunAttemptsAsync(
-        Exchange exchange, HttpRule rule, WeightedBackend backend, EndpointPool pool)
+        Attempt attempt, HttpRule rule, WeightedBackend backend, EndpointPool pool)
     {
+        var exchange = attempt.Exchange;
         if (LoopDetection.IsLoop(pool, exchange))
         {
             exchange.SetFailure(
@@ -130,25 +130,25 @@ internal sealed class RetryingForwarder : IDisposable
         LoopDetection.AddHop(pool, exchange);
         if (!pool.Resolution.IsCompleted)
         {
-            exchange.Attempt.Deadline = GetDeadline(rule.Timeout, exchange.StartTimestamp);
-            using var deadlineSource = exchange.Attempt.CreateDeadlineSource();
+            attempt.Deadline = GetDeadline(rule.Timeout, exchange.StartTimestamp);
+            using var deadlineSource = attempt.CreateDeadlineSource();
             await pool.Resolution.WaitAsync(deadlineSource.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        if (exchange.Attempt.Selector is { } selector)
+        if (exchange.EndpointSelector is { } selector)
             await selector.PrepareAsync();
-        await RunAttemptsAsync(exchange, rule, backend, exchange.Attempt.Selector ?? (IEndpointSelector)pool);
+        await RunAttemptsAsync(attempt, rule, backend, exchange.EndpointSelector ?? (IEndpointSelector)pool);
     }
 
     /// <returns>True if an endpoint was selected for the next attempt. Otherwise a local reply has been set.</returns>
-    private bool TrySelectEndpoint(Exchange exchange, HttpRule rule, IEndpointSelector endpoints)
+    private bool TrySelectEndpoint(Attempt attempt, HttpRule rule, IEndpointSelector endpoints)
     {
-        var attempt = exchange.Attempt;
+        var exchange = attempt.Exchange;
         var previous = exchange.EndpointAddress is null ? null : attempt.Endpoint;
         var preferred = attempt.Login?.Endpoint ?? exchange.SessionEndpoint;
         var usesPreferred = previous is null && preferred is { IsUnreachable: false, IsRemoved: false }
-            && attempt.Selector?.Allows(preferred) != false;
+            && exchange.EndpointSelector?.Allows(preferred) != false;
         var endpoint = usesPreferred ? preferred : endpoints.Choose(previous);
         if (endpoint is null)
         {
@@ -179,20 +179,20 @@ internal sealed class RetryingForwarder : IDisposable
     /// <summary>
     /// Makes an attempt with a separate client, so that it finds no pooled connection and leaves none.
     /// </summary>
-    private async ValueTask<AttemptResult> RunOnPrivateConnectionAsync(Exchange exchange, WeightedBackend backend)
+    private async ValueTask<AttemptResult> RunOnPrivateConnectionAsync(Attempt attempt, WeightedBackend backend)
     {
-        var attempt = exchange.Attempt;
         attempt.Upstream = attempt.Upstream.CreatePrivateCopy();
         // The admission of an HTTP/2 request assumes a shared connection.
         var bytes = backend.UsesHttp2 ? MemoryCosts.Request + MemoryCosts.Tls : 0;
-        exchange.Downstream.Connection.Charge(bytes);
+        var connection = attempt.Exchange.Downstream.Connection;
+        connection.Charge(bytes);
         try
         {
             return await RunAttemptAsync(attempt, backend);
         }
         finally
         {
-            exchange.Downstream.Connection.Charge(-bytes);
+            connection.Charge(-bytes);
             attempt.Upstream.CloseConnections();
         }
     }
@@ -208,19 +208,20 @@ internal sealed class RetryingForwarder : IDisposable
         return await http1.ForwardAsync(attempt);
     }
 
-    private bool CanRetry(Exchange exchange, AttemptResult result)
+    private bool CanRetry(Attempt attempt, AttemptResult result)
     {
         var cannotReplay =
             result is AttemptResult.FailedWithoutReplay or AttemptResult.MalformedBody or AttemptResult.BodyTooLarge
-            || exchange.Attempt.Replay is { IsDiscarded: true };
-        var deadline = GetDeadline(exchange.Rule!.Timeout, exchange.StartTimestamp);
+            || attempt.Replay is { IsDiscarded: true };
+        var deadline = GetDeadline(attempt.Exchange.Rule!.Timeout, attempt.Exchange.StartTimestamp);
         return !cannotReplay && time.GetTimestamp() < deadline;
     }
 
     /// <summary>Records the cause of the last attempt's failure, and sets a local reply if one is needed.</summary>
-    private static void Finish(Exchange exchange, AttemptResult result)
+    private static void Finish(Attempt attempt, AttemptResult result)
     {
-        exchange.Failure = exchange.Attempt.Failure;
+        var exchange = attempt.Exchange;
+        exchange.Failure = attempt.Failure;
         if (result == AttemptResult.Completed)
             return;
         if (result == AttemptResult.RetriableStatus)
@@ -229,7 +230,7 @@ internal sealed class RetryingForwarder : IDisposable
                 FailureCause.UpstreamStatus, "The endpoint returned a retriable status, but a retry was not possible.");
         }
 
-        var hasPolicyTimeout = exchange.Attempt.Settings?.ConnectTimeout is not null;
+        var hasPolicyTimeout = attempt.Settings?.ConnectTimeout is not null;
         if (hasPolicyTimeout && exchange.Failure?.Cause == FailureCause.ConnectTimeout)
             result = AttemptResult.TimedOut;
         var (status, reason) = result switch

@@ -29,7 +29,7 @@ namespace Clarion.Gateway.Proxy.Http;
 /// A request uses one snapshot from start to finish. Rules are matched against the normalized path, and
 /// <see cref="PathGuard"/> ensures that the endpoint cannot interpret the forwarded path as that of another rule.
 /// </remarks>
-internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
+internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 {
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly TimeProvider time;
@@ -64,35 +64,38 @@ internal sealed class HttpProxy : IHttpApplication<Exchange>, IDisposable
         matchQueue.Dispose();
     }
 
-    public Exchange CreateContext(IFeatureCollection contextFeatures)
+    public RequestChannel CreateContext(IFeatureCollection contextFeatures)
     {
-        var container = contextFeatures as IHostContextContainer<Exchange>;
-        var exchange = container?.HostContext ?? new Exchange(contextFeatures, time);
+        var container = contextFeatures as IHostContextContainer<RequestChannel>;
+        var channel = container?.HostContext ?? new RequestChannel(contextFeatures);
         if (container is not null)
-            container.HostContext = exchange;
-        exchange.Start();
-        RequestAdmission.Begin(exchange);
-        return exchange;
+            container.HostContext = channel;
+        channel.Exchange = new Exchange(channel, time);
+        RequestAdmission.Begin(channel.Exchange);
+        return channel;
     }
 
-    public void DisposeContext(Exchange context, Exception? exception)
+    public void DisposeContext(RequestChannel channel, Exception? exception)
     {
-        context.Reason ??= context.Downstream.Connection.ClosedReason switch
+        var exchange = channel.Exchange!;
+        // An idle connection must not keep the request's snapshot in memory.
+        channel.Exchange = null;
+        exchange.Reason ??= exchange.Downstream.Connection.ClosedReason switch
         {
             CloseReason.OutOfMemory or CloseReason.TooManyConnections => LocalReplyReason.Overloaded,
             CloseReason.AccessRevoked => LocalReplyReason.AccessRevoked,
             _ => null,
         };
         if (exception is not null)
-            context.Reason ??= LocalReplyReason.Failure;
-        onCompleted(context);
-        RequestSpans.End(context);
-        admission.End(context);
-        context.Reset();
+            exchange.Reason ??= LocalReplyReason.Failure;
+        onCompleted(exchange);
+        RequestSpans.End(exchange);
+        admission.End(exchange);
     }
 
-    public Task ProcessRequestAsync(Exchange exchange)
+    public Task ProcessRequestAsync(RequestChannel channel)
     {
+        var exchange = channel.Exchange!;
         var context = exchange.Context;
         RequestSpans.Begin(exchange);
         if (IsDraining && context.Request.Protocol != "HTTP/2")

@@ -18,7 +18,7 @@ internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) :
     {
         if (settings.AllowedUpgrades is { } allowed && exchange.Upgrade?.TryRestrictTo(allowed) == false)
             return exchange.RejectAsync(StatusCodes.Status403Forbidden, LocalReplyReason.UpgradeNotAllowed);
-        exchange.Attempt.Settings = settings;
+        exchange.UpstreamSettings = settings;
         var backend = exchange.SelectedBackend!;
         var pool = exchange.Snapshot.GetEndpoints(backend.Name!);
         var health = settings.HealthCheck is { } check
@@ -27,7 +27,7 @@ internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) :
             : null;
         var hashKey = ComputeHashKey(exchange);
         if (health is not null || hashKey is not null)
-            exchange.Attempt.Selector = new PolicySelector(pool, health, hashKey);
+            exchange.EndpointSelector = new PolicySelector(pool, health, hashKey);
         return next.RunAsync(exchange);
     }
 

@@ -1,0 +1,26 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Clarion.Proxy.Exchanges;
+
+/// <summary>
+/// An HTTP/1.1 connection or a pooled HTTP/2 stream, which carries one request after another. It caches Kestrel's
+/// features, and must hold nothing else: the state of a request belongs in its <see cref="Exchanges.Exchange"/>.
+/// </summary>
+internal sealed class RequestChannel(IFeatureCollection features)
+{
+    public DefaultHttpContext Context { get; } = new(new StableFeatures(features));
+
+    public IHttpRequestFeature Request { get; } = features.GetRequiredFeature<IHttpRequestFeature>();
+
+    public IHttpRequestBodyDetectionFeature? BodyDetection { get; } = features.Get<IHttpRequestBodyDetectionFeature>();
+
+    /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
+    public ITlsHandshakeFeature? TlsHandshake { get; } = features.Get<ITlsHandshakeFeature>();
+
+    public DownstreamConnection Downstream => field ??= features.GetRequiredFeature<DownstreamConnection>();
+
+    /// <summary>The current request, or null between requests. Each request gets a new instance.</summary>
+    public Exchange? Exchange { get; set; }
+}
