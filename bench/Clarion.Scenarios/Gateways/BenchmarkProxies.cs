@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;

@@ -9,7 +9,7 @@ using Clarion.Commands.Layer2;
 using Clarion.Commands.Migrate;
 using Clarion.Commands.Plan;
 using Clarion.Commands.Validate;
-using Clarion.Gateway.Proxy;
+using Clarion.Proxy;
 
 namespace Clarion.CommandLine;
 

@@ -151,7 +151,7 @@ internal abstract class ComponentCommand : DocumentedCommand
     {
         if (port == 0)
             return Task.CompletedTask;
-        var authorizer = new MetricsAuthorizer(client, TimeProvider.System);
+        var authorizer = new MetricsAuthorizer(client.ReviewTokenAsync, TimeProvider.System);
         var server = new MetricsServer(component.MetricsAddress, port, authorizer, component.Meter, logger);
         return Supervisor.RunAsync("metrics", server.RunAsync, TimeProvider.System, logger, cancellationToken);
     }

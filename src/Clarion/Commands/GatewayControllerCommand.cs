@@ -1,4 +1,4 @@
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;

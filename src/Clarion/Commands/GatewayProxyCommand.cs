@@ -1,9 +1,9 @@
 using System.Net;
 using Clarion.Api.Views;
-using Clarion.Gateway.Proxy;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Metrics;
 using Clarion.Hosting.Otlp;
+using Clarion.Proxy;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Commands;

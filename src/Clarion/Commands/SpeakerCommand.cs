@@ -1,9 +1,9 @@
 using System.Net;
-using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
 using Clarion.Membership;
 using Clarion.Placement.Bgp;
 using Clarion.Speaker;
+using Clarion.Speaker.Views;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Commands;

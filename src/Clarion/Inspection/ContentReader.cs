@@ -4,7 +4,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;

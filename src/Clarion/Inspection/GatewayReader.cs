@@ -4,7 +4,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Ingresses;

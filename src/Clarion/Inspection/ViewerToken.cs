@@ -1,6 +1,6 @@
 using Clarion.Api.Authentication;
-using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
+using Clarion.Speaker.Views;
 
 namespace Clarion.Inspection;
 

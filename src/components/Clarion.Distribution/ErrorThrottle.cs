@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution;
 
 /// <summary>Lets each distinct error through to the log once per interval. The class is thread-safe.</summary>
-internal sealed class ErrorThrottle(TimeProvider time, ILogger logger)
+public sealed class ErrorThrottle(TimeProvider time, ILogger logger)
 {
     /// <summary>The maximum number of distinct errors per interval. It bounds both the memory and the log.</summary>
     internal const int MaxErrorsPerInterval = 500;

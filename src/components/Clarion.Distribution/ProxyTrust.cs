@@ -2,9 +2,9 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Endpoints;
+using System.Text;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution;
 
 /// <summary>The side of a connection on which a certificate may be used.</summary>
 public enum CertificateUsage
@@ -27,6 +27,9 @@ public static class ProxyTrust
 
     public const string KeyFile = "tls.key";
 
+    /// <summary>The file that contains the hash of the token with which the CLI queries a proxy.</summary>
+    public const string TokenHashFile = "viewer-token.sha256";
+
     private const string ServerName = "gateway-controller";
 
     private const string ClientName = "gateway-proxy";
@@ -46,6 +49,9 @@ public static class ProxyTrust
 
     /// <summary>How far <c>NotBefore</c> is set in the past, to tolerate a node whose clock is behind.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromDays(1);
+
+    /// <summary>Returns the SHA-256 hash of a token, for <see cref="TokenHashFile"/>.</summary>
+    public static byte[] HashToken(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
     /// <summary>Creates a self-signed CA certificate with its private key.</summary>
     public static X509Certificate2 CreateCa(DateTimeOffset now)

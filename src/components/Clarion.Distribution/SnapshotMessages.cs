@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution;
 
 /// <summary>
 /// Frames the messages between controllers and proxies. Each message is a 4-byte big-endian length followed by JSON. A

@@ -1,7 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>A pending write request to the API server.</summary>
 /// <param name="Kind">The kind of the object.</param>

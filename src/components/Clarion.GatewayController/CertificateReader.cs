@@ -5,7 +5,7 @@ using System.Text;
 using Clarion.Api.Core;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>Parses TLS Secrets and CA bundles. Parsing is slow, so the caller caches the results.</summary>
 public static class CertificateReader

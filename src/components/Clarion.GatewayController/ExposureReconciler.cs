@@ -10,7 +10,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Results;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>Computes the writes that expose each Gateway to clients through a Service and its EndpointSlices.</summary>
 internal sealed class ExposureReconciler(KubernetesClient client, GatewayInformers informers)

@@ -3,7 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>Provides the Warning Events for the targets of other products' policies.</summary>
 internal static class ForeignPolicyEvents

@@ -4,7 +4,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>Watches the policies of other products whenever their CRDs exist. Any thread may use an instance.</summary>
 internal sealed partial class ForeignPolicyInformers(KubernetesClient client, TimeProvider time, ILogger logger)

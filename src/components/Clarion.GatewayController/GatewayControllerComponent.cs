@@ -1,14 +1,15 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Vocabulary;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution.Server;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
 using Clarion.Kubernetes.Client;
+using Clarion.Kubernetes.Informers;
 using Clarion.Kubernetes.LeaderElection;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Runs the gateway controller. Every replica translates Gateways and routes and streams the result to the proxies. The

@@ -6,13 +6,13 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
-using Clarion.Gateway.Controller.Ingresses;
+using Clarion.GatewayController.Ingresses;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>Holds the informers for all resources that the gateway controller watches.</summary>
 internal sealed class GatewayInformers

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using Clarion.Api;
-using Clarion.Gateway.Controller.Ingresses;
+using Clarion.GatewayController.Ingresses;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.LeaderElection;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Writes the translation result to the API server: a Service and EndpointSlices for each Gateway, and the status of

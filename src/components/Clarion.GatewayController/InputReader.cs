@@ -1,12 +1,12 @@
 using Clarion.Api.Certificates;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Gateway.Controller.Ingresses;
+using Clarion.GatewayController.Ingresses;
 using Clarion.Model.Selectors;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Provides the informers' objects to the translation, and records which of them it uses. An instance is owned by one

@@ -5,7 +5,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Collects the changes that can affect the translation, and decides whether they need a full translation. An instance

@@ -1,7 +1,7 @@
 using Clarion.Api.Meta;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway;
+namespace Clarion.GatewayController;
 
 /// <summary>Defines the log messages of the gateway controller, with event IDs between 1500 and 1599.</summary>
 internal static partial class Log

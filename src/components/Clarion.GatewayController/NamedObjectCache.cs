@@ -6,7 +6,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Caches the Secrets or ConfigMaps that the translation looks up by name, and reads no others. Each object is fetched

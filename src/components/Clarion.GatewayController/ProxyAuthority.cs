@@ -3,10 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api.Core;
 using Clarion.Api.Views;
-using Clarion.Gateway.Distribution;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Distribution;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Represents the CAs for mutual TLS with the proxies, and computes the contents of the credential Secrets.
@@ -94,7 +93,7 @@ internal sealed class ProxyAuthority
             [ProxyTrust.CaFile] = Encode(cas.Select(ca => ca.ExportCertificatePem())),
             [ProxyTrust.CertificateFile] = Encode([certificate.ExportCertificatePem()]),
             [ProxyTrust.KeyFile] = Encode([ExportKey(certificate)]),
-            [FailuresEndpoint.TokenHashFile] = Convert.ToBase64String(FailuresEndpoint.HashToken(GetViewerToken())),
+            [ProxyTrust.TokenHashFile] = Convert.ToBase64String(ProxyTrust.HashToken(GetViewerToken())),
         };
     }
 

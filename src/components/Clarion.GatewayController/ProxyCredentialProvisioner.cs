@@ -4,11 +4,12 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Views;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution;
+using Clarion.Distribution.Server;
 using Clarion.Kubernetes.Client;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Fills and rotates the two Secrets for mutual TLS between controllers and proxies. One holds the CAs and is read only

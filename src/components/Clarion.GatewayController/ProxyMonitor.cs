@@ -1,10 +1,11 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Meta;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution;
+using Clarion.Distribution.Server;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Compares the proxies' reports with the proxy pods and the published version. It runs only on the leader.

@@ -4,7 +4,7 @@ using Clarion.Api.Vocabulary;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Reasons;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Merges a desired status into the existing status, and preserves what other controllers have written.

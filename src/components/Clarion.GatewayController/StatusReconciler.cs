@@ -16,7 +16,7 @@ using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 using Clarion.Translation.Routes;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Computes the patches that bring the status of each Gateway API object in line with the translation result.

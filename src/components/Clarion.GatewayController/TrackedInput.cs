@@ -1,7 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Records which objects of one resource the translation has looked up, including those that do not exist. A change to

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Clarion.Api;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution.Server;
 using Clarion.Hosting.Loops;
 using Clarion.Translation;
 using Clarion.Translation.Exposure;
@@ -10,7 +10,7 @@ using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Translates the Gateway API objects whenever one changes, and publishes the snapshot to the proxies. The loop runs on

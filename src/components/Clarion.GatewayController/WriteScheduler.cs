@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Clarion.Routing.Collections;
 
-namespace Clarion.Gateway.Controller;
+namespace Clarion.GatewayController;
 
 /// <summary>
 /// Sends pending writes so that one namespace cannot delay those of another. The namespaces take turns, and a long pass

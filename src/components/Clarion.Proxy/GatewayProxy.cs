@@ -1,14 +1,15 @@
 using System.Diagnostics.Metrics;
 using System.Net;
-using Clarion.Gateway.Distribution;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Distribution;
+using Clarion.Distribution.Client;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy;
 
 /// <summary>
 /// The Gateway data plane. It serves the routing snapshots that it receives from a gateway controller, and keeps

@@ -1,17 +1,21 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.HealthChecks;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Gateway.Proxy.Streams;
+using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Filters;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.HealthChecks;
+using Clarion.Proxy.Listeners;
+using Clarion.Proxy.Requests;
+using Clarion.Proxy.Streams;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy;
 
 /// <summary>
 /// Serves the active routing snapshot, and opens and closes ports as the snapshot changes. The loop that receives
@@ -34,7 +38,6 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly KestrelErrorListener errorListener;
-    private readonly ProxyCapacity capacity;
     private readonly AccessState access;
     private readonly HttpProxy proxy;
     private readonly ConnectionDispatcher dispatcher;
@@ -60,23 +63,22 @@ internal sealed class ProxyServer : IAsyncDisposable
         healthChecker = new HealthChecker(GetSnapshot, statistics, time, logger);
         streams = new StreamProxy(statistics, time, logger, GetSnapshot);
         errorListener = new KestrelErrorListener(statistics.CountError);
-        capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
+        Capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
-        var mirrors = new RequestMirrors(capacity, statistics.Failures, time, logger);
+        var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);
         access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);
-        proxy = new HttpProxy(GetSnapshot, capacity, mirrors, access, time, exchange =>
-        {
-            statistics.RecordRequest(exchange);
-            statistics.Failures.Record(logger, exchange);
-            if (isAccessLogEnabled)
-                AccessLog.Write(logger, exchange);
-        });
+        var recorder = new RequestRecorder(statistics, logger, isAccessLogEnabled);
+        proxy = new HttpProxy(GetSnapshot, Capacity, mirrors, access, time, recorder);
         dispatcher = new ConnectionDispatcher(
-            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, capacity, access, time,
+            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, Capacity, access, time,
             statistics.CountError);
     }
 
     public DnsBackends DnsBackends { get; }
+
+    public FilterPipeline Filters => proxy.Filters;
+
+    public ProxyCapacity Capacity { get; }
 
     /// <summary>The ports and certificates of the active snapshot that are not in effect.</summary>
     public IEnumerable<ProxyError> Errors => currentSnapshot.Errors.Concat(listenErrors);
@@ -86,7 +88,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         foreach (var maxHeaderBytes in snapshot.Ports.Select(GetMaxHeaderBytes).Except(servers.Keys))
         {
-            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, capacity.Connections, time);
+            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, Capacity.Connections, time);
             await servers[maxHeaderBytes].StartAsync(proxy);
         }
 
@@ -155,25 +157,25 @@ internal sealed class ProxyServer : IAsyncDisposable
         DnsBackends.Dispose();
         proxy.Dispose();
         access.Dispose();
-        capacity.Dispose();
+        Capacity.Dispose();
         errorListener.Dispose();
     }
 
     /// <summary>Closes the connections, requests and UDP sessions that the active snapshot does not allow.</summary>
     private void CloseRevokedConnections()
     {
-        new AccessReview(GetSnapshot()).Run(capacity.Connections.All);
+        new AccessReview(GetSnapshot()).Run(Capacity.Connections.All);
         foreach (var udpPort in listeners.Values.OfType<DatagramProxy>())
             udpPort.CloseRevokedSessions();
     }
 
     private DatagramProxy OpenUdpPort(int port) =>
-        new DatagramProxy(port, GetSnapshot, capacity, statistics, time, logger);
+        new DatagramProxy(port, GetSnapshot, Capacity, statistics, time, logger);
 
     // File descriptors can run out below the connection limit, because one HTTP/2 connection can need many upstream
     // connections. The listener then evicts idle connections.
     private PortListener OpenTcpPort(int port) =>
-        new PortListener(port, client => dispatcher.DispatchAsync(client, port), capacity.Connections);
+        new PortListener(port, client => dispatcher.DispatchAsync(client, port), Capacity.Connections);
 
     internal ServedSnapshot GetSnapshot() => Volatile.Read(ref currentSnapshot);
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
+using Clarion.Speaker.Lifecycle;
 
 namespace Clarion.Speaker;
 

@@ -1,6 +1,6 @@
-using Clarion.Hosting.Lifecycle;
 using Clarion.Membership;
 using Clarion.Speaker.Gossip;
+using Clarion.Speaker.Lifecycle;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker;

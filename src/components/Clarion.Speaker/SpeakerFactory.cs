@@ -1,5 +1,4 @@
 using Clarion.Api.Reports;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
@@ -12,6 +11,7 @@ using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
 using Clarion.Speaker.Layer2.Conflicts;
 using Clarion.Speaker.Layer2.Reporting;
+using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Clarion.Speaker.Reporting;
 using Microsoft.Extensions.Logging;

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Clarion.Controller;
-using Clarion.Gateway.Controller;
-using Clarion.Gateway.Proxy;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
+using Clarion.Proxy;
 using Clarion.Speaker;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -29,7 +29,8 @@ public sealed partial class MetricDocumentTests
         using var speaker = SpeakerFactory.Create(
             new SpeakerOptions(new Primitives.NodeName("n"), "a", "b") { IsStableFlowsEnabled = true }, client,
             TimeProvider.System, NullLoggerFactory.Instance);
-        using var gateway = new GatewayControllerComponent("a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
+        using var gateway = new GatewayControllerComponent(
+            "a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
         using var proxy = new GatewayProxy(
             new("a", 1), "", null, false, TimeProvider.System, NullLogger.Instance);
 

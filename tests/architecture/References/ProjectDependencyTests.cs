@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Clarion.Output;
 
 namespace Clarion.Tests.Architecture.References;
 
@@ -8,14 +9,31 @@ namespace Clarion.Tests.Architecture.References;
 /// </summary>
 public sealed class ProjectDependencyTests
 {
+    /// <summary>The only projects that the load balancer and the proxy have in common.</summary>
+    private static readonly string[] Foundation =
+        ["Clarion.Api", "Clarion.Hosting", "Clarion.Kubernetes", "Clarion.Model", "Clarion.Primitives"];
+
     [Fact]
-    public void Gateway_does_not_depend_on_allocation_placement_flows_or_Linux() =>
+    public void Proxy_depends_on_neither_the_Kubernetes_client_nor_the_translation() =>
         Assert.Equal(
-            [
-                "Clarion.Api", "Clarion.Hosting", "Clarion.Kubernetes", "Clarion.Model", "Clarion.Primitives",
-                "Clarion.Routing", "Clarion.Translation",
-            ],
-            GetDependencies("src/components/Clarion.Gateway/Clarion.Gateway.csproj"));
+            ["Clarion.Api", "Clarion.Distribution", "Clarion.Hosting", "Clarion.Primitives", "Clarion.Routing"],
+            GetComponentDependencies("Clarion.Proxy"));
+
+    [Fact]
+    public void Gateway_controller_does_not_depend_on_the_load_balancer() =>
+        Assert.Equal(
+            ["Clarion.Distribution", "Clarion.Routing", "Clarion.Translation"],
+            GetComponentDependencies("Clarion.GatewayController").Except(Foundation));
+
+    [Theory]
+    [InlineData("Clarion.Controller")]
+    [InlineData("Clarion.Speaker")]
+    public void Load_balancer_shares_only_the_foundation_with_the_proxy(string component)
+    {
+        string[] proxyProjects =
+            ["Clarion.Proxy", "Clarion.GatewayController", .. GetComponentDependencies("Clarion.GatewayController")];
+        Assert.Empty(GetComponentDependencies(component).Intersect(proxyProjects).Except(Foundation));
+    }
 
     [Fact]
     public void Linux_does_not_depend_on_any_feature() =>
@@ -23,7 +41,10 @@ public sealed class ProjectDependencyTests
 
     [Fact]
     public void Transitive_dependencies_are_found() =>
-        Assert.Contains("Clarion.Ipam", GetDependencies("src/components/Clarion.Speaker/Clarion.Speaker.csproj"));
+        Assert.Contains("Clarion.Ipam", GetComponentDependencies("Clarion.Speaker"));
+
+    private static SortedSet<string> GetComponentDependencies(string component) =>
+        GetDependencies($"src/components/{component}/{component}.csproj");
 
     /// <summary>Returns the sorted names of all projects that a project references directly or transitively.</summary>
     private static SortedSet<string> GetDependencies(string project)

@@ -45,7 +45,8 @@ internal static class ReferenceRules
     /// <summary>The libraries that the components share, with the assemblies that each one may reference.</summary>
     public static readonly IReadOnlyDictionary<string, string[]> Shared = new Dictionary<string, string[]>
     {
-        ["Clarion.Hosting"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Kubernetes"],
+        ["Clarion.Hosting"] = ["Clarion.Primitives", "Clarion.Api"],
+        ["Clarion.Distribution"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Routing", "Clarion.Hosting"],
         ["Clarion.Inputs"] =
         [
             "Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Ipam", "Clarion.Membership",
@@ -53,7 +54,8 @@ internal static class ReferenceRules
         ],
     };
 
-    public static readonly string[] Components = ["Clarion.Controller", "Clarion.Gateway", "Clarion.Speaker"];
+    public static readonly string[] Components =
+        ["Clarion.Controller", "Clarion.GatewayController", "Clarion.Proxy", "Clarion.Speaker"];
 
     /// <summary>These assemblies are not part of an installation. They may reference every lower layer.</summary>
     public static readonly string[] Lab = ["Clarion.EmbeddedApiServer", "Clarion.Lab"];

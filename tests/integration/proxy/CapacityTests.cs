@@ -1,7 +1,7 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Content;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Filters.Content;
 
 namespace Clarion.Tests.Integration.Proxy;
 

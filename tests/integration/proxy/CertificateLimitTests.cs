@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api.Core;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 
 namespace Clarion.Tests.Integration.Proxy;
 

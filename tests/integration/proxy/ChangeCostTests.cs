@@ -1,6 +1,6 @@
 using System.Net.WebSockets;
-using Clarion.Gateway.Proxy;
-using Clarion.Gateway.Proxy.Access;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Filters.Access;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 
@@ -88,7 +88,7 @@ public sealed class ChangeCostTests : ProxyTest
         var snapshot = RoutingSnapshot.Empty with { Ports = [CreatePort([CreateRule(), .. others])] };
         var served = new ServedSnapshot(snapshot, new CertificateCache(), new BackendCache(TimeProvider.System));
         var before = GC.GetAllocatedBytesForCurrentThread();
-        new AccessReview(served).Run(Statistics.Capacity.Source!.Connections.All);
+        new AccessReview(served).Run(Proxy.Capacity.Connections.All);
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 }

@@ -1,5 +1,5 @@
 using System.Net.Security;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Protocols.Tls;
 
 namespace Clarion.Tests.Integration.Proxy;
 

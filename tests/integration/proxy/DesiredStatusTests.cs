@@ -1,6 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Vocabulary;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 
 namespace Clarion.Tests.Integration.Proxy;
 

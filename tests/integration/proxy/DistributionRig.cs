@@ -1,7 +1,8 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Distribution;
-using Clarion.Gateway.Proxy;
+using Clarion.Distribution;
+using Clarion.Distribution.Client;
+using Clarion.Distribution.Server;
 using Clarion.Routing.Distribution;
 using Clarion.Testing.Network;
 

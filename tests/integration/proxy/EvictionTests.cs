@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Net.WebSockets;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Microsoft.AspNetCore.Http;
@@ -19,7 +19,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
     private readonly int streamPort = FreePorts.Take(1)[0];
     private readonly List<IDisposable> resources = [];
 
-    private ClientConnections Connections => Statistics.Capacity.Source!.Connections;
+    private ClientConnections Connections => Proxy.Capacity.Connections;
 
     private static SslClientAuthenticationOptions ClientOptions => new()
     {
@@ -100,7 +100,8 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         connection.Owner = owner;
         if (hasRequest)
         {
-            connection.AddRequest(new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System));
+            connection.AddRequest(
+                new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System));
             connection.Charge(MemoryCosts.Connection - connection.ChargedBytes);
         }
 

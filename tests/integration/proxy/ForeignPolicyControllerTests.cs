@@ -1,5 +1,5 @@
-using Clarion.Gateway.Controller;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution.Server;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;

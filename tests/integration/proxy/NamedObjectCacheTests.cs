@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;

@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Text;
-using Clarion.Gateway.Proxy;
-using Clarion.Gateway.Proxy.Http;
 using Clarion.Hosting.Metrics;
-using Microsoft.AspNetCore.Http;
+using Clarion.Proxy.Telemetry;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -51,11 +49,7 @@ public sealed class ObservationTests : ProxyTest
         using var statistics = new RequestStatistics(TimeProvider.System);
         using var metricsText = new MetricsText(statistics.Meter);
         for (var route = 0; route < 1_200; route++)
-        {
-            var exchange = new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System);
-            exchange.Rule = CreateRule() with { Route = $"a/{route}" };
-            statistics.RecordRequest(exchange);
-        }
+            statistics.RecordRequest($"a/{route}", 200, TimeSpan.Zero);
 
         var counts = Scrape(metricsText).Split('\n')
             .Where(line => line.StartsWith("clarion_gateway_requests_total{", StringComparison.Ordinal)).ToList();

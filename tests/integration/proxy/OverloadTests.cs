@@ -2,7 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
@@ -20,7 +21,7 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
     private readonly StalledBackend stalled = new();
     private readonly int otherPort = FreePorts.Take(1)[0];
 
-    private ProxyCapacity Capacity => Statistics.Capacity.Source!;
+    private ProxyCapacity Capacity => Proxy.Capacity;
 
     private static HttpRule StalledRule =>
         new("noisy/stalled", ["stalled"], [new HttpRouteMatch()], [], [new WeightedBackend("stalled", 1, [])]);

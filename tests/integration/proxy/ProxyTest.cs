@@ -1,10 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Clarion.Gateway.Proxy;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
 using Clarion.Primitives;
+using Clarion.Proxy;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 

@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity.Memory;
 
 namespace Clarion.Tests.Integration.Proxy;
 

@@ -1,6 +1,7 @@
 using System.Net;
-using Clarion.Gateway.Proxy;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy;
+using Clarion.Proxy.Filters.Selection;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Microsoft.AspNetCore.Http;

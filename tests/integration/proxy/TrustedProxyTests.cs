@@ -1,6 +1,6 @@
 using System.Text;
-using Clarion.Gateway.Proxy.Connections;
 using Clarion.Primitives;
+using Clarion.Proxy.Protocols.Tcp;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Testing.Clocks;
 
 namespace Clarion.Tests.Integration.Proxy;

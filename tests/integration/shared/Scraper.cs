@@ -35,8 +35,8 @@ internal sealed class Scraper : IAsyncDisposable
         address = new Uri($"https://127.0.0.1:{port}{MetricsServer.Path}");
         client = KubernetesClient.Connect(
             server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
-        serverTask = new MetricsServer(
-            IPAddress.Loopback, port, new MetricsAuthorizer(client, TimeProvider.System), meter, NullLogger.Instance)
+        var authorizer = new MetricsAuthorizer(client.ReviewTokenAsync, TimeProvider.System);
+        serverTask = new MetricsServer(IPAddress.Loopback, port, authorizer, meter, NullLogger.Instance)
             .RunAsync(stop.Token);
     }
 

@@ -5,6 +5,7 @@ using Clarion.Api.Meta;
 using Clarion.Checks.Probes;
 using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
+using Clarion.Speaker.Views;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Network.Lab;

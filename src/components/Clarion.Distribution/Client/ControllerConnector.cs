@@ -1,11 +1,10 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Distribution.Client;
 
 /// <summary>An authenticated connection to a gateway controller.</summary>
 /// <param name="IsLeader">Whether the controller was the leader when it accepted the connection.</param>

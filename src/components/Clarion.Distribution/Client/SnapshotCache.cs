@@ -1,10 +1,9 @@
-using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Lifecycle;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Distribution.Client;
 
 /// <summary>
 /// Holds the snapshot that the proxy has received, and persists it for restarts. The file is an append-only log of the

@@ -1,12 +1,11 @@
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Threading.Channels;
-using Clarion.Gateway.Distribution;
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Distribution.Client;
 
 /// <summary>
 /// Receives snapshot changes from the gateway controllers and acknowledges them. Any replica can serve the proxy, but

@@ -1,7 +1,7 @@
 using Clarion.Routing.Distribution;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution.Server;
 
 /// <summary>
 /// Logs the errors that proxies report and, on the leader, keeps the latest report of each proxy. The class is

@@ -1,7 +1,7 @@
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution.Server;
 
 /// <summary>
 /// Runs the controller's side of an authenticated connection to a proxy. <see cref="SnapshotMessages"/> describes the

@@ -1,9 +1,8 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Endpoints;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution.Server;
 
 /// <summary>
 /// Holds a gateway controller's server certificate and the CAs whose client certificates it accepts. The server's

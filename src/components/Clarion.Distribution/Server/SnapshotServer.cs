@@ -6,7 +6,7 @@ using Clarion.Hosting.Http;
 using Clarion.Hosting.Loops;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution.Server;
 
 /// <summary>
 /// Streams routing snapshots to the proxies over mutual TLS. A client without a certificate from the CA receives

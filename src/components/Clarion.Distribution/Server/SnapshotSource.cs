@@ -1,6 +1,6 @@
 using Clarion.Routing.Distribution;
 
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution.Server;
 
 /// <summary>Holds the latest snapshot and publishes its changes to all proxy connections.</summary>
 public sealed class SnapshotSource

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Distribution;
+namespace Clarion.Distribution.Server;
 
 /// <summary>
 /// A node in the linked list of snapshot versions. It does not reference the snapshot itself, so a slow proxy

@@ -8,7 +8,7 @@ using Clarion.Translation.Ingresses;
 using Clarion.Translation.Reasons;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller.Ingresses;
+namespace Clarion.GatewayController.Ingresses;
 
 /// <summary>
 /// Decides when the problems of Ingresses, IngressClasses and the targets of other products' policies are reported as

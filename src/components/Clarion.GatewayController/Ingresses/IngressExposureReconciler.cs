@@ -7,7 +7,7 @@ using Clarion.Translation.Exposure;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Results;
 
-namespace Clarion.Gateway.Controller.Ingresses;
+namespace Clarion.GatewayController.Ingresses;
 
 /// <summary>Computes the writes that give each IngressClass its Service and EndpointSlices.</summary>
 internal sealed class IngressExposureReconciler(KubernetesClient client, GatewayInformers informers)

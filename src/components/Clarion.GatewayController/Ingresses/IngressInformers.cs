@@ -4,7 +4,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Controller.Ingresses;
+namespace Clarion.GatewayController.Ingresses;
 
 /// <summary>Holds the informers for Ingresses and IngressClasses. They stay empty unless Ingress is enabled.</summary>
 internal sealed class IngressInformers(KubernetesClient client, bool isEnabled, TimeProvider time, ILogger logger)

@@ -5,7 +5,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 
-namespace Clarion.Gateway.Controller.Ingresses;
+namespace Clarion.GatewayController.Ingresses;
 
 /// <summary>
 /// Provides the Ingresses to the translation. It tracks their Services and Secrets separately from those of Gateways

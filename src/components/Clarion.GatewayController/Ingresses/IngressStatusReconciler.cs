@@ -9,7 +9,7 @@ using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Routes;
 
-namespace Clarion.Gateway.Controller.Ingresses;
+namespace Clarion.GatewayController.Ingresses;
 
 /// <summary>
 /// Computes the patches that publish the IPs of each class in the status of its Ingresses, and that remove those IPs

@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Api.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -6,7 +7,7 @@ namespace Clarion.Hosting.Http;
 
 /// <summary>Serves GET requests for a fixed set of paths and requires an authorized token for all of them.</summary>
 /// <param name="onListenFailed">Called once with the error message if the server cannot listen.</param>
-internal sealed class AuthenticatedServer(
+public sealed class AuthenticatedServer(
     TokenAuthorizer authorizer,
     IReadOnlyDictionary<string, RequestDelegate> handlers,
     Action<KestrelServerOptions> configureListener,

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Api.Authentication;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Hosting.Http;
@@ -112,22 +113,4 @@ public abstract class TokenAuthorizer(TimeProvider time)
         if (cache.Count < MaxCachedResults)
             cache[key] = (result, now + CacheDuration);
     }
-}
-
-/// <summary>The result of authorizing a token.</summary>
-public enum TokenAuthorization
-{
-    Granted,
-
-    /// <summary>The token is missing, invalid or not intended for this endpoint.</summary>
-    Unauthenticated,
-
-    /// <summary>The user is authenticated but lacks the required permission.</summary>
-    Forbidden,
-
-    /// <summary>The rate limit for reviews was exceeded. A later attempt may succeed.</summary>
-    RateLimited,
-
-    /// <summary>The API server could not review the token.</summary>
-    ReviewFailed,
 }

@@ -1,7 +1,7 @@
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http1;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>
 /// A backend endpoint with its load and its outlier ejection state, which persist across snapshots. An endpoint is

@@ -1,8 +1,7 @@
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.HealthChecks;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>
 /// The results of one health check for the endpoints of one backend. They are separate from the state of

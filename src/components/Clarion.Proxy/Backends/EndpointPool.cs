@@ -1,7 +1,7 @@
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>
 /// The ready endpoints of a backend, and the load balancing across them. The pool persists across snapshots, so that a

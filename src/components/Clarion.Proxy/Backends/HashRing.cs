@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>
 /// Maps keys to endpoints with multi-probe consistent hashing (Appleton and O'Reilly, 2015). A key has several

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>Selects the endpoints for the attempts of a request or a connection.</summary>
 internal interface IEndpointSelector

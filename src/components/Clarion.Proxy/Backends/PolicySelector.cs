@@ -1,6 +1,4 @@
-using Clarion.Gateway.Proxy.HealthChecks;
-
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>Selects endpoints for one request or connection whose policy has a health check or a hash key.</summary>
 /// <param name="health">The health check, or null if all endpoints count as healthy.</param>

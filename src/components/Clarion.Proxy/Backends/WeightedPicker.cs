@@ -1,6 +1,6 @@
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends;
 
 /// <summary>
 /// Chooses a backend at random, in proportion to its weight. Every draw is independent: a counter or any other regular

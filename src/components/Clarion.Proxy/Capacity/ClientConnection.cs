@@ -1,10 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Capacity;
 
 /// <summary>
 /// An open client connection of any protocol, with the memory that it occupies and its requests in flight. It is
@@ -24,7 +23,7 @@ internal sealed class ClientConnection
     private static readonly AsyncLocal<ClientConnection?> CurrentConnection = new();
 
     private readonly Action<ClientConnection, string> onClosed;
-    private readonly List<Exchange> requests = [];
+    private readonly List<IRequestInFlight> requests = [];
 
     /// <summary>Guards the charge. Pipes take it while they hold their own locks, so it is a leaf lock.</summary>
     private readonly Lock chargeGate = new();
@@ -138,33 +137,33 @@ internal sealed class ClientConnection
         Volatile.Read(ref abort)?.Invoke();
     }
 
-    public void AddRequest(Exchange exchange)
+    public void AddRequest(IRequestInFlight request)
     {
         IsEstablished = true;
         int count;
         lock (requests)
         {
-            requests.Add(exchange);
+            requests.Add(request);
             count = requests.Count;
         }
 
-        Headers.OnRequestStarted(exchange.HeaderBytes, count);
+        Headers.OnRequestStarted(request.HeaderBytes, count);
     }
 
-    public void RemoveRequest(Exchange exchange)
+    public void RemoveRequest(IRequestInFlight request)
     {
         lock (requests)
-            requests.Remove(exchange);
+            requests.Remove(request);
     }
 
-    /// <summary>Calls an action for each request in flight. No request is reused while the action runs.</summary>
-    public void VisitRequests(Action<Exchange> visit)
+    /// <summary>Calls an action for each request in flight. Kestrel does not reuse its context meanwhile.</summary>
+    public void VisitRequests(Action<IRequestInFlight> visit)
     {
         lock (requests)
         {
             // An action that aborts a request can end other requests on the same thread.
-            foreach (var exchange in requests.ToArray().Where(requests.Contains))
-                visit(exchange);
+            foreach (var request in requests.ToArray().Where(requests.Contains))
+                visit(request);
         }
     }
 
@@ -174,7 +173,7 @@ internal sealed class ClientConnection
     {
         lock (requests)
         {
-            if (requests.Count == 0 || requests[0].Time.GetElapsedTime(requests[0].StartTimestamp) < period)
+            if (requests.Count == 0 || requests[0].Elapsed < period)
                 Headers.Expire();
         }
     }

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Capacity;
 
 /// <summary>
 /// Tracks open client connections and enforces the connection limit, the memory budget and the idle timeout. At the

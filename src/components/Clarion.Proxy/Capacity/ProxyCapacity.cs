@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Telemetry;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity;
 
 /// <summary>
 /// Admits work to backends, and reports the load that the proxy sheds in metrics and in the log. It is thread-safe.
@@ -35,7 +35,9 @@ internal sealed partial class ProxyCapacity : IDisposable
         Mirrors = new RequestLimiter(limits.RequestBytes / MirrorDivisor);
         UdpSessions = new RequestLimiter(UdpSessionLimitBytes);
         Connections = new ClientConnections(limits, time, OnConnectionClosed);
-        statistics.Capacity.Source = this;
+        statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, UdpSessionLimitBytes);
+        statistics.Capacity.GetUsage =
+            () => new BudgetSizes(Connections.Budget.UsedBytes, UsedRequestBytes, UdpSessions.UsedBytes);
     }
 
     public ProxyLimits Limits { get; }

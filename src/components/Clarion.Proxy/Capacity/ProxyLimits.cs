@@ -1,6 +1,7 @@
 using System.Globalization;
+using Clarion.Proxy.Capacity.Memory;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity;
 
 /// <summary>The capacity of one proxy.</summary>
 /// <param name="MaxConnections">The limit on client connections.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity;
 
 /// <summary>
 /// Limits the work in flight to backends: requests, mirrored requests, relayed connections and UDP sessions. It is

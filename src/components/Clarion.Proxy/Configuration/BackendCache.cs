@@ -1,9 +1,11 @@
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Configuration;
 
 /// <summary>
 /// Keeps endpoint state and upstream connections across snapshots, reusing whatever has not changed. Only the loop that

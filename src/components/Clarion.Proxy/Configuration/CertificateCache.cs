@@ -1,8 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Configuration;
 
 /// <summary>
 /// Caches parsed TLS certificates across snapshots, because parsing is expensive. Only the loop that receives snapshots

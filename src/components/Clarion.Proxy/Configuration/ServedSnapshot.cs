@@ -1,15 +1,13 @@
-using System.Collections.Concurrent;
 using System.Net.Security;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Filters;
-using Clarion.Gateway.Proxy.HealthChecks;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Configuration;
 
 /// <summary>
 /// An immutable routing snapshot that is indexed for lookups. A request keeps the snapshot that it started with.
@@ -68,9 +66,6 @@ internal sealed class ServedSnapshot
 
     /// <summary>The ports and certificates that are not in effect.</summary>
     public IReadOnlyList<ProxyError> Errors => errors;
-
-    /// <summary>The chains that <see cref="FilterPipeline"/> has compiled, at most one per listener and rule.</summary>
-    public ConcurrentDictionary<FilterScope, FilterChain> FilterChains { get; } = [];
 
     /// <summary>Returns the results of a health check, or null if the check is not running.</summary>
     public Func<HealthCheckTarget, BackendHealth?> FindHealth { get; init; } = _ => null;

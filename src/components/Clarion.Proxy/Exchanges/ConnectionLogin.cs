@@ -1,8 +1,8 @@
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Http1;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>The private connections of one client to one backend.</summary>
 internal sealed class ConnectionLogin

@@ -1,8 +1,8 @@
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Proxy.Backends.Connections;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Primitives;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// The connection-based logins of one client connection. NTLM and Negotiate authenticate the TCP connection rather than

@@ -1,22 +1,24 @@
 using System.Diagnostics;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Tokens;
+using System.Diagnostics.CodeAnalysis;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Matching;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// The state of one request and its response. An instance is never reused, so nothing that a request has established,
 /// such as its user, can reach the next request on the connection.
 /// </summary>
-internal sealed class Exchange(RequestChannel channel, TimeProvider time)
+internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IRequestInFlight
 {
     public DefaultHttpContext Context { get; } = channel.Context;
 
@@ -41,6 +43,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time)
     public DownstreamConnection Downstream => channel.Downstream;
 
     /// <summary>The client address reported by trusted proxies, or otherwise the connection's remote address.</summary>
+    [AllowNull]
     public ClientAddress Client { get => field ?? Downstream.Peer; set; }
 
     /// <summary>
@@ -87,6 +90,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time)
 
     /// <summary>The arrival time of the request, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long StartTimestamp { get; } = time.GetTimestamp();
+
+    /// <summary>The time since the request arrived.</summary>
+    public TimeSpan Elapsed => time.GetElapsedTime(StartTimestamp);
 
     /// <summary>The normalized path and query that routes are matched against.</summary>
     public string Target { get => RoutableRequest.Target; set => RoutableRequest.Target = value; }
@@ -137,6 +143,12 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time)
 
     /// <summary>The failure to fetch an error page or a direct response, or null if there was none.</summary>
     public (string? Endpoint, Failure Failure)? ContentFailure { get; set; }
+
+    /// <summary>Selects the responses that get an error page, or null if the request's policies have none.</summary>
+    public Predicate<HttpResponse>? ErrorPageMatcher { get; set; }
+
+    /// <summary>Whether an error page replaces the body that belongs to the response's status and headers.</summary>
+    public bool HasErrorPage => ErrorPageMatcher?.Invoke(Context.Response) == true;
 
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));

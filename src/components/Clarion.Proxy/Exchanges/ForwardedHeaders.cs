@@ -2,11 +2,12 @@ using System.Collections.Frozen;
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// Maintains the headers that describe the client: <c>X-Forwarded-*</c>, <c>X-Real-IP</c> and <c>Client-Cert</c>.

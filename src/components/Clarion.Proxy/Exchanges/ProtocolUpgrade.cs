@@ -1,13 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http1;
-using Clarion.Gateway.Proxy.Streams;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// A client's request to switch to another protocol (RFC 9110, section 7.8), such as WebSocket or SPDY. If the endpoint

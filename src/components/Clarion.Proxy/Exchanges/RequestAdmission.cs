@@ -1,8 +1,11 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>Accounts for an HTTP request from its start to its end, and decides whether it may be forwarded.</summary>
 internal sealed class RequestAdmission(ProxyCapacity capacity)

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// Describes the body that the proxy sends to an endpoint (RFC 9112, section 6). The framing headers of an upstream
@@ -29,9 +29,4 @@ internal readonly record struct RequestFraming(bool HasBody, long? Length)
             return new RequestFraming(HasBody: true, declaredLength);
         return new RequestFraming(HasBody: false, declaredLength is null ? null : 0);
     }
-
-    /// <summary>Returns whether a header determines where a message ends.</summary>
-    public static bool IsFramingHeader(string name) =>
-        name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)
-        || name.Equals("Transfer-Encoding", StringComparison.OrdinalIgnoreCase);
 }

@@ -1,7 +1,7 @@
 using System.Collections;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// Wraps Kestrel's features and reports a constant revision, so that an <c>HttpContext</c> looks up each feature once

@@ -1,6 +1,6 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters;
 
 /// <summary>An immutable, ordered list of filters. Running it allocates nothing.</summary>
 internal sealed class FilterChain

@@ -1,10 +1,21 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Content;
-using Clarion.Gateway.Proxy.Http;
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.BasicAuth;
+using Clarion.Proxy.Filters.Access.ExternalAuth;
+using Clarion.Proxy.Filters.Access.Jwt;
+using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Proxy.Filters.Content;
+using Clarion.Proxy.Filters.Rewriting;
+using Clarion.Proxy.Filters.Selection;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Matching;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters;
 
 /// <summary>
 /// Compiles each rule into a <see cref="FilterChain"/>, and runs requests through it. This class defines the order of
@@ -16,6 +27,9 @@ namespace Clarion.Gateway.Proxy.Filters;
 /// </remarks>
 internal sealed class FilterPipeline : IDisposable
 {
+    /// <summary>The chains, at most one per listener and rule. They are collected with their snapshot.</summary>
+    private readonly ConditionalWeakTable<ServedSnapshot, ConcurrentDictionary<FilterScope, FilterChain>> chains = [];
+
     private readonly AccessState access;
     private readonly MatchQueue matchQueue;
     private readonly ContentSender content;
@@ -42,11 +56,15 @@ internal sealed class FilterPipeline : IDisposable
     public Task RunAsync(Exchange exchange)
     {
         var scope = new FilterScope(exchange.Port, exchange.Listener!, exchange.Rule);
-        var chains = exchange.Snapshot.FilterChains;
-        if (!chains.TryGetValue(scope, out var chain))
-            chain = chains.GetOrAdd(scope, Compile(scope, exchange.Snapshot));
+        var compiled = GetChains(exchange.Snapshot);
+        if (!compiled.TryGetValue(scope, out var chain))
+            chain = compiled.GetOrAdd(scope, Compile(scope, exchange.Snapshot));
         return chain.RunAsync(exchange);
     }
+
+    /// <summary>Returns the chains that have been compiled for a snapshot so far.</summary>
+    public ConcurrentDictionary<FilterScope, FilterChain> GetChains(ServedSnapshot snapshot) =>
+        chains.GetValue(snapshot, static _ => []);
 
     public void Dispose() => forwarder.Dispose();
 

@@ -1,6 +1,6 @@
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters;
 
 /// <summary>
 /// The configuration that determines a request's filters. Scopes are equal if they refer to the same objects.

@@ -1,6 +1,6 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters;
 
 /// <summary>
 /// One step in the processing of a request. A filter either continues the chain or sets a response and returns.

@@ -1,7 +1,8 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters;
 
 /// <summary>The last filter for a request that matches no rule. It responds with 404.</summary>
 internal sealed class NoRouteFilter : IFilter

@@ -1,11 +1,13 @@
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http1;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>One attempt to forward a request to an endpoint. The retries of a request reuse the instance.</summary>
 internal sealed class Attempt(Exchange exchange)

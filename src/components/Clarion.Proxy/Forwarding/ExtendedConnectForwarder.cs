@@ -1,8 +1,9 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>Forwards a WebSocket to an HTTP/2 endpoint with the extended CONNECT method (RFC 8441).</summary>
 internal static class ExtendedConnectForwarder
@@ -29,7 +30,7 @@ internal static class ExtendedConnectForwarder
                 return AttemptResult.RetriableStatus;
             if (response.StatusCode != HttpStatusCode.OK)
             {
-                await HttpClientForwarder.CopyResponseAsync(context, response, deadlineSource.Token, timer);
+                await HttpClientForwarder.CopyResponseAsync(attempt.Exchange, response, deadlineSource.Token, timer);
                 return AttemptResult.Completed;
             }
 

@@ -1,11 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Filters;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>
 /// Forwards a request with <see cref="HttpMessageInvoker"/> and streams the response back to the client. This path
@@ -39,7 +41,7 @@ internal static class HttpClientForwarder
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && body is not { IsReplayable: false })
                 return AttemptResult.RetriableStatus;
-            await CopyResponseAsync(context, response, deadlineToken, timer);
+            await CopyResponseAsync(attempt.Exchange, response, deadlineToken, timer);
             return AttemptResult.Completed;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
@@ -78,8 +80,6 @@ internal static class HttpClientForwarder
         return message;
     }
 
-    public static Version GetHttpVersion(bool useHttp2) => useHttp2 ? HttpVersion.Version20 : HttpVersion.Version11;
-
     /// <summary>
     /// Returns whether a method is idempotent (RFC 9110, section 9.2.2). Only idempotent requests may be resent
     /// automatically when an endpoint closes the connection before responding.
@@ -97,8 +97,8 @@ internal static class HttpClientForwarder
     {
         foreach (var (name, values) in context.Request.Headers)
         {
-            // Skip HTTP/2 pseudo-headers, which start with a colon. The HTTP client derives the framing from the content.
-            if (name[0] != ':' && !RequestFraming.IsFramingHeader(name) && headerFilter?.Invoke(name) != false
+            // HTTP/2 pseudo-headers start with a colon. The HTTP client derives the framing headers from the content.
+            if (name[0] != ':' && !HeaderRules.IsFramingHeader(name) && headerFilter?.Invoke(name) != false
                 && !message.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
                 message.Content?.Headers.TryAddWithoutValidation(name, values.AsEnumerable());
         }
@@ -129,13 +129,14 @@ internal static class HttpClientForwarder
     /// <summary>Streams an upstream response, including its trailers, to the client.</summary>
     /// <param name="timer">The timer that measures the reads, or null.</param>
     public static async Task CopyResponseAsync(
-        HttpContext context,
+        Exchange exchange,
         HttpResponseMessage response,
         CancellationToken deadlineToken,
         TransferTimer? timer = null)
     {
+        var context = exchange.Context;
         var connectionOptions = CopyResponseHeaders(response, context.Response);
-        if (ErrorPageFilter.ReplacesBody(context, (int)response.StatusCode))
+        if (exchange.HasErrorPage)
             return;
 
         // A 204 response has no body, and Kestrel rejects it if it has a Content-Length (RFC 9110, section 8.6).

@@ -1,9 +1,9 @@
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Microsoft.Extensions.Primitives;
 
-namespace Clarion.Gateway.Proxy.NameResolution;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>
 /// Ends the loop that forms if a backend's name leads back to the Gateway through a router's NAT or a CDN. Each request

@@ -1,9 +1,11 @@
 using System.IO.Pipelines;
 using System.Net;
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>Streams the client's request body to an endpoint.</summary>
 /// <param name="declaredLength">See <see cref="RequestFraming.Length"/>.</param>

@@ -1,11 +1,13 @@
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>Implements the <c>RequestMirror</c> filter: sends copies of requests and discards the responses.</summary>
 internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures, TimeProvider time, ILogger logger)
@@ -56,7 +58,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         var bytes = MemoryCosts.Request + exchange.HeaderBytes + (replay?.Bytes.Length ?? 0)
             + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
         var message = HttpClientForwarder.CreateRequest(
-            exchange.Context, upstream, endpoint, HttpClientForwarder.GetHttpVersion(mirror.UsesHttp2),
+            exchange.Context, upstream, endpoint, EndpointRequest.GetHttpVersion(mirror.UsesHttp2),
             attempt.Target,
             replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes),
             name => !ProtocolUpgrade.IsHttp1Header(name));

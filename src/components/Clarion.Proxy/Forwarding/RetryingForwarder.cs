@@ -1,12 +1,15 @@
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http1;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding.Http1;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Forwarding;
 
 /// <summary>Forwards a request to one of a backend's endpoints, with the rule's retries and timeouts.</summary>
 /// <remarks>

@@ -1,8 +1,10 @@
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.HealthChecks;
+namespace Clarion.Proxy.HealthChecks;
 
 /// <summary>Checks all endpoints of one target in rounds, and logs the changes.</summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>

@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.HealthChecks;
+namespace Clarion.Proxy.HealthChecks;
 
 /// <summary>
 /// Runs the active health checks of the active snapshot. The loop that receives snapshots owns this object, and any

@@ -1,10 +1,11 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.HealthChecks;
+namespace Clarion.Proxy.HealthChecks;
 
 /// <summary>Sends one health check to one endpoint, on a new connection.</summary>
 internal static class HealthProbe
@@ -57,7 +58,7 @@ internal static class HealthProbe
         try
         {
             using var request = new EndpointRequest(HttpMethod.Get, upstream, endpoint, path);
-            request.Version = HttpClientForwarder.GetHttpVersion(target.UsesHttp2);
+            request.Version = EndpointRequest.GetHttpVersion(target.UsesHttp2);
             request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
             request.Headers.TryAddWithoutValidation("User-Agent", "clarion-health-check");
             if (!target.UsesHttp2)

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Clarion.Gateway.Proxy.HealthChecks;
+namespace Clarion.Proxy.HealthChecks;
 
 /// <summary>Limits the concurrency and the rate of one namespace's health checks. This class is thread-safe.</summary>
 /// <param name="proxySlots">The slots that all namespaces share.</param>

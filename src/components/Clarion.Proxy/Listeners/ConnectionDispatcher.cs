@@ -1,14 +1,18 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.Streams;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Proxy.Protocols.Tcp;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Streams;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>
 /// Dispatches each new connection to the HTTP server or the stream proxy, after checking its source address and reading

@@ -1,12 +1,16 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Hosting.Http;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Protocols.Tcp;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Requests;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -20,7 +24,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>A Kestrel server that terminates TLS and HTTP on the connections that the dispatcher hands over.</summary>
 internal sealed class HttpServer : IDisposable

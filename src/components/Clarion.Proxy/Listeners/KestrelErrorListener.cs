@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>
 /// Reports the connection errors that Kestrel handles internally, such as malformed requests and timeouts. These errors

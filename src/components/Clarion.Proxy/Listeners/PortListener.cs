@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Protocols.Tcp;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>Accepts connections on one port.</summary>
 internal sealed class PortListener : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>
 /// An in-memory listener that passes already accepted connections to Kestrel. There is one listener per protocol.

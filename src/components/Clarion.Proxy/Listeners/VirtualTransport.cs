@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>A Kestrel transport that binds to <see cref="VirtualEndPoint"/> instances instead of real ports.</summary>
 internal sealed class VirtualTransport : IConnectionListenerFactory

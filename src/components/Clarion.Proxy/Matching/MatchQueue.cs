@@ -1,6 +1,7 @@
 using System.Threading.RateLimiting;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Matching;
 
 /// <summary>Runs expensive matches on the thread pool, one at a time for each namespace. It is thread-safe.</summary>
 internal sealed class MatchQueue : IDisposable

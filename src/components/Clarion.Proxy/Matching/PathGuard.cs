@@ -1,8 +1,10 @@
 using Clarion.Api.Gateways;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Matching;
 
 /// <summary>
 /// Decides which spelling of the path the backend receives. Backends normalize paths in different ways

@@ -1,7 +1,8 @@
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Matching;
 
 /// <summary>
 /// Selects the rule for a request without blocking a socket thread. The cost of matching depends on the tenant's routes

@@ -1,7 +1,7 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Requests;
 
 /// <summary>
 /// Logs one line per request. The line includes the matched rule and the endpoint, or the reason for a local reply,

@@ -1,8 +1,10 @@
 using System.Net;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Requests;
 
 /// <summary>
 /// Reads the client address from a header other than <c>X-Forwarded-For</c>: either <c>Forwarded</c> (RFC 7239) or a

@@ -1,9 +1,15 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Auth;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Filters;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.ExternalAuth;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Matching;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -11,7 +17,7 @@ using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Requests;
 
 /// <summary>Handles every HTTP request that the proxy receives.</summary>
 /// <remarks>
@@ -33,24 +39,22 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 {
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly TimeProvider time;
-    private readonly Action<Exchange> onCompleted;
+    private readonly RequestRecorder recorder;
     private readonly MatchQueue matchQueue = new();
     private readonly RuleSelector ruleSelector;
-    private readonly FilterPipeline filters;
     private readonly RequestAdmission admission;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
-    /// <param name="onCompleted">Called when a request has completed. It must not block.</param>
     public HttpProxy(
         Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, RequestMirrors mirrors, AccessState access,
-        TimeProvider time, Action<Exchange> onCompleted)
+        TimeProvider time, RequestRecorder recorder)
     {
         admission = new RequestAdmission(capacity);
-        filters = new FilterPipeline(getSnapshot, capacity, admission, mirrors, access, matchQueue, time);
+        Filters = new FilterPipeline(getSnapshot, capacity, admission, mirrors, access, matchQueue, time);
         ruleSelector = new RuleSelector(matchQueue);
         this.getSnapshot = getSnapshot;
         this.time = time;
-        this.onCompleted = onCompleted;
+        this.recorder = recorder;
     }
 
     /// <summary>
@@ -58,9 +62,11 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     /// </summary>
     public bool IsDraining { get; set; }
 
+    public FilterPipeline Filters { get; }
+
     public void Dispose()
     {
-        filters.Dispose();
+        Filters.Dispose();
         matchQueue.Dispose();
     }
 
@@ -88,7 +94,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         };
         if (exception is not null)
             exchange.Reason ??= LocalReplyReason.Failure;
-        onCompleted(exchange);
+        recorder.Record(exchange);
         RequestSpans.End(exchange);
         admission.End(exchange);
     }
@@ -109,7 +115,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         }
 
         var rawTarget = exchange.RawTarget;
-        if (!RequestTarget.IsValid(rawTarget) || !HeaderRules.HasUnambiguousFraming(context.Request))
+        if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(context.Request))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
         exchange.Target = RequestTarget.Normalize(exchange.ForwardedTarget);
@@ -118,7 +124,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             || port.Gateway != exchange.Downstream.Gateway)
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         exchange.Port = port;
-        HeaderRules.SanitizeRequest(exchange);
+        RequestSanitizer.Sanitize(exchange);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(exchange, port, table, listener))
@@ -131,7 +137,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             return RouteAsync(exchange, table);
         // A denied client must not reach the authorization servers. The filters of the listener reject it.
         if (!exchange.Snapshot.GetPolicy(port, listener, null).AllowsClient(exchange.Client.Value))
-            return filters.RunAsync(exchange);
+            return Filters.RunAsync(exchange);
         return admission.TryAdmit(exchange, listener.AuthServers)
             ? Authorizer.RunAsync(exchange, listener.AuthServers, RouteAsync, table)
             : Task.CompletedTask;
@@ -153,7 +159,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 
     private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection) => selection switch
     {
-        RuleSelection.Selected or RuleSelection.NoRoute => filters.RunAsync(exchange),
+        RuleSelection.Selected or RuleSelection.NoRoute => Filters.RunAsync(exchange),
         RuleSelection.UnsafePath => exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
         RuleSelection.TooExpensive =>
             exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive),

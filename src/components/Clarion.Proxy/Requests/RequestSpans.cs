@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Requests;
 
 /// <summary>
 /// Creates a tracing span for each request, with W3C Trace Context propagation and OpenTelemetry attribute names. If

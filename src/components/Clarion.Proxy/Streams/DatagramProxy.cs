@@ -1,16 +1,17 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Streams;
+namespace Clarion.Proxy.Streams;
 
 /// <summary>
 /// Proxies one UDP port (UDPRoute). All datagrams from one client address go to the same endpoint until the session has

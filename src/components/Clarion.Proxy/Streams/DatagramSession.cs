@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Telemetry;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Streams;
+namespace Clarion.Proxy.Streams;
 
 /// <summary>Relays the datagrams between one client address and one endpoint.</summary>
 internal sealed partial class DatagramSession : IDisposable

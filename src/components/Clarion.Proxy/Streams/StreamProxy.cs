@@ -1,17 +1,19 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.HealthChecks;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Streams;
+namespace Clarion.Proxy.Streams;
 
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>

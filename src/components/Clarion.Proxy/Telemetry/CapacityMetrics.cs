@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>Publishes how much of its capacity the proxy uses, and how much load it sheds.</summary>
 internal sealed class CapacityMetrics
@@ -16,17 +16,19 @@ internal sealed class CapacityMetrics
             null, "Requests, connections and UDP sessions that were rejected or closed for lack of capacity.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_used_bytes",
-            () => Measure(
-                Source?.Connections.Budget.UsedBytes, Source?.UsedRequestBytes, Source?.UdpSessions.UsedBytes),
+            () => Measure(GetUsage()),
             null, "The part of each capacity budget that is in use.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_limit_bytes",
-            () => Measure(Source?.Limits.MemoryBytes, Source?.Limits.RequestBytes, Source?.UdpSessionLimitBytes),
+            () => Measure(Limits),
             null, "The size of each capacity budget, which is derived from the container's memory limit.");
     }
 
-    /// <summary>The capacity to report, or null before the proxy has started.</summary>
-    public ProxyCapacity? Source { get; set; }
+    /// <summary>The size of each budget. The sizes are zero until the proxy has started.</summary>
+    public BudgetSizes Limits { get; set; }
+
+    /// <summary>Returns the part of each budget that is in use.</summary>
+    public Func<BudgetSizes> GetUsage { get; set; } = () => default;
 
     /// <summary>The number of rejected or closed requests, connections and sessions, by reason.</summary>
     public IReadOnlyDictionary<string, long> ShedCounts => shedCounts;
@@ -34,13 +36,16 @@ internal sealed class CapacityMetrics
     /// <param name="reason">A label value from a small, fixed set.</param>
     public void CountShedding(string reason) => shedCounts.AddOrUpdate(reason, 1, (_, count) => count + 1);
 
-    private static IEnumerable<Measurement<long>> Measure(long? memoryBytes, long? requestBytes, long? udpBytes)
+    private static IEnumerable<Measurement<long>> Measure(BudgetSizes sizes)
     {
-        yield return CreateMeasurement(memoryBytes ?? 0, "budget", "memory");
-        yield return CreateMeasurement(requestBytes ?? 0, "budget", "requests");
-        yield return CreateMeasurement(udpBytes ?? 0, "budget", "udp_sessions");
+        yield return CreateMeasurement(sizes.MemoryBytes, "budget", "memory");
+        yield return CreateMeasurement(sizes.RequestBytes, "budget", "requests");
+        yield return CreateMeasurement(sizes.UdpSessionBytes, "budget", "udp_sessions");
     }
 
     private static Measurement<long> CreateMeasurement(long value, string label, string labelValue) =>
         new(value, new KeyValuePair<string, object?>(label, labelValue));
 }
+
+/// <summary>A number of bytes for each of the proxy's capacity budgets.</summary>
+internal readonly record struct BudgetSizes(long MemoryBytes, long RequestBytes, long UdpSessionBytes);

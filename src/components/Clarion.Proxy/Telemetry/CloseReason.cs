@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>The reasons why the proxy closes a client connection. The values are metric labels.</summary>
 internal static class CloseReason

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 
-namespace Clarion.Gateway.Proxy.Failures;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>Describes why a request or a connection to a backend failed.</summary>
 /// <param name="Cause">A <see cref="FailureCause"/>.</param>

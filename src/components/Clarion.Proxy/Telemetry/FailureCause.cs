@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Failures;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
 /// The specific causes of failed requests and connections. The values appear in the logs, in the <c>cause</c> metric

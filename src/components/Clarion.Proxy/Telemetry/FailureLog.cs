@@ -1,11 +1,10 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
-using Clarion.Gateway.Proxy.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Failures;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
 /// Counts failures by route and cause, and keeps the latest example of each. The table feeds a metric, rate-limited
@@ -48,29 +47,6 @@ internal sealed partial class FailureLog(TimeProvider time)
 
     private long intervalStart;
     private int warningsInInterval;
-
-    /// <summary>
-    /// Records the retried attempts of a completed request, and the request itself if it failed or if its status is
-    /// 502, 503 or 504.
-    /// </summary>
-    public void Record(ILogger logger, Exchange exchange)
-    {
-        if (exchange.RetriedFailures is { } retriedFailures)
-        {
-            foreach (var (endpoint, retried) in retriedFailures)
-                RecordRetry(logger, FailureKey.Create(exchange, retried), endpoint, retried.Detail);
-        }
-
-        if (exchange.ContentFailure is var (server, cause))
-            Record(logger, FailureKey.Create(exchange, cause) with { Reason = ContentReason }, server, cause.Detail);
-        var status = exchange.Context.Response.StatusCode;
-        if (status is >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout
-            && exchange.Reason != LocalReplyReason.DirectResponse)
-            exchange.Failure ??= DescribeStatus(exchange, status);
-        exchange.Failure ??= exchange.Upgrade?.Failure;
-        if (exchange.Failure is { } failure)
-            Record(logger, FailureKey.Create(exchange, failure), exchange.EndpointAddress, failure.Detail);
-    }
 
     /// <summary>Records a failed attempt that was followed by another attempt.</summary>
     public void RecordRetry(ILogger logger, FailureKey key, string endpoint, string detail) =>
@@ -134,16 +110,6 @@ internal sealed partial class FailureLog(TimeProvider time)
             ];
         }
     }
-
-    /// <summary>Describes a status for which the request path has recorded no failure.</summary>
-    private static Failure DescribeStatus(Exchange exchange, int status) => exchange.Reason switch
-    {
-        null => new Failure(FailureCause.UpstreamStatus, $"The endpoint responded with status {status}."),
-        LocalReplyReason.Denied =>
-            new Failure(FailureCause.UpstreamStatus, $"The authorization server responded with status {status}."),
-        LocalReplyReason.NoBackend => Failure.InvalidBackend,
-        var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
-    };
 
     /// <summary>Truncates a text and replaces control characters, which could manipulate a terminal or a log.</summary>
     public static string ToPrintable(string text) =>
@@ -217,14 +183,6 @@ internal sealed partial class FailureLog(TimeProvider time)
 /// <param name="Cause">The <see cref="FailureCause"/>.</param>
 internal readonly record struct FailureKey(string Kind, string Name, string Reason, string Cause)
 {
-    public static FailureKey Create(Exchange exchange, Failure failure)
-    {
-        // A request has no rule yet if the authorization server of the Gateway fails.
-        return exchange.Rule is { } rule
-            ? Create(rule, exchange.Reason ?? "", failure)
-            : new FailureKey("Gateway", exchange.Downstream.Gateway, exchange.Reason ?? "", failure.Cause);
-    }
-
     public static FailureKey Create(HttpRule rule, string reason, Failure failure) =>
         new FailureKey(GetKind(rule), rule.Route, reason, failure.Cause);
 

@@ -1,24 +1,19 @@
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using Clarion.Api.Views;
+using Clarion.Distribution;
 using Clarion.Hosting.Http;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Failures;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
 /// Serves the recent failures to <c>clarion explain</c>. A proxy cannot send a TokenReview, because it has no access to
 /// the API server. It therefore compares the request's token with a hash that it receives with its credentials.
 /// </summary>
-/// <param name="credentialsDirectory">The directory that contains <see cref="TokenHashFile"/>.</param>
+/// <param name="credentialsDirectory">The directory that contains <see cref="ProxyTrust.TokenHashFile"/>.</param>
 internal sealed class FailuresEndpoint(FailureLog failures, string credentialsDirectory)
 {
-    /// <summary>The file that contains the SHA-256 hash of the token.</summary>
-    public const string TokenHashFile = "viewer-token.sha256";
-
-    public static byte[] HashToken(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
-
     public async Task HandleAsync(HttpContext context)
     {
         byte[] expectedHash;
@@ -26,7 +21,7 @@ internal sealed class FailuresEndpoint(FailureLog failures, string credentialsDi
         {
             // Read the file for each request, because the kubelet replaces it when the token changes.
             expectedHash = await File.ReadAllBytesAsync(
-                Path.Combine(credentialsDirectory, TokenHashFile), context.RequestAborted);
+                Path.Combine(credentialsDirectory, ProxyTrust.TokenHashFile), context.RequestAborted);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -36,7 +31,7 @@ internal sealed class FailuresEndpoint(FailureLog failures, string credentialsDi
         }
 
         var token = context.Request.Headers[TokenAuthorizer.ViewerTokenHeader].ToString();
-        if (!CryptographicOperations.FixedTimeEquals(HashToken(token), expectedHash))
+        if (!CryptographicOperations.FixedTimeEquals(ProxyTrust.HashToken(token), expectedHash))
         {
             await RejectAsync(
                 context, StatusCodes.Status401Unauthorized,

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
 /// The reasons for a local reply, which is a response that the proxy generates itself. The values appear in the access

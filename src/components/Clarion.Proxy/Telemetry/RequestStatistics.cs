@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
 using Clarion.Hosting.Metrics;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
 /// Records the proxy's metrics: requests, including local replies, and connection errors. It is thread-safe.
@@ -52,13 +49,14 @@ internal sealed class RequestStatistics : IDisposable
     /// <param name="reason">A label value from a small, fixed set.</param>
     public void CountError(string reason) => errors.AddOrUpdate(reason, 1, (_, count) => count + 1);
 
-    public void RecordRequest(Exchange exchange)
+    /// <param name="route">The NAMESPACE/NAME of the route, or an empty string if no rule matched.</param>
+    /// <param name="status">The HTTP status code of the response.</param>
+    public void RecordRequest(string route, int status, TimeSpan duration)
     {
-        var route = exchange.Rule?.Route ?? "";
         if (!countsByRoute.TryGetValue(route, out var counts))
             counts = countsByRoute.GetOrAdd(countsByRoute.Count < MaxRoutes ? route : OverflowRoute, _ => new long[6]);
-        Interlocked.Increment(ref counts[Math.Clamp(exchange.Context.Response.StatusCode / 100, 0, 5)]);
-        durations.Record(exchange.Time.GetElapsedTime(exchange.StartTimestamp).TotalSeconds);
+        Interlocked.Increment(ref counts[Math.Clamp(status / 100, 0, 5)]);
+        durations.Record(duration.TotalSeconds);
     }
 
     public void Dispose() => Meter.Dispose();

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Failures;
+namespace Clarion.Proxy.Telemetry;
 
 /// <summary>An error in the communication with an endpoint whose cause is known.</summary>
 internal sealed class UpstreamException(Failure failure) : IOException(failure.Detail)

@@ -5,13 +5,13 @@ using Clarion.Api.Core;
 using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
 using Clarion.Bgp.Session;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Hosts;
 using Clarion.Model.Peers;
 using Clarion.Model.Validation;
 using Clarion.Placement.Bgp;
 using Clarion.Speaker.Bfd;
+using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Microsoft.Extensions.Logging;
 

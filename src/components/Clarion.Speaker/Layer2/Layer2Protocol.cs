@@ -1,13 +1,13 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Views;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Linux.Links;
 using Clarion.Model.Services;
 using Clarion.Speaker.Layer2.Reporting;
+using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Clarion.Speaker.Reporting;
 using Microsoft.Extensions.Logging;

@@ -1,10 +1,11 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
+using Clarion.Hosting.Lifecycle;
 using Clarion.Kubernetes.Informers;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Hosting.Lifecycle;
+namespace Clarion.Speaker.Lifecycle;
 
 /// <summary>
 /// Saves the informer caches to a file. A component that restarts during an API server outage restores them and

@@ -3,7 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 
-namespace Clarion.Hosting.Lifecycle;
+namespace Clarion.Speaker.Lifecycle;
 
 /// <summary>
 /// The reason why a speaker received SIGTERM. If the node keeps forwarding traffic, its announcements stay in place for

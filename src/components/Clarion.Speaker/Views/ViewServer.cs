@@ -1,10 +1,11 @@
 using System.Net;
 using System.Text.Json;
 using Clarion.Api.Views;
+using Clarion.Hosting.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Hosting.Http;
+namespace Clarion.Speaker.Views;
 
 /// <summary>
 /// Serves a speaker's state as JSON to the CLI. The server listens on the node's address, so that the API server's pod

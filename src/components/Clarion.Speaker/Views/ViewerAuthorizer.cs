@@ -1,9 +1,10 @@
 using Clarion.Api;
 using Clarion.Api.Authentication;
+using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Hosting.Http;
+namespace Clarion.Speaker.Views;
 
 /// <summary>
 /// Authorizes only tokens of the ServiceAccount <c>clarion-viewer</c> that were issued for the audience <c>clarion</c>.

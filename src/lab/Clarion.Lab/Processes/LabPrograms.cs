@@ -1,5 +1,5 @@
 using System.Globalization;
-using Clarion.Gateway.Distribution;
+using Clarion.Distribution;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Nodes;
 using Clarion.Lab.Objects;

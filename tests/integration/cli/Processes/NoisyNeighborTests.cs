@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Output;
 using Clarion.Testing.Kubernetes;

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Hosting.Loops;
 using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
@@ -9,6 +8,7 @@ using Clarion.Membership;
 using Clarion.Model.Services;
 using Clarion.Primitives;
 using Clarion.Speaker;
+using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Microsoft.Extensions.Logging.Abstractions;
 

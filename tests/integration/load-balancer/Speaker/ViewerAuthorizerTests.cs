@@ -1,5 +1,6 @@
 using System.Net;
-using Clarion.Hosting.Http;
+using Clarion.Api.Authentication;
+using Clarion.Speaker.Views;
 using Clarion.Testing.Clocks;
 using Clarion.Tests.Integration.Kubernetes;
 

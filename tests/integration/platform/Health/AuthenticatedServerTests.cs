@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Api.Authentication;
 using Clarion.Hosting.Http;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;

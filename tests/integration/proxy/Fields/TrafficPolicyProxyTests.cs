@@ -7,7 +7,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Filters;
 using Clarion.Translation;

@@ -1,4 +1,4 @@
-using Clarion.Gateway.Proxy.Passwords;
+using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.HealthChecks;
 using Clarion.Primitives;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.HealthChecks;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.WebSockets;
-using Clarion.Gateway.Proxy.Content;
+using Clarion.Proxy.Filters.Content;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 

@@ -1,5 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Filters;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.ExternalAuth;
+using Clarion.Proxy.Filters.Content;
+using Clarion.Proxy.Filters.Rewriting;
+using Clarion.Proxy.Filters.Selection;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
@@ -53,7 +57,7 @@ public sealed class FilterOrderTests : ProxyTest
     private async Task<string[]> GetChainAsync()
     {
         using var response = await GetAsync("/");
-        var chain = Assert.Single(Proxy.GetSnapshot().FilterChains.Values);
+        var chain = Assert.Single(Proxy.Filters.GetChains(Proxy.GetSnapshot()).Values);
         return [.. chain.Filters.Select(filter => filter.GetType().Name)];
     }
 }

@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.Tokens;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,6 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,9 +1,8 @@
 using System.Text;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Gateway.Proxy.Passwords;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Microsoft.Extensions.Logging.Abstractions;

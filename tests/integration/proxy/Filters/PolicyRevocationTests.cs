@@ -1,6 +1,6 @@
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Filters.Access;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;

@@ -2,7 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Gateway.Controller.Ingresses;
+using Clarion.GatewayController.Ingresses;
 using Clarion.Primitives;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;

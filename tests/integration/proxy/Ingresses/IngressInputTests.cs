@@ -1,7 +1,7 @@
 using System.Text;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Routing.Snapshots;

@@ -1,5 +1,5 @@
 using Clarion.Api.Core;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Translation;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 

@@ -1,4 +1,4 @@
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;

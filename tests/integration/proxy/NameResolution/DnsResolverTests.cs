@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends.Dns;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;

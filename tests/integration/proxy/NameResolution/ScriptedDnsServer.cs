@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends.Dns;
 
 namespace Clarion.Tests.Integration.Proxy.NameResolution;
 

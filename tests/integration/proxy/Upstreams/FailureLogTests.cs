@@ -1,4 +1,4 @@
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 using Clarion.Testing.Clocks;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;

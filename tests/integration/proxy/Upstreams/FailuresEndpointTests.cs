@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using Clarion.Api.Views;
-using Clarion.Gateway.Controller;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.GatewayController;
 using Clarion.Hosting.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;

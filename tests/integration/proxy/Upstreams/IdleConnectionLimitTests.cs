@@ -1,4 +1,4 @@
-using Clarion.Gateway.Proxy.Capacity;
+using Clarion.Proxy.Capacity;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Scheduling;
-using Clarion.Gateway.Proxy.Streams;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Streams;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;
@@ -55,7 +55,7 @@ public sealed class ResponseHeaderLimitTests
     }
 
     private static long GetChargedBytes(UpstreamRig rig) =>
-        rig.Statistics.Capacity.Source!.Connections.All.Sum(connection => connection.ChargedBytes);
+        rig.Capacity.Connections.All.Sum(connection => connection.ChargedBytes);
 
     private static string CreateFields(int count) => string.Concat(Enumerable.Repeat("a: b\r\n", count));
 }

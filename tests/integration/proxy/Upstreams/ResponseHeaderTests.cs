@@ -1,5 +1,5 @@
 using System.Text;
-using Clarion.Gateway.Proxy.Http1;
+using Clarion.Proxy.Protocols.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;
 

@@ -1,4 +1,4 @@
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Proxy.Backends.Connections;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;
 

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 

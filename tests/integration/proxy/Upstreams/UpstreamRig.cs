@@ -2,9 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Clarion.Gateway.Proxy;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Proxy;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
@@ -50,6 +51,8 @@ internal sealed class UpstreamRig : IAsyncDisposable
     public TestLogs Logs { get; } = new();
 
     public RequestStatistics Statistics { get; }
+
+    public ProxyCapacity Capacity => proxy.Capacity;
 
     public HttpClient Client { get; }
 

@@ -2,11 +2,11 @@ using System.Formats.Asn1;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>Builds the TLS client options for connections to endpoints (BackendTLSPolicy).</summary>
 internal static class BackendTlsOptions

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// Closes upstream HTTP/1.1 connections whose deadline has passed or whose client has disconnected, and the oldest idle

@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>Opens TCP and TLS connections to endpoints.</summary>
 /// <remarks>

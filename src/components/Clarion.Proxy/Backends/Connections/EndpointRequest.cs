@@ -1,6 +1,7 @@
-using Clarion.Gateway.Proxy.Http;
+using System.Net;
+using Clarion.Proxy.Protocols.Http;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// An HTTP request that carries its endpoint, so that the connect callback can update the endpoint's state.
@@ -22,6 +23,8 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
 
     /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long CreatedAt { get; } = endpoint.Time.GetTimestamp();
+
+    public static Version GetHttpVersion(bool useHttp2) => useHttp2 ? HttpVersion.Version20 : HttpVersion.Version11;
 
     /// <summary>Replaces the endpoint before the request is sent.</summary>
     public void SetEndpoint(BackendEndpoint replacement)

@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// An HTTP/1.1 connection to an endpoint, used by one request at a time. <see cref="ConnectionReaper"/> closes it when

@@ -1,7 +1,6 @@
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Endpoints;
+using Clarion.Proxy.Capacity.Memory;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// A pool of idle HTTP/1.1 connections. A connection is reused only for the endpoint, the TLS settings and the client

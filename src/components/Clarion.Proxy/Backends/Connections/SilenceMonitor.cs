@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// Checks every open <see cref="UpstreamSocket"/> of the process for silence. One loop scans all sockets, so a request

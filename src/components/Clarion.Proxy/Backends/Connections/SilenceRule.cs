@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>Decides whether the endpoint of a connection is silent.</summary>
 /// <remarks>

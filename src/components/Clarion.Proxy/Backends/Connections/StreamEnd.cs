@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 
-namespace Clarion.Gateway.Proxy.Streams;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>One of the two connections that a <see cref="StreamRelay"/> joins.</summary>
 /// <param name="stream">The stream to read and write: the socket's own stream, or a TLS stream on top of it.</param>

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Telemetry;
 
-namespace Clarion.Gateway.Proxy.Streams;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// Copies bytes between two connections in both directions. A half-close is propagated for its direction only, and an

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// A stream to an endpoint whose reads and writes a <see cref="TransferTimer"/> measures. It owns neither the stream

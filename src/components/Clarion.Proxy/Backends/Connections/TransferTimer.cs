@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// Enforces <see cref="UpstreamRule.ReadTimeout"/> and <see cref="UpstreamRule.SendTimeout"/> for one attempt. This

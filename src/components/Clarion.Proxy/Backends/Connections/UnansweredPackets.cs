@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>The kernel's record of the packets on a connection that the peer has not replied to.</summary>
 /// <param name="SilenceMillis">The time since the last packet from the peer.</param>

@@ -2,12 +2,12 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Scheduling;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// The TLS settings and the .NET HTTP client for all endpoints that share those settings. After a shared instance falls

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Protocols.Tcp;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// A TCP socket to an endpoint that detects when the endpoint goes silent, for example because its node has crashed.

@@ -1,10 +1,9 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.NameResolution;
+namespace Clarion.Proxy.Backends.Dns;
 
 /// <summary>
 /// Keeps the endpoints of one backend equal to the addresses of its DNS name. Each backend has a separate loop, so a

@@ -1,10 +1,9 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.NameResolution;
+namespace Clarion.Proxy.Backends.Dns;
 
 /// <summary>
 /// Starts and stops a <see cref="DnsBackend"/> for each backend that is given by name. The loop that receives snapshots

@@ -1,9 +1,9 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Failures;
+using Clarion.Proxy.Telemetry;
 using DnsClient;
 using DnsClient.Protocol;
 
-namespace Clarion.Gateway.Proxy.NameResolution;
+namespace Clarion.Proxy.Backends.Dns;
 
 /// <summary>
 /// Resolves names to addresses with their TTL, which the system resolver does not reveal. Names are absolute: the

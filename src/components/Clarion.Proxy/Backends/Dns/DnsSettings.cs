@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Clarion.Routing.Addresses;
 
-namespace Clarion.Gateway.Proxy.NameResolution;
+namespace Clarion.Proxy.Backends.Dns;
 
 /// <summary>The environment in which a proxy resolves the names of backends.</summary>
 /// <param name="NameServers">The recursive DNS servers, in the order in which they are tried.</param>

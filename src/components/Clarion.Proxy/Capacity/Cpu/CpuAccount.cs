@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Clarion.Gateway.Proxy.Scheduling;
+namespace Clarion.Proxy.Capacity.Cpu;
 
 /// <summary>
 /// Tracks the CPU time that one client uses on one Gateway, across its connections. It is a leaky bucket that drains at

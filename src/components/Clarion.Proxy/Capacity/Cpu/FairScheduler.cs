@@ -1,9 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Connections;
 
-namespace Clarion.Gateway.Proxy.Scheduling;
+namespace Clarion.Proxy.Capacity.Cpu;
 
 /// <summary>
 /// Runs expensive work in turns on dedicated threads, so that it occupies neither the socket threads nor the thread

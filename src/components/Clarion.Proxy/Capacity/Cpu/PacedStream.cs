@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Clarion.Gateway.Proxy.Scheduling;
+namespace Clarion.Proxy.Capacity.Cpu;
 
 /// <summary>A socket's stream whose reads pass through a <see cref="ReadPacer"/>.</summary>
 internal sealed class PacedStream(Socket socket, ReadPacer pacer, bool ownsSocket) : NetworkStream(socket, ownsSocket)

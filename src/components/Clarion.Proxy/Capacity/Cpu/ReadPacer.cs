@@ -1,8 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Connections;
 
-namespace Clarion.Gateway.Proxy.Scheduling;
+namespace Clarion.Proxy.Capacity.Cpu;
 
 /// <summary>
 /// Interrupts a loop that reads from one socket. If a peer sends faster than the proxy reads, every read completes

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Scheduling;
+namespace Clarion.Proxy.Capacity.Cpu;
 
 /// <summary>
 /// The system clock, for the few tasks that measure the machine rather than implement a timeout: accounting for CPU

@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Exchanges;
 using Microsoft.AspNetCore.Connections;
 
-namespace Clarion.Gateway.Proxy.Scheduling;
+namespace Clarion.Proxy.Capacity.Cpu;
 
 /// <summary>
 /// Passes a client's input to Kestrel. During a TLS handshake, and while the client uses much CPU time, each read waits

@@ -1,6 +1,4 @@
-using Clarion.Gateway.Proxy.Connections;
-
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>Chooses the connections to close when the memory budget is exceeded.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
 /// Charges a connection for its decoded request headers. With HPACK, a few bytes of input can decode to 100 KB.

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
 /// Adds up the memory that traffic occupies, and calls for eviction when it exceeds the limit. It is thread-safe.

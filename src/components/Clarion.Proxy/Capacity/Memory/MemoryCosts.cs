@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
 /// The estimated sizes, in bytes, of the objects that cannot be metered. Buffers and headers are metered instead, by

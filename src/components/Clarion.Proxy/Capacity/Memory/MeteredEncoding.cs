@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
 /// Decodes request headers as Latin-1 and reports their sizes to a <see cref="HeaderMeter"/>. The encoding is the only

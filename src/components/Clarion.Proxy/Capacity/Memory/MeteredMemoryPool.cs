@@ -1,12 +1,11 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.ObjectPool;
 
-namespace Clarion.Gateway.Proxy.Capacity;
+namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
 /// Rents buffers from pools that all connections share, and charges them to one connection. Kestrel uses a connection's

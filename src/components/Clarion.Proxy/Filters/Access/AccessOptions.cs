@@ -1,8 +1,8 @@
 using System.Net;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Routing.Addresses;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>The environment of the access controls. Tests replace the defaults.</summary>
 internal sealed record AccessOptions

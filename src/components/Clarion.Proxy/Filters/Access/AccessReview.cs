@@ -1,16 +1,19 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Connections;
-using Clarion.Gateway.Proxy.Filters;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Matching;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Checks open connections and requests in flight against a new snapshot, and ends those that it does not allow. New
@@ -32,7 +35,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
 
     public void Run(IEnumerable<ClientConnection> connections)
     {
-        var review = ReviewRequest;
+        Action<IRequestInFlight> review = request => ReviewRequest((Exchange)request);
         foreach (var connection in connections)
         {
             if (connection.Grant?.IsValid(snapshot) == false)

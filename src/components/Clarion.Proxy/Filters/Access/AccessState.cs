@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Gateway.Proxy.Passwords;
-using Clarion.Gateway.Proxy.Tokens;
+using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Filters.Access.BasicAuth;
+using Clarion.Proxy.Filters.Access.Jwt;
+using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Owns the state of the policies' access controls: counters, verified credentials and key sets. State is created on

@@ -1,4 +1,7 @@
-namespace Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Recognizes HTTP-01 challenges, which arrive in cleartext before there is a certificate (RFC 8555, section 8.3).

@@ -1,8 +1,10 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Rejects a request whose <c>Content-Length</c> exceeds the limit with 413. <see cref="RequestBody"/> enforces the

@@ -1,9 +1,10 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Enforces the requirements for client certificates that end in an HTTP response instead of a failed handshake, and

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Implements the HTTPRoute CORS filter (Fetch standard, section 3.3).</summary>
 internal sealed class CorsFilter(HttpCorsFilter filter) : IFilter

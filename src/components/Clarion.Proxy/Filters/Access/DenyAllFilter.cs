@@ -1,8 +1,9 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Fails closed: rejects every request with 500 while an access control cannot be enforced.</summary>
 internal sealed class DenyAllFilter : IFilter

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// The digests of credentials that have been verified. While the cache is full, further credentials are verified for

@@ -1,8 +1,10 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Redirects cleartext requests to HTTPS on the default port. A request that a trusted proxy received over HTTPS is not

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// The state of one access control of a policy. <see cref="AccessState"/> disposes it when the access control is

@@ -1,6 +1,4 @@
-using Clarion.Gateway.Proxy.Access;
-
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// A bounded table with one number per key. It never evicts an entry to make room, because an attacker could then reset

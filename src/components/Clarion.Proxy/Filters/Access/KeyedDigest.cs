@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Reduces text of any length to a table key. The key is an HMAC with a random secret of this process, so a client

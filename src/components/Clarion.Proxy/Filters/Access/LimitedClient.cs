@@ -1,12 +1,12 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Capacity;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Identifies a client in a <see cref="KeyTable"/>.</summary>
 /// <param name="Key">The client's IPv4 address, its IPv6 /64 prefix, or the digest of a header value.</param>

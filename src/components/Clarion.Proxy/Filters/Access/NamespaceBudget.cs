@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// A number of slots that all namespaces share. A namespace gets another slot only while it holds fewer slots than are

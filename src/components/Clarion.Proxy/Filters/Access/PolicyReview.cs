@@ -1,8 +1,8 @@
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Tokens;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
 /// Checks the credentials and the protocol upgrade of a request in flight against new policies, as a part of

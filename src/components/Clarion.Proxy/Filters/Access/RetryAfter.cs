@@ -1,7 +1,7 @@
 using System.Globalization;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Rejects requests that the client can repeat later (RFC 9110, section 10.2.3).</summary>
 internal static class RetryAfter

@@ -1,8 +1,9 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Rejects a client with 403 unless the source ranges of all policies allow it.</summary>
 internal sealed class SourceRangeFilter(List<SourceRangeRule> rules) : IFilter

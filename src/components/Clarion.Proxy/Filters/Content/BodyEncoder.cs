@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using System.IO.Pipelines;
-using Clarion.Gateway.Proxy.Http1;
+using Clarion.Proxy.Forwarding.Http1;
 
-namespace Clarion.Gateway.Proxy.Content;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>Compresses one response with gzip or Brotli, synchronously and with a bounded amount of memory.</summary>
 internal sealed class BodyEncoder : IDisposable

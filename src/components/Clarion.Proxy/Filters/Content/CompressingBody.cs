@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Http1;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding.Http1;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Gateway.Proxy.Content;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>
 /// Takes the place of Kestrel's response body for one request. It collects what is written until the next flush, and

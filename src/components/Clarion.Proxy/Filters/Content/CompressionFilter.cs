@@ -1,10 +1,9 @@
-using Clarion.Gateway.Proxy.Content;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>
 /// Implements a policy's <c>compression</c>. It is the first filter of a chain, so its <c>OnStarting</c> callback runs

@@ -3,7 +3,7 @@ using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
-namespace Clarion.Gateway.Proxy.Content;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>Decides whether and how a response is compressed, and adjusts its headers.</summary>
 internal static class CompressionRules

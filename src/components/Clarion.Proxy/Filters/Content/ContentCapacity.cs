@@ -1,7 +1,7 @@
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Content;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>
 /// Limits the memory for work that a response can do without, so that this work never displaces a request. The

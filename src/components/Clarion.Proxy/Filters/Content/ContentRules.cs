@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Content;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>The rules that all filters follow when they create or change a response body.</summary>
 internal static class ContentRules

@@ -2,17 +2,18 @@ using System.Buffers;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Http1;
-using Clarion.Gateway.Proxy.NameResolution;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Forwarding.Http1;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Content;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>
 /// Sends the body of an error page or a direct response. A body from a backend is buffered, so that any failure leaves
@@ -69,7 +70,7 @@ internal sealed class ContentSender(ContentCapacity capacity)
     {
         var message = new EndpointRequest(HttpMethod.Get, upstream, endpoint, content.Path)
         {
-            Version = HttpClientForwarder.GetHttpVersion(content.UsesHttp2),
+            Version = EndpointRequest.GetHttpVersion(content.UsesHttp2),
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
         var requestHeaders = exchange.Context.Request.Headers;

@@ -1,8 +1,8 @@
-using Clarion.Gateway.Proxy.Content;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>Implements a policy's <c>directResponse</c>, which ends the chain.</summary>
 /// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>

@@ -1,35 +1,28 @@
-using Clarion.Gateway.Proxy.Content;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>
-/// Implements a policy's <c>errorPages</c>. The filter registers itself as a feature of the request. A forwarder that
-/// receives an error consults <see cref="ReplacesBody"/> and omits the body, so the response is still unsent when the
-/// rest of the chain completes, just like a local reply.
+/// Implements a policy's <c>errorPages</c>. A forwarder that receives an error consults
+/// <see cref="Exchange.HasErrorPage"/> and omits the body, so the response is still unsent when the rest of the chain
+/// completes, just like a local reply.
 /// </summary>
 /// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
 internal sealed class ErrorPageFilter(IReadOnlyList<ErrorPageRule> pages, string owner, ContentSender sender) : IFilter
 {
+    private Predicate<HttpResponse>? matcher;
+
     public static ErrorPageFilter? Create(EffectivePolicy policy, FilterScope scope, ContentSender sender) =>
         policy.Find(entry => entry.ErrorPages) is { Count: > 0 } pages
             ? new ErrorPageFilter(pages, scope.Owner, sender)
             : null;
 
-    /// <summary>Returns whether an error page replaces the body of an upstream response.</summary>
-    /// <param name="context">The context, to whose response the status and the headers have been copied.</param>
-    /// <param name="status">The status code. It saves a lookup for responses that are not errors.</param>
-    public static bool ReplacesBody(HttpContext context, int status) => status >= StatusCodes.Status400BadRequest
-        && context.Features[typeof(ErrorPageFilter)] is ErrorPageFilter filter
-        && filter.FindPage(context.Response) is not null;
-
     public async Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var context = exchange.Context;
-        // Kestrel removes the feature when the request ends.
-        context.Features[typeof(ErrorPageFilter)] = this;
+        exchange.ErrorPageMatcher = matcher ??= candidate => FindPage(candidate) is not null;
         await next.RunAsync(exchange);
         var response = context.Response;
         if (response.HasStarted || FindPage(response) is not { } page

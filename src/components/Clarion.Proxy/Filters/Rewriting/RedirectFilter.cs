@@ -1,10 +1,11 @@
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>Implements the HTTPRoute <c>RequestRedirect</c> filter.</summary>
 internal sealed class RedirectFilter(HttpRule rule, HttpRequestRedirect redirect) : IFilter

@@ -1,9 +1,12 @@
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Matching;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>
 /// The base class of the regex rewrite and redirect. It searches within the limits of <see cref="RuleSelector"/>, and

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Matching;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>Implements a policy's <c>regexRewrite</c>. <see cref="PathGuard"/> has normalized the path.</summary>
 internal sealed class RegexRewriteFilter(RegexSubstitution? substitution, string owner, MatchQueue queue)

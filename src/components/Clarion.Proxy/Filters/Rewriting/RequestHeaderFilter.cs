@@ -1,8 +1,9 @@
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>Applies the request headers of all policies, the least specific first.</summary>
 internal sealed class RequestHeaderFilter(List<HttpHeaderFilter> modifiers) : IFilter

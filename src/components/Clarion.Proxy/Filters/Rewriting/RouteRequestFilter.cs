@@ -1,9 +1,10 @@
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>
 /// Implements the HTTPRoute <c>RequestHeaderModifier</c> and <c>URLRewrite</c> filters: first those of the rule, then

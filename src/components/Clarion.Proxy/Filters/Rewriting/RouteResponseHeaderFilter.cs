@@ -1,7 +1,8 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>
 /// Implements the HTTPRoute <c>ResponseHeaderModifier</c> filters of a rule and its selected backend.

@@ -1,9 +1,11 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Selection;
 
 /// <summary>
 /// The last filter of a rule's chain. It forwards the request to the selected backend and its mirrors.

@@ -4,7 +4,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Filters.Selection;
 
 /// <summary>
 /// The session persistence token that a client stores. It is encrypted and authenticated with AES-GCM, so it reveals

@@ -1,8 +1,10 @@
 using System.Globalization;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Filters.Selection;
 
 /// <summary>
 /// Implements <c>sessionPersistence</c>, which keeps a client on the endpoint that served it first. The session is

@@ -1,9 +1,11 @@
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Selection;
 
 /// <summary>
 /// Applies <see cref="ProxyPolicy.Upstream"/>. It rejects upgrades that are not allowed, and passes the other settings

@@ -1,13 +1,12 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Filters;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>
 /// Forwards one request to an endpoint over HTTP/1.1, with or without TLS. It sends the request body while it receives
@@ -89,7 +88,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
             hasResponseBody = framing.Length != 0;
-            if (!ErrorPageFilter.ReplacesBody(context, statusLine.Status))
+            if (!attempt.Exchange.HasErrorPage)
                 await ResponseBody.CopyAsync(context, connection, framing);
             else if (!ResponseBody.TrySkip(connection, framing))
                 return AttemptResult.Completed;

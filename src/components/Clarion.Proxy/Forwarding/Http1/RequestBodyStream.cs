@@ -1,6 +1,7 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>
 /// Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown. It fails instead of

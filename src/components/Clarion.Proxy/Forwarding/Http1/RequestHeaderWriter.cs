@@ -1,10 +1,12 @@
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>Serializes the request line and headers of an HTTP/1.1 request (RFC 9112, section 3).</summary>
 internal static class RequestHeaderWriter
@@ -40,7 +42,7 @@ internal static class RequestHeaderWriter
             // Skip HTTP/2 pseudo-headers, and skip Expect because the proxy itself sends 100 Continue.
             if (name[0] == ':' || name.Equals("Expect", StringComparison.OrdinalIgnoreCase)
                 || (name.Equals("Host", StringComparison.OrdinalIgnoreCase) && values is [null or ""])
-                || RequestFraming.IsFramingHeader(name))
+                || HeaderRules.IsFramingHeader(name))
                 continue;
             foreach (var value in values)
             {

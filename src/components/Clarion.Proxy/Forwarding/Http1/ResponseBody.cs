@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>Streams an HTTP/1.1 response body to the client.</summary>
 internal static class ResponseBody

@@ -1,8 +1,9 @@
 using System.Globalization;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>Describes how a response body is delimited (RFC 9112, section 6.3).</summary>
 /// <param name="Length">

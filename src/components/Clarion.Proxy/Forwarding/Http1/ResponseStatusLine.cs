@@ -1,4 +1,7 @@
-namespace Clarion.Gateway.Proxy.Http1;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Protocols.Http;
+
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>
 /// The status line of an HTTP/1.x response (RFC 9112, section 4). The headers are stored in the connection.

@@ -1,4 +1,6 @@
-namespace Clarion.Gateway.Proxy.Http1;
+using Clarion.Proxy.Backends.Connections;
+
+namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>
 /// The duplex stream of an HTTP/1.1 connection after a 101 response (RFC 9110, section 7.8). It starts with the data

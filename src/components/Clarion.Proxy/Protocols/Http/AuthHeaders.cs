@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>Reads and formats the headers of HTTP authentication (RFC 9110, section 11).</summary>
 internal static class AuthHeaders

@@ -1,13 +1,10 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using Clarion.Api.Gateways;
-using Clarion.Api.Policies;
-using Clarion.Gateway.Proxy.NameResolution;
-using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>The rules for validating, removing and modifying the headers that pass through the proxy.</summary>
 internal static class HeaderRules
@@ -42,7 +39,7 @@ internal static class HeaderRules
     /// </summary>
     public static bool IsAccessibleToAuthServer(string name) =>
         !HopByHop.Contains(name) && IsValidName(name) && name[0] != ':'
-        && !name.Equals("Host", StringComparison.OrdinalIgnoreCase) && !RequestFraming.IsFramingHeader(name);
+        && !name.Equals("Host", StringComparison.OrdinalIgnoreCase) && !IsFramingHeader(name);
 
     /// <summary>
     /// Sets a header on the endpoint's response. <c>Set-Cookie</c> is added alongside the endpoint's cookies.
@@ -68,48 +65,6 @@ internal static class HeaderRules
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Returns whether all parties agree on where the request body ends, which prevents request smuggling. Only
-    /// <c>chunked</c> over HTTP/1.1 is accepted: HTTP/1.0 and HTTP/2 have no transfer codings, and a recipient cannot
-    /// find the end of an unknown coding (RFC 9112, section 6.1; RFC 9113, section 8.2.2).
-    /// </summary>
-    public static bool HasUnambiguousFraming(HttpRequest request) => request.Headers.TransferEncoding.Count == 0
-        || (request.Protocol == "HTTP/1.1" && string.Equals(
-            request.Headers.TransferEncoding, "chunked", StringComparison.OrdinalIgnoreCase));
-
-    /// <summary>
-    /// Removes hop-by-hop, invalid and spoofed headers from a request, and sets the <see cref="ForwardedHeaders"/>.
-    /// </summary>
-    public static void SanitizeRequest(Exchange exchange)
-    {
-        var headers = exchange.Context.Request.Headers;
-        exchange.Upgrade = ProtocolUpgrade.Read(exchange.Context);
-        var isTrusted = exchange.Port.TrustedProxies is { } trustedProxies
-            && !ClientIPPolicy.NoHeader.Equals(exchange.Port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
-            && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
-        if (exchange.Port.ClientIPHeader is { } clientIPHeader)
-            ClientIPHeader.Convert(headers, clientIPHeader, isTrusted ? exchange.Port.TrustedProxies : null);
-        var connectionOptions = headers.Connection is [] or ["keep-alive"]
-            ? NoConnectionOptions
-            : ParseConnectionOptions(headers.Connection);
-        foreach (var (name, values) in CopyToBuffer(headers))
-        {
-            // The entries count even if the Connection header lists them, which a filter of the previous hop can cause.
-            if (name.Equals(LoopDetection.HeaderName, StringComparison.OrdinalIgnoreCase))
-                exchange.LoopEntries = values;
-            var normalizedName = NormalizeName(name);
-            var isSpoofed = ForwardedHeaders.IsReserved(normalizedName)
-                && !(isTrusted && ForwardedHeaders.IsAcceptedFromTrustedProxy(name));
-            // Kestrel renames Content-Length to X-Content-Length if the request is also chunked.
-            var isConflictingLength = normalizedName.Equals("X-Content-Length", StringComparison.OrdinalIgnoreCase);
-            if (!IsEndToEnd(name, connectionOptions) || !IsValidName(name) || isSpoofed || isConflictingLength)
-                headers.Remove(name);
-        }
-
-        exchange.Upgrade?.SetRequestHeaders();
-        ForwardedHeaders.Set(exchange, isTrusted);
-    }
-
-    /// <summary>
     /// Copies the headers into a thread-local buffer, which avoids allocating an enumerator. The result is valid until
     /// the next call on the same thread.
     /// </summary>
@@ -126,7 +81,12 @@ internal static class HeaderRules
     /// Returns whether a header name is valid. An HTTP/2 name can contain characters that start a new line in HTTP/1.1,
     /// which would allow request smuggling (RFC 9113, section 10.3).
     /// </summary>
-    private static bool IsValidName(string name) => name[0] == ':' || IsToken(name);
+    public static bool IsValidName(string name) => name[0] == ':' || IsToken(name);
+
+    /// <summary>Returns whether a header determines where a message ends.</summary>
+    public static bool IsFramingHeader(string name) =>
+        name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)
+        || name.Equals("Transfer-Encoding", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns whether text is a token (RFC 9110, section 5.6.2).</summary>
     public static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);

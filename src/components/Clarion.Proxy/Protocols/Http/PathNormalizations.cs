@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>
 /// The steps with which servers normalize a path. Each server applies its own selection, in its own order. Every path

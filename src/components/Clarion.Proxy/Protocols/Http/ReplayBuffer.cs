@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>Records a request body of up to 64 KiB, so that it can be sent again for a retry or a mirror.</summary>
 internal sealed class ReplayBuffer

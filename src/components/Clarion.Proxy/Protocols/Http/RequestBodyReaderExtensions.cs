@@ -1,6 +1,6 @@
 using System.IO.Pipelines;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>Extension methods for reading a request body.</summary>
 internal static class RequestBodyReaderExtensions

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Clarion.Proxy.Matching;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>
 /// Validates and normalizes the request target (the path and query). Routes are matched against the normalized form.

@@ -1,7 +1,6 @@
 using System.Text;
-using Clarion.Gateway.Proxy.Http;
 
-namespace Clarion.Gateway.Proxy.Http1;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>A parsed header line of an HTTP/1.x response (RFC 9112, section 5). It is immutable.</summary>
 internal sealed class ResponseHeader

@@ -1,7 +1,7 @@
 using Clarion.Routing.Matching;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Http;
+namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>Exposes the parts of an ASP.NET Core request that route matching uses.</summary>
 internal sealed class RoutableRequest(HttpRequest request) : IRoutableRequest

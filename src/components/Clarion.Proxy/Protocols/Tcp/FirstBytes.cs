@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Net.Sockets;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tcp;
 
 /// <summary>Peeks at the first bytes of a connection without consuming them.</summary>
 internal static class FirstBytes

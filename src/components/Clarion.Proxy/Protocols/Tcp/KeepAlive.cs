@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tcp;
 
 /// <summary>Configures TCP keepalive, which detects a peer that disappeared without closing the connection.</summary>
 internal static class KeepAlive

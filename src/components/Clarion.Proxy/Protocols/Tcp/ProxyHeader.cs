@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tcp;
 
 /// <summary>
 /// A PROXY protocol header (HAProxy's specification, versions 1 and 2). A load balancer in front of the proxy uses it

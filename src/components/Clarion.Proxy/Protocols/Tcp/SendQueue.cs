@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tcp;
 
 /// <summary>Limits the kernel memory that a peer can occupy by not reading. It counts toward the container.</summary>
 internal static class SendQueue

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>The ClientHello fields that select a listener and a certificate (RFC 8446, section 4.1.2).</summary>
 /// <param name="ServerName">

@@ -1,10 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>A client's certificate, in the formats of nginx's <c>$ssl_client_*</c> variables.</summary>
 internal sealed class ClientIdentity

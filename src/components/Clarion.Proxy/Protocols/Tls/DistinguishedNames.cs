@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>
 /// Formats distinguished names as OpenSSL and nginx do (RFC 4514). The result is printable ASCII, so it is safe in a

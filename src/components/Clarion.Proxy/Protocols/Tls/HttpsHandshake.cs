@@ -1,10 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Endpoints;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Access;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>The server name and the client certificate of an HTTPS connection.</summary>
 /// <param name="validation">The listener's settings during the handshake, or null if it had none.</param>

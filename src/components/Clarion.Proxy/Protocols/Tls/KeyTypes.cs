@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>The public key types of server certificates.</summary>
 [Flags]

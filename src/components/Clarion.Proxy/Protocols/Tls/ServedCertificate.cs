@@ -1,8 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Gateway.Proxy.Connections;
 
-namespace Clarion.Gateway.Proxy;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>A parsed certificate, with the properties by which a listener selects it for a client.</summary>
 internal sealed class ServedCertificate

@@ -1,7 +1,7 @@
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>Selects the listener for a TLS connection, and decides which listeners the connection may use.</summary>
 internal static class TlsListeners

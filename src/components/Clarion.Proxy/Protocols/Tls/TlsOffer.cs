@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Net.Security;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>
 /// The algorithms that a ClientHello offers. Each list consists of 16-bit codes from the IANA TLS registries, and is

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Connections;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>The TLS versions and cipher suites that a listener allows. Unusable settings allow no connection.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Distribution;
 
-namespace Clarion.Gateway.Proxy.Endpoints;
+namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>Builds certificate chain policies from CA bundles.</summary>
 internal static class TrustedCas

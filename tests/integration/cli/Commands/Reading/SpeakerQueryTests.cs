@@ -4,6 +4,7 @@ using Clarion.Api.Views;
 using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
 using Clarion.Output;
+using Clarion.Speaker.Views;
 using Clarion.Testing.Kubernetes;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Clarion.Gateway.Controller;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;

@@ -1,13 +1,10 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Auth;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.Passwords;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
 /// <summary>Implements HTTP Basic authentication (RFC 7617). All policies must accept the credentials.</summary>
 internal sealed class BasicAuthFilter(

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 
-namespace Clarion.Gateway.Proxy.Passwords;
+namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
 /// <summary>The user name and the password of a request (RFC 7617, section 2).</summary>
 internal sealed class BasicCredentials

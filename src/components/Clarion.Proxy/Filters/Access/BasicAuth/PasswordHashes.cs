@@ -5,7 +5,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
 
-namespace Clarion.Gateway.Proxy.Passwords;
+namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
 /// <summary>Verifies passwords against the hash formats of Apache's <c>htpasswd</c>.</summary>
 [SuppressMessage("Security", "CA5350", Justification = "Existing htpasswd files use SHA-1.")]

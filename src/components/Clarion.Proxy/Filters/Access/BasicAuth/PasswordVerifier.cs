@@ -1,13 +1,12 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Passwords;
+namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
 /// <summary>Verifies the passwords of one policy with a bounded cost. It is thread-safe.</summary>
 /// <remarks>

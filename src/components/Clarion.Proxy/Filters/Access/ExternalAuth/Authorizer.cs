@@ -1,13 +1,15 @@
 using System.Buffers;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.NameResolution;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>
 /// Runs external authorization (the HTTPRoute <c>externalAuth</c> filter). It fails closed: a request proceeds only if

@@ -1,7 +1,7 @@
 using System.Text.Unicode;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>
 /// Serializes an Envoy ext_authz <c>CheckRequest</c> (envoy/service/auth/v3/external_auth.proto). The numeric literals

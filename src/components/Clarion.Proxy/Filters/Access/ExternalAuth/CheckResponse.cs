@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>A header that an authorization server adds to the request or the response.</summary>
 /// <param name="IsAppended">True to append to an existing header of that name, or false to replace it.</param>

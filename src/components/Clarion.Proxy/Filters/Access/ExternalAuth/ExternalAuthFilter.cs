@@ -1,9 +1,7 @@
-using Clarion.Gateway.Proxy.Auth;
-using Clarion.Gateway.Proxy.Capacity;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>Implements a policy's <c>externalAuth</c>. The servers of all policies must allow the request.</summary>
 internal sealed class ExternalAuthFilter(List<AuthServer> servers, RequestAdmission admission) : IFilter

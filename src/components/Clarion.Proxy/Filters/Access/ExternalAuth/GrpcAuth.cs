@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
 using System.Net;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Filters;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>
 /// Authorizes requests with Envoy's ext_authz gRPC API (<c>envoy.service.auth.v3</c>). It frames the single unary call
@@ -57,7 +58,7 @@ internal sealed class GrpcAuth : IAuthProtocol
             context.Response.StatusCode = verdict.Status;
             foreach (var header in verdict.Headers.Where(header => HeaderRules.IsAccessibleToAuthServer(header.Name)))
                 context.Response.Headers.Append(header.Name, header.Value);
-            if (!ErrorPageFilter.ReplacesBody(context, verdict.Status))
+            if (!exchange.HasErrorPage)
                 await context.Response.BodyWriter.WriteAsync(verdict.Body, cancellationToken);
             return false;
         }

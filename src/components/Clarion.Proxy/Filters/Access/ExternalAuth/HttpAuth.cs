@@ -1,11 +1,14 @@
 using System.Net;
 using Clarion.Api.Gateways;
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>
 /// Authorizes requests over HTTP. <see cref="AuthServer.HasFixedPath"/> describes the two variants. If the server
@@ -69,7 +72,7 @@ internal sealed class HttpAuth : IAuthProtocol
         if (!isAllowed)
         {
             if (!SignInRedirect.TrySend(exchange, server, (int)response.StatusCode, GetValues(response, "Set-Cookie")))
-                await HttpClientForwarder.CopyResponseAsync(context, response, context.RequestAborted);
+                await HttpClientForwarder.CopyResponseAsync(exchange, response, context.RequestAborted);
             return false;
         }
 

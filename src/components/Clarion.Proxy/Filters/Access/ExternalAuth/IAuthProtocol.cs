@@ -1,8 +1,9 @@
-using Clarion.Gateway.Proxy.Endpoints;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>A protocol for querying an external authorization server.</summary>
 internal interface IAuthProtocol

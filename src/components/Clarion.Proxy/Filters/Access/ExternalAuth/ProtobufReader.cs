@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>Reads the fields of a protobuf message in order.</summary>
 internal ref struct ProtobufReader(ReadOnlySpan<byte> message)

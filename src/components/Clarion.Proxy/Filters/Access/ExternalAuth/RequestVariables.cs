@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>Expands nginx's variables in the URLs of an authorization server.</summary>
 /// <remarks>

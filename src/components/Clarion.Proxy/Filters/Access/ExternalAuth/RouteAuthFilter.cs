@@ -1,8 +1,7 @@
-using Clarion.Gateway.Proxy.Auth;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>Implements the HTTPRoute <c>ExternalAuth</c> filters of a rule and of its selected backend.</summary>
 internal sealed class RouteAuthFilter(HttpRule rule) : IFilter

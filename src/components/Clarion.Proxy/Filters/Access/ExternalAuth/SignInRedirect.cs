@@ -1,8 +1,9 @@
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Auth;
+namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>Implements <see cref="AuthServer.SignInUrl"/>.</summary>
 internal static class SignInRedirect

@@ -2,11 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.NameResolution;
+using Clarion.Proxy.Backends.Dns;
 
-namespace Clarion.Gateway.Proxy.Tokens;
+namespace Clarion.Proxy.Filters.Access.Jwt;
 
 /// <summary>
 /// Downloads key sets. A tenant chooses the URL, so the client protects against server-side request forgery (SSRF): it

@@ -1,10 +1,8 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Gateway.Proxy.Tokens;
+namespace Clarion.Proxy.Filters.Access.Jwt;
 
 /// <summary>Provides the signing keys of one policy, from its inline key set or its URL. It is thread-safe.</summary>
 /// <param name="policy">The key in <see cref="RoutingSnapshot.Policies"/>.</param>

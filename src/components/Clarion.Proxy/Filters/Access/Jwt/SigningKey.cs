@@ -1,12 +1,11 @@
 using System.Buffers.Text;
 using System.Numerics;
 using System.Security.Cryptography;
-using Clarion.Gateway.Proxy.Limits;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 using static Clarion.Routing.Snapshots.JwksLimits;
 
-namespace Clarion.Gateway.Proxy.Tokens;
+namespace Clarion.Proxy.Filters.Access.Jwt;
 
 /// <summary>
 /// An RSA or elliptic curve public key (RFC 7518, section 6). The key determines the accepted algorithms, so a token

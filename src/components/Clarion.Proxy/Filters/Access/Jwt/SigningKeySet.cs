@@ -1,7 +1,7 @@
 using Microsoft.IdentityModel.Tokens;
 using static Clarion.Routing.Snapshots.JwksLimits;
 
-namespace Clarion.Gateway.Proxy.Tokens;
+namespace Clarion.Proxy.Filters.Access.Jwt;
 
 /// <summary>The supported keys of a JSON Web Key Set (RFC 7517, section 5).</summary>
 /// <param name="Error">The reason why there are no keys, or null.</param>

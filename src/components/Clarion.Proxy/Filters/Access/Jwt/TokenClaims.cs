@@ -1,10 +1,10 @@
 using System.Buffers.Text;
 using System.Text.Json;
-using Clarion.Gateway.Proxy.Auth;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.IdentityModel.JsonWebTokens;
 
-namespace Clarion.Gateway.Proxy.Tokens;
+namespace Clarion.Proxy.Filters.Access.Jwt;
 
 /// <summary>
 /// Checks and reads the claims of a token (RFC 7519, section 4.1). The error messages are sent to the client, and must

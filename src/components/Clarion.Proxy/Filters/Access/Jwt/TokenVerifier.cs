@@ -1,11 +1,10 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Failures;
-using Clarion.Gateway.Proxy.Limits;
-using Clarion.Gateway.Proxy.Scheduling;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.IdentityModel.JsonWebTokens;
 
-namespace Clarion.Gateway.Proxy.Tokens;
+namespace Clarion.Proxy.Filters.Access.Jwt;
 
 /// <summary>Verifies the JSON Web Tokens of one policy with a bounded cost. It is thread-safe.</summary>
 /// <remarks>
@@ -126,9 +125,3 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
 /// <param name="Error">The reason why the token is invalid, or null if it is valid or could not be checked.</param>
 /// <param name="Failure">The reason why there are no keys to check the token with, or null if there are keys.</param>
 internal readonly record struct TokenResult(VerifiedToken? Token = null, string? Error = null, Failure? Failure = null);
-
-/// <summary>The facts on which a token was accepted.</summary>
-/// <param name="KeyDigest">The <see cref="SigningKey.Digest"/> of the key that signed it.</param>
-/// <param name="JwksUrl">The URL of the key set, or null for an inline key set.</param>
-internal sealed record VerifiedToken(
-    string Issuer, IReadOnlyList<string> Audiences, UInt128 KeyDigest, string? JwksUrl);

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>Counts the requests and connections that each client has in flight. It is thread-safe.</summary>
 internal sealed class ConcurrencyCounters(string ns, NamespaceBudget budget) : KeyTable(ns, budget)

@@ -1,9 +1,8 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Limits;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>Limits the concurrent requests of a client. A WebSocket counts until it is closed.</summary>
 internal sealed class ConnectionLimitFilter(ConnectionLimits limits) : IFilter

@@ -1,9 +1,8 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Connections;
+using Clarion.Proxy.Capacity;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>The connection limits of all policies that apply to a request or to a TLS or TCP connection.</summary>
 internal sealed class ConnectionLimits(List<(ConnectionLimitRule Rule, ConcurrencyCounters Counters)> limits)

@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>
 /// Tracks the clients that do not fit into a <see cref="KeyTable"/>, in 4 KiB. It is a count-min sketch: each client

@@ -1,9 +1,8 @@
-using Clarion.Gateway.Proxy.Access;
-using Clarion.Gateway.Proxy.Http;
-using Clarion.Gateway.Proxy.Limits;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Gateway.Proxy.Filters;
+namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>
 /// Implements the rate limits of all policies. A request takes a token from each limit, or from none if it is rejected.

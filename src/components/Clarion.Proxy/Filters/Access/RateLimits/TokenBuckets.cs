@@ -1,4 +1,4 @@
-namespace Clarion.Gateway.Proxy.Limits;
+namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>
 /// One token bucket per client. A bucket is stored as the time at which it is full again (the generic cell rate

@@ -1,9 +1,9 @@
 using Clarion.Api.Core;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Kubernetes.Client;
+using Clarion.Speaker.Lifecycle;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Clarion.Tests.Integration.Hosting;
+namespace Clarion.Tests.Integration.Speaker;
 
 public sealed class StopReasonTests
 {

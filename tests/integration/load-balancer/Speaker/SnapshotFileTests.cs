@@ -1,14 +1,14 @@
 using Clarion.Api;
 using Clarion.Api.Core;
-using Clarion.Hosting.Lifecycle;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
+using Clarion.Speaker.Lifecycle;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Logging;
 using Clarion.Testing.Waiting;
 
-namespace Clarion.Tests.Integration.Hosting;
+namespace Clarion.Tests.Integration.Speaker;
 
 public sealed class SnapshotFileTests : IAsyncDisposable
 {

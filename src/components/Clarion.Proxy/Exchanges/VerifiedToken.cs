@@ -1,0 +1,7 @@
+namespace Clarion.Proxy.Exchanges;
+
+/// <summary>The facts on which a token was accepted.</summary>
+/// <param name="KeyDigest">The digest of the key that signed it.</param>
+/// <param name="JwksUrl">The URL of the key set, or null for an inline key set.</param>
+internal sealed record VerifiedToken(
+    string Issuer, IReadOnlyList<string> Audiences, UInt128 KeyDigest, string? JwksUrl);

@@ -1,0 +1,64 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Proxy.Requests;
+
+/// <summary>Records a completed request in the metrics, the failure log and the access log.</summary>
+internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, bool isAccessLogEnabled)
+{
+    public void Record(Exchange exchange)
+    {
+        statistics.RecordRequest(exchange.Rule?.Route ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
+        RecordFailures(exchange);
+        if (isAccessLogEnabled)
+            AccessLog.Write(logger, exchange);
+    }
+
+    private static FailureKey CreateKey(Exchange exchange, Failure failure)
+    {
+        // A request has no rule yet if the authorization server of the Gateway fails.
+        return exchange.Rule is { } rule
+            ? FailureKey.Create(rule, exchange.Reason ?? "", failure)
+            : new FailureKey("Gateway", exchange.Downstream.Gateway, exchange.Reason ?? "", failure.Cause);
+    }
+
+    /// <summary>Describes a status for which the request path has recorded no failure.</summary>
+    private static Failure DescribeStatus(Exchange exchange, int status) => exchange.Reason switch
+    {
+        null => new Failure(FailureCause.UpstreamStatus, $"The endpoint responded with status {status}."),
+        LocalReplyReason.Denied =>
+            new Failure(FailureCause.UpstreamStatus, $"The authorization server responded with status {status}."),
+        LocalReplyReason.NoBackend => Failure.InvalidBackend,
+        var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
+    };
+
+    /// <summary>
+    /// Records the retried attempts of a completed request, and the request itself if it failed or if its status is
+    /// 502, 503 or 504.
+    /// </summary>
+    private void RecordFailures(Exchange exchange)
+    {
+        var failures = statistics.Failures;
+        if (exchange.RetriedFailures is { } retriedFailures)
+        {
+            foreach (var (endpoint, retried) in retriedFailures)
+                failures.RecordRetry(logger, CreateKey(exchange, retried), endpoint, retried.Detail);
+        }
+
+        if (exchange.ContentFailure is var (server, cause))
+        {
+            var key = CreateKey(exchange, cause) with { Reason = FailureLog.ContentReason };
+            failures.Record(logger, key, server, cause.Detail);
+        }
+
+        var status = exchange.Context.Response.StatusCode;
+        if (status is >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout
+            && exchange.Reason != LocalReplyReason.DirectResponse)
+            exchange.Failure ??= DescribeStatus(exchange, status);
+        exchange.Failure ??= exchange.Upgrade?.Failure;
+        if (exchange.Failure is { } failure)
+            failures.Record(logger, CreateKey(exchange, failure), exchange.EndpointAddress, failure.Detail);
+    }
+}
