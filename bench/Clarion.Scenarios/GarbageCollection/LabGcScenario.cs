@@ -6,7 +6,6 @@ using Clarion.Scenarios.Api;
 using Clarion.Scenarios.Measuring;
 using Clarion.Scenarios.Scenarios;
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Lan;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Clarion.Primitives;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Lan;
 using Clarion.Testing.Processes;
 
 namespace Clarion.Scenarios.Scenarios;

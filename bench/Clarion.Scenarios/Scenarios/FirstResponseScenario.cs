@@ -1,7 +1,7 @@
 using System.Net;
 using Clarion.Primitives;
-using Clarion.Testing.Lan;
 using Clarion.Scenarios.Measuring;
+using Clarion.Testing.Lan;
 
 namespace Clarion.Scenarios.Scenarios;
 

@@ -1,5 +1,4 @@
 using Clarion.Primitives;
-using Clarion.Testing.Lan;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Clusters;
 

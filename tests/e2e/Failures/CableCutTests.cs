@@ -1,5 +1,4 @@
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Lan;
 using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Failures;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Lan;
 using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Upgrades;

@@ -5,8 +5,9 @@ using System.Text.RegularExpressions;
 using Clarion.Neighbors.Arp;
 using Clarion.Primitives;
 using Clarion.Testing.Clusters;
+using Clarion.Testing.Lan;
 
-namespace Clarion.Testing.Lan;
+namespace Clarion.Tests.E2E.Setup;
 
 /// <summary>Sends ARP requests for an address continuously and records the replies.</summary>
 public sealed partial class ArpProber(LabHost host, int interfaceIndex, MacAddress localMac)
