@@ -2,12 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Clarion.Tests.Architecture.Documents;
 
-/// <summary>Checks that the guarantees of the threat model name tests, and that those tests exist.</summary>
+/// <summary>Checks that the guarantees of the threat model name tests, and that CI runs those tests.</summary>
 public sealed partial class ThreatModelTests
 {
     private const string Page = "docs/operations/security.md";
+    private const string DefaultTrait = """[Trait("set", "default")]""";
 
     private static readonly string Text = File.ReadAllText(Repository.GetPath(Page));
+
+    private static readonly ILookup<string, string> FilesByClass =
+        Repository.FindFiles("tests", "*Tests.cs").ToLookup(file => Path.GetFileNameWithoutExtension(file));
 
     [Fact]
     public void Every_guarantee_names_a_test()
@@ -20,16 +24,34 @@ public sealed partial class ThreatModelTests
     }
 
     [Fact]
-    public void Every_named_test_exists()
+    public void Every_named_test_exists() => Rule.AssertNoViolations(
+        from name in TestName().Matches(Text)
+        where !FindDeclaringFiles(name).Any()
+        select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the guarantee.");
+
+    [Fact]
+    public async Task Every_named_test_is_in_the_default_set()
     {
-        var filesByClass = Repository.FindFiles("tests", "*Tests.cs").ToLookup(Path.GetFileNameWithoutExtension);
+        var table = await Script.RunAsync("tests/tools/suites", "table");
+        var suites = table.Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Select(columns => (Folder: $"{columns[1]}/", Set: columns[2])).ToList();
         Rule.AssertNoViolations(
             from name in TestName().Matches(Text)
-            let declaration = $" {name.Groups["method"].Value}("
-            where !filesByClass[name.Groups["class"].Value].Any(
-                file => File.ReadAllText(Repository.GetPath(file)).Contains(declaration, StringComparison.Ordinal))
-            select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the row.");
+            from file in FindDeclaringFiles(name)
+            let set = suites.First(suite => file.StartsWith(suite.Folder, StringComparison.Ordinal)).Set
+            where set != "default" && !(set == "mixed" && HasDefaultTrait(file, name.Groups["method"].Value))
+            select $"{Page} names the test {name.Value}, which ./test does not run. Mark the method with "
+                + $"{DefaultTrait}, or move it to a suite of the default set.");
     }
+
+    private static IEnumerable<string> FindDeclaringFiles(Match name) => FilesByClass[name.Groups["class"].Value]
+        .Where(file => File.ReadAllText(Repository.GetPath(file))
+            .Contains($" {name.Groups["method"].Value}(", StringComparison.Ordinal));
+
+    private static bool HasDefaultTrait(string file, string method) => File.ReadLines(Repository.GetPath(file))
+        .TakeWhile(line => !line.Contains($" {method}(", StringComparison.Ordinal))
+        .Reverse().TakeWhile(line => line.Length > 0)
+        .Any(line => line.Trim() == DefaultTrait);
 
     [GeneratedRegex(@"^\| Guarantee \| Test \|\n\|---\|---\|\n(?<row>\|.*\n)+", RegexOptions.Multiline)]
     private static partial Regex GuaranteeTable();

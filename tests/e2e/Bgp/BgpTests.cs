@@ -12,6 +12,7 @@ namespace Clarion.Tests.E2E.Bgp;
 [SecondCluster]
 public sealed class BgpTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
+    [Trait("set", "default")]
     [Fact]
     public async Task MetalLB_BGP_tutorial_with_a_ConfigMap_works_unchanged()
     {

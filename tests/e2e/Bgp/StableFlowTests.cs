@@ -10,6 +10,7 @@ namespace Clarion.Tests.E2E.Bgp;
 [SecondCluster]
 public sealed class StableFlowTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
+    [Trait("set", "default")]
     [Fact]
     public async Task Stable_flows_survive_a_drain_an_undrain_and_a_crash_and_leave_no_rules_when_disabled()
     {

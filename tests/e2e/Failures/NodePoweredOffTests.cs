@@ -6,6 +6,7 @@ namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks failover and recovery when a node loses power.</summary>
 [NeedsLabCluster]
+[SecondCluster]
 public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>
@@ -19,6 +20,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClust
     /// </summary>
     private const int MaxLostArpRequests = 5 * MaxLostConnections;
 
+    [Trait("set", "default")]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

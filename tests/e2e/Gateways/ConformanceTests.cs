@@ -73,6 +73,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
         return Task.CompletedTask;
     }
 
+    [Trait("set", "default")]
     [Fact]
     public async Task Conformance_suite_passes_for_all_Gateway_profiles()
     {

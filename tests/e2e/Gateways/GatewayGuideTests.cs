@@ -54,6 +54,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
         await base.CleanUpAsync();
     }
 
+    [Trait("set", "default")]
     [Fact]
     public async Task Each_tenant_gets_a_separate_Gateway_IP_with_isolated_routes_and_weighted_backends()
     {

@@ -38,6 +38,7 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         await base.CleanUpAsync();
     }
 
+    [Trait("set", "default")]
     [Fact]
     public async Task Ingress_with_TLS_gets_an_IP_redirects_to_HTTPS_and_serves_the_site()
     {

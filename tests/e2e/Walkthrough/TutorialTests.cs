@@ -50,9 +50,11 @@ public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(
         EOF
         """;
 
+    [Trait("set", "default")]
     [Fact]
     public Task MetalLB_tutorial_works_unchanged_with_a_ConfigMap() => FollowTutorialAsync(ApplyConfigMapCommand);
 
+    [Trait("set", "default")]
     [Fact]
     public Task MetalLB_tutorial_works_with_an_IPAddressPool_and_an_L2Advertisement() =>
         FollowTutorialAsync(ApplyPoolAndAdvertisementCommand);

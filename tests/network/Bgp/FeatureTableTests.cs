@@ -16,7 +16,8 @@ public sealed class FeatureTableTests
     {
         var document = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/guides/bgp-routers.md"));
         var rows = typeof(InteroperationTests).GetMethods().SelectMany(
-            method => method.GetCustomAttributes<TraitAttribute>(),
+            method => method.GetCustomAttributes<TraitAttribute>()
+                .Where(trait => trait.Name == InteroperationTests.Feature),
             (method, feature) => FormatRow(feature.Value, method));
         Assert.Contains(
             $"| Feature | {string.Join(" | ", Routers.Select(router => router.Title))} |\n"

@@ -101,6 +101,7 @@ public sealed class InteroperationTests
     }
 
     [Trait(Feature, "TCP MD5 password")]
+    [Trait("set", "default")]
     [Theory]
     [InlineData("frr", "secret")]
     [InlineData("bird", "secret")]

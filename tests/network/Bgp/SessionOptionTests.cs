@@ -8,6 +8,7 @@ public sealed class SessionOptionTests
 {
     private const string Route = "203.0.113.1";
 
+    [Trait("set", "default")]
     [Fact]
     public async Task TTL_security_drops_packets_from_distant_peers()
     {

@@ -236,6 +236,7 @@ public abstract class KernelRuleTests(IpFamily family, bool hasSplitSubnets = fa
                 " mss:(1370|1358) ", await Tool.RunAsync(Lab.Network.RemoteClient.WrapCommand("ss", "-tin")));
         }
 
+        [Trait("set", "default")]
         [Fact]
         public async Task Tunnel_port_accepts_packets_only_from_nodes()
         {

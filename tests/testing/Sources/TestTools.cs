@@ -15,7 +15,7 @@ public static class TestTools
 
     /// <summary>The reason to report when an integration test is skipped because a package is missing.</summary>
     public const string PackageSkipReason =
-        "A package is missing. On Debian or Ubuntu, run: sudo tests/tools/packages integration";
+        "A package is missing. On Debian or Ubuntu, run: sudo tests/tools/packages cli";
 
     /// <summary>The folder that holds the tools. The environment variable <c>CLARION_TOOLS</c> overrides it.</summary>
     public static string Folder { get; } = Environment.GetEnvironmentVariable("CLARION_TOOLS") is { Length: > 0 } folder

@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+
+namespace Clarion.Tests.Architecture.Suites;
+
+/// <summary>Checks which suites <c>./test</c> selects, and which projects it builds for them.</summary>
+public sealed partial class SuiteSelectionTests
+{
+    private const string SuitesScript = "tests/tools/suites";
+
+    [Theory]
+    [InlineData("", "docs unit architecture simulation platform load-balancer proxy cli network e2e")]
+    [InlineData("--quick", "unit architecture simulation platform load-balancer proxy cli")]
+    [InlineData("--extended", "bench embedded-api-server network browser e2e")]
+    [InlineData("--suite e2e --suite unit", "unit e2e")]
+    [InlineData("--suite integration", "platform load-balancer proxy cli embedded-api-server")]
+    [InlineData("--all --suite kernel", "kernel")]
+    [InlineData("allocatorproperty", "unit")]
+    [InlineData("Controller.AllocationTests+OnApiServer", "load-balancer")]
+    [InlineData("SessionOptionTests.TTL_security", "network")]
+    [InlineData("ThisNameDoesNotExist", "")]
+    public async Task Arguments_select_suites_in_the_order_of_their_cost(string arguments, string expected)
+    {
+        var suites = await Script.RunAsync(
+            "test", ["--list", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+
+        Assert.Equal(expected, string.Join(' ', suites));
+    }
+
+    [Theory]
+    [InlineData("src/components/Clarion.Speaker/A.cs", "load-balancer cli network e2e bench", "proxy platform unit")]
+    [InlineData("src/core/Clarion.Neighbors/A.cs", "unit simulation load-balancer", "proxy platform")]
+    [InlineData("src/core/Clarion.Translation/A.cs", "unit proxy cli e2e", "load-balancer platform simulation")]
+    [InlineData("src/Clarion/A.cs", "cli browser e2e", "unit load-balancer proxy")]
+    [InlineData("tests/unit/Bgp/SimulatedBgpLink.cs", "unit simulation", "e2e")]
+    [InlineData("tests/integration/embedded-api-server/A.cs", "embedded-api-server", "proxy e2e")]
+    [InlineData("deploy/chart/values.yaml", "load-balancer cli e2e", "unit")]
+    [InlineData("docs/guides/bgp.md", "docs architecture network e2e", "unit load-balancer")]
+    [InlineData("CHANGELOG.md", "docs architecture", "cli e2e")]
+    public async Task Change_affects_only_the_suites_that_depend_on_the_file(
+        string path, string affected, string unaffected)
+    {
+        var suites = (await Script.RunAsync(SuitesScript, "affected", path)).ToHashSet();
+
+        Assert.Superset(affected.Split(' ').ToHashSet(), suites);
+        Assert.Empty(suites.Intersect(unaffected.Split(' ')));
+    }
+
+    [Theory]
+    [InlineData("Directory.Packages.props")]
+    [InlineData("build/compile")]
+    [InlineData("src/core/Clarion.Deleted/A.cs")]
+    public async Task Change_outside_the_projects_affects_every_suite(string path) => Assert.Equal(
+        await Script.RunAsync("test", "--list", "--all"), await Script.RunAsync(SuitesScript, "affected", path));
+
+    [Fact]
+    public async Task Empty_change_affects_no_suite() => Assert.Empty(await Script.RunAsync(SuitesScript, "affected"));
+
+    [Fact]
+    public async Task Default_and_extended_sets_build_every_project()
+    {
+        var defaultSuites = await Script.RunAsync("test", "--list");
+        var extendedSuites = await Script.RunAsync("test", "--list", "--extended");
+
+        var projects = await Script.RunAsync(SuitesScript, ["projects", .. defaultSuites, .. extendedSuites]);
+
+        Assert.Equal(Repository.FindFiles("", "*.csproj"), projects.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Every_user_of_a_test_tool_exists() => Rule.AssertNoViolations(
+        from match in TestPath().Matches(File.ReadAllText(Repository.GetPath("tests/tools/install")))
+        let path = match.Groups[1].Value
+        where !Path.Exists(Repository.GetPath(path))
+        select $"tests/tools/install names {path}, which does not exist. Correct the path.");
+
+    [GeneratedRegex("\"(tests/[^\"]+)\"")]
+    private static partial Regex TestPath();
+}

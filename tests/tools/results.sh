@@ -1,0 +1,86 @@
+# shellcheck shell=bash disable=SC2154
+# The part of ./test that runs steps, records their results and prints the summary. It reads the variables of ./test.
+# Each step appends "NAME PASSED FAILED SKIPPED SECONDS" to one file, so that steps can also run in the background.
+
+record() { echo "$*" >>"$results/steps"; }
+
+skip() {
+    record "$1" 0 0 1 0
+    echo "${@:2}" >>"$results/skip-reasons"
+}
+
+has_failed() { awk '$3 != 0 { found = 1 } END { exit !found }' "$results/steps"; }
+
+may_continue() { [ "$keep_going" = yes ] || ! has_failed; }
+
+# run_step NAME COMMAND...: runs a step that has no tests, and records its duration. A failure counts as a failed test.
+run_step() {
+    local name=$1 started=$SECONDS status=0
+    log "$name"
+    "${@:2}" >&2 || status=1
+    record "$name" 0 "$status" 0 $((SECONDS - started))
+    return "$status"
+}
+
+read_count() {
+    grep -so '"summary":{[^}]*}' "$2" | sed -n "1s/.*\"$1\":\([0-9]*\).*/\1/p" | grep . || echo 0
+}
+
+# run_tests NAME COMMAND...: runs an xUnit executable and records its results.
+run_tests() {
+    local name=$1 started=$SECONDS status=0 passed failed skipped
+    local report=$results/$name.json options=(-ctrf "$results/$name.json" -noLogo -noColor)
+    [ -z "$filter" ] || options+=(-method "*$filter*")
+    options+=("${version_filters[@]}")
+    log "$name"
+    "${@:2}" "${options[@]}" </dev/null > >(tee "$results/$name.log") || status=$?
+
+    passed=$(read_count passed "$report")
+    failed=$(read_count failed "$report")
+    skipped=$(read_count skipped "$report")
+    # A run that crashed, or that found no tests without a filter, fails even though no test failed.
+    if [ "$failed" = 0 ]; then
+        if [ "$status" != 0 ] || { [ -z "$filter" ] && [ $((passed + skipped)) = 0 ]; }; then failed=1; fi
+    fi
+    record "$name" "$passed" "$failed" "$skipped" $((SECONDS - started))
+}
+
+# run_check NAME COMMAND...: runs a command as one test, which passes if the command succeeds.
+run_check() {
+    local name=$1 started=$SECONDS output status=0
+    [[ ${name,,} == *"${filter,,}"* ]] || return 0
+    log "$name"
+    output=$("${@:2}" </dev/null 2>&1) || status=1
+    if [ "$status" != 0 ]; then printf '%s [FAIL]\n%s\n' "$name" "$output" | tee "$results/$name.log"; fi
+    record "$name" $((1 - status)) "$status" 0 $((SECONDS - started))
+}
+
+# Prints the summary, and fails if a test failed.
+summarize() {
+    local name passed failed skipped seconds total_passed=0 total_failed=0 total_skipped=0
+    echo
+    # The failures are repeated here, because the output of later suites hides them.
+    grep -ash -m 3 -A 10 '\[FAIL\]$' "$results"/*.log | cut -c 1-240 || true
+    grep -ash -A 1 '\[SKIP\]$' "$results"/*.log | grep -av -e '\[SKIP\]$' -e '^--$' >>"$results/skip-reasons" || true
+    sed 's/^ *//' "$results/skip-reasons" | sort | uniq -c | sed 's/^ *\([0-9]*\) /Skipped \1: /'
+
+    while read -r name passed failed skipped seconds; do
+        if [[ $name == build* || $name == install ]] && [ "$failed" = 0 ]; then
+            printf '  %-26s %36s %5d s\n' "$name" '' "$seconds"
+        else
+            printf '  %-26s %4d passed %4d failed %4d skipped %5d s\n' "$name" "$passed" "$failed" "$skipped" "$seconds"
+        fi
+        total_passed=$((total_passed + passed))
+        total_failed=$((total_failed + failed))
+        total_skipped=$((total_skipped + skipped))
+    done <"$results/steps"
+    printf '  %-26s %36s %5d s\n' total '' "$SECONDS"
+    [ ${#not_run[@]} = 0 ] || echo "Not run because of the failure: ${not_run[*]}"
+
+    if [ -n "$filter" ] && [ $((total_passed + total_failed + total_skipped)) = 0 ]; then
+        log "No test name contains \"$filter\". Check the filter and the suites."
+        total_failed=1
+    fi
+    echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
+    [ "$total_failed" = 0 ]
+}
