@@ -142,7 +142,7 @@ public sealed class ExposureTests
         Assert.Equal((20_000, 20_002),
             (restartedAllocator.Find(new("a", "front"), 80), restartedAllocator.Find(new("a", "before"), 80)));
 
-        // If two Gateways claim the same proxy port, neither keeps it, so that neither receives the other's traffic.
+        // If two Gateways record the same proxy port, neither keeps it, so that neither receives the other's traffic.
         restartedAllocator = new ProxyPortAllocator();
         restartedAllocator.Restore(new("a", "front"), slice);
         restartedAllocator.Restore(new("a", "before"), slice);
