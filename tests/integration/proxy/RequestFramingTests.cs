@@ -59,6 +59,21 @@ public sealed class RequestFramingTests : ProxyTest
         Assert.Equal(2, parsedRequests.Select(request => request.Connection).Distinct().Count());
     }
 
+    [Fact]
+    public async Task Login_challenge_to_an_upgrade_keeps_the_private_connection()
+    {
+        await using var backend = await ServeRecordingBackendAsync(CreateRule());
+        const string Handshake = "GET /challenge HTTP/1.1\r\nHost: a.example\r\nAuthorization: NTLM TlRMTVNTUAAB\r\n"
+            + "Upgrade: websocket\r\nConnection: Upgrade";
+
+        await SendRawAsync($"{Handshake}\r\n\r\n{Handshake}, close\r\n\r\n");
+        using var response = await GetAsync("/next");
+
+        var connections = parsedRequests.Select(request => request.Connection).ToList();
+        Assert.Equal(connections[0], connections[1]);
+        Assert.NotEqual(connections[0], connections[2]);
+    }
+
     [Theory]
     [InlineData("Content-Length", "2", "")]
     [InlineData("Content-Length", "2", "hello")]
@@ -104,6 +119,10 @@ public sealed class RequestFramingTests : ProxyTest
         if (request.Path == "/refused")
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
+        }
+        else if (request.Path == "/challenge")
+        {
+            context.Response.StatusCode = StatusCodes.Status401Unauthorized;
         }
         else
         {

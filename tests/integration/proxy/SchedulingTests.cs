@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Listeners;
 
 namespace Clarion.Tests.Integration.Proxy;
 

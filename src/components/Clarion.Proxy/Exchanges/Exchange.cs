@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
-using Clarion.Proxy.Matching;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Patterns;
@@ -36,7 +35,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     public RoutableRequest RoutableRequest { get; } = new(channel.Context.Request) { Target = "" };
 
-    /// <summary>Limits the work of <see cref="RuleSelector"/> for this request.</summary>
+    /// <summary>Limits the work of <c>RuleSelector</c> for this request.</summary>
     public MatchMeter MatchMeter { get; } = new(0);
 
     /// <summary>The client connection that the request arrived on.</summary>
@@ -99,7 +98,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>
     /// The path and query for the backend, before any rewrite. It is the client's spelling unless
-    /// <see cref="PathGuard"/> replaces it with <see cref="Target"/>.
+    /// <c>PathGuard</c> replaces it with <see cref="Target"/>.
     /// </summary>
     public string ForwardedTarget { get; set; } = "";
 

@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Text;
-using Clarion.Proxy.Matching;
 
 namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>
 /// Validates and normalizes the request target (the path and query). Routes are matched against the normalized form.
-/// <see cref="PathGuard"/> decides which form the backend receives.
+/// <c>PathGuard</c> decides which form the backend receives.
 /// </summary>
 internal static class RequestTarget
 {

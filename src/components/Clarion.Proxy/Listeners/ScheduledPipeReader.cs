@@ -1,9 +1,11 @@
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Microsoft.AspNetCore.Connections;
 
-namespace Clarion.Proxy.Capacity.Cpu;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>
 /// Passes a client's input to Kestrel. During a TLS handshake, and while the client uses much CPU time, each read waits

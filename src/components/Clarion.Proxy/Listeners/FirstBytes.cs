@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity.Cpu;
 
-namespace Clarion.Proxy.Protocols.Tcp;
+namespace Clarion.Proxy.Listeners;
 
 /// <summary>Peeks at the first bytes of a connection without consuming them.</summary>
 internal static class FirstBytes
