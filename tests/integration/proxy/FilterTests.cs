@@ -7,7 +7,7 @@ using Clarion.Primitives;
 namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests the filters and other settings of an HTTPRoute rule (<c>spec.rules[]</c>).</summary>
-public sealed class FilterTests : ProxyTest
+public sealed class FilterTests : ManualTimeProxyTest
 {
     [Fact]
     public async Task Redirect_includes_the_response_headers_of_its_rule_with_one_header_per_cookie()
@@ -96,9 +96,12 @@ public sealed class FilterTests : ProxyTest
     [Fact]
     public async Task Request_that_exceeds_the_rule_timeout_gets_504()
     {
-        await ServeAsync(CreateRule() with { Timeout = TimeSpan.FromMilliseconds(100) });
+        var timeout = TimeSpan.FromSeconds(8);
+        await ServeAsync(CreateRule() with { Timeout = timeout });
         Client.DefaultRequestHeaders.Add("x-action", "never");
-        Assert.Equal(HttpStatusCode.GatewayTimeout, (await GetAsync("/")).StatusCode);
+        var request = GetAsync("/");
+        await ExpireAsync(request, timeout);
+        Assert.Equal(HttpStatusCode.GatewayTimeout, (await request).StatusCode);
     }
 
     [Theory]
@@ -106,14 +109,12 @@ public sealed class FilterTests : ProxyTest
     [InlineData(2)]
     public async Task WebSocket_works_in_both_directions_and_outlives_the_rule_timeout(int version)
     {
-        // The handshake is subject to the timeout, so the timeout must be long enough for a busy machine.
         var timeout = TimeSpan.FromSeconds(8);
         await ServeAsync(CreateRule() with { Timeout = timeout });
         using var socket = new ClientWebSocket();
         socket.Options.HttpVersion = new Version(version, version == 1 ? 1 : 0);
         socket.Options.HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact;
         await socket.ConnectAsync(new Uri($"ws://127.0.0.1:{Port}/"), Client, Cancellation);
-        await Task.Delay(timeout + TimeSpan.FromSeconds(0.5), TimeProvider.System, Cancellation);
         for (var i = 0; i < 3; i++)
         {
             await socket.SendAsync(
@@ -121,6 +122,7 @@ public sealed class FilterTests : ProxyTest
             var received = new byte[100];
             var result = await socket.ReceiveAsync(received, Cancellation);
             Assert.Equal($"message {i}", Encoding.ASCII.GetString(received, 0, result.Count));
+            Time.Advance(timeout * 2);
         }
 
         await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, Cancellation);

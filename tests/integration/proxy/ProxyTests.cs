@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests how the proxy forwards requests and responses.</summary>
-public sealed class ProxyTests : ProxyTest
+public sealed class ProxyTests : ManualTimeProxyTest
 {
     [Theory]
     [InlineData("/a%2Fb//c?x=%7e&y=1", "/a%2Fb//c?x=%7e&y=1")]
@@ -80,8 +80,15 @@ public sealed class ProxyTests : ProxyTest
         await queuedConnection.ConnectAsync(unresponsive.LocalEndPoint!, Cancellation);
         await ServeAsync(
             CreateRule() with { Backends = [new WeightedBackend("faulty", 1, [])] }, $"{unresponsive.LocalEndPoint}");
+        var failoverTimeout = TimeSpan.FromMilliseconds(250);
         for (var i = 0; i < 4; i++)
-            Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
+        {
+            var request = GetAsync("/");
+            await Task.WhenAny(request, Time.WaitForTimerAsync(due => due == failoverTimeout, Cancellation));
+            Time.Advance(failoverTimeout);
+            Assert.Equal(HttpStatusCode.OK, (await request).StatusCode);
+        }
+
         await ServeAsync(CreateRule() with { Backends = [new WeightedBackend("partial", 1, [])] });
         for (var i = 0; i < 20; i++)
             Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
@@ -128,17 +135,25 @@ public sealed class ProxyTests : ProxyTest
                 await client.ReceiveAsync(new byte[1_000]);
         });
         await ServeAsync(CreateRule() with { Backends = [new WeightedBackend("faulty", 1, [])] }, broken.Endpoint);
-        var startTimestamp = TimeProvider.System.GetTimestamp();
-        var failureCount = 0;
-        for (var i = 0; i < 100; i++)
-        {
-            using var response = await GetAsync("/");
-            failureCount += response.IsSuccessStatusCode ? 0 : 1;
-        }
+        Assert.Equal(5, await CountFailuresAsync());
 
-        // The ejection lasts 5s. Each time it expires, the endpoint receives one more request.
-        var expiries = (int)(TimeProvider.System.GetElapsedTime(startTimestamp) / TimeSpan.FromSeconds(5));
-        Assert.InRange(failureCount, 5, 5 + expiries);
+        // When the ejection expires, the endpoint receives one more request.
+        Time.Advance(TimeSpan.FromSeconds(4.9));
+        Assert.Equal(0, await CountFailuresAsync());
+        Time.Advance(TimeSpan.FromSeconds(0.1));
+        Assert.Equal(1, await CountFailuresAsync());
+
+        async Task<int> CountFailuresAsync()
+        {
+            var count = 0;
+            for (var i = 0; i < 100; i++)
+            {
+                using var response = await GetAsync("/");
+                count += response.IsSuccessStatusCode ? 0 : 1;
+            }
+
+            return count;
+        }
     }
 
     [Fact]

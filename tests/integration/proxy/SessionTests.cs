@@ -10,8 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests session persistence (<c>sessionPersistence</c>).</summary>
-[Collection(nameof(ProcessMemoryTests))] // Runs alone, because an endpoint that is slow to connect loses its sessions.
-public sealed class SessionTests : ProxyTest
+public sealed class SessionTests : ManualTimeProxyTest
 {
     private static readonly SessionRule CookieSession = new(
         "id", new byte[16], "/x", true, TimeSpan.FromHours(1), TimeSpan.FromMinutes(1));
@@ -39,8 +38,7 @@ public sealed class SessionTests : ProxyTest
     public async Task Session_keeps_its_endpoint_across_proxies_until_the_endpoint_is_removed(string? cookiePath)
     {
         var session = new SessionRule("id", new byte[16], cookiePath);
-        await using var otherProxy = new ProxyServer(
-            NullLogger.Instance, new RequestStatistics(TimeProvider.System), TimeProvider.System);
+        await using var otherProxy = new ProxyServer(NullLogger.Instance, new RequestStatistics(Time), Time);
         var port = FreePorts.Take(1)[0];
         await otherProxy.ApplySnapshotAsync(CreateSnapshot(port, session, backends));
         await Proxy.ApplySnapshotAsync(CreateSnapshot(Port, session, backends));
@@ -67,7 +65,7 @@ public sealed class SessionTests : ProxyTest
     {
         // The third endpoint belongs to a backend with weight 0, so only an existing session can reach it.
         await Proxy.ApplySnapshotAsync(CreateSnapshot(Port, CookieSession, backends.Take(2), backends[2]));
-        var now = TimeProvider.System.GetUtcNow();
+        var now = Time.GetUtcNow();
         var token = new SessionToken(
             backends[2].Endpoint, now.AddMinutes(-ageMinutes).ToUnixTimeMilliseconds(),
             now.AddMinutes(-idleMinutes).ToUnixTimeMilliseconds()).Encrypt(CookieSession.Key);

@@ -8,12 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests that a weighted split spreads each backend's share over all of its endpoints.</summary>
-/// <remarks>
-/// The tests run alone, because the proxy ejects an endpoint that takes over 250 ms to connect, which parallel tests
-/// could cause.
-/// </remarks>
-[Collection(nameof(ProcessMemoryTests))]
-public sealed class WeightedSplitTests : ProxyTest
+public sealed class WeightedSplitTests : ManualTimeProxyTest
 {
     private const int EndpointsPerBackend = 5;
     private const int EndpointCount = 2 * EndpointsPerBackend;

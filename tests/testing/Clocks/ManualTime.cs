@@ -30,6 +30,9 @@ public sealed class ManualTime : TimeProvider
     /// <summary>The real time to wait for the code under test to start an expected timer.</summary>
     private static readonly TimeSpan TimerWaitTimeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>The real time in which the code under test can react to a step of the clock.</summary>
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(10);
+
     /// <summary>
     /// Waits until a timer with a matching due time is pending, which shows that the code under test is sleeping.
     /// </summary>
@@ -52,6 +55,35 @@ public sealed class ManualTime : TimeProvider
         while (await Task.WhenAny(task, WaitForTimerAsync(span => span <= maxDelay, cancellationToken)) != task)
             Advance(maxDelay);
         await task;
+    }
+
+    /// <summary>
+    /// Advances the clock in steps until a task completes, and leaves its result to the caller. On a busy machine the
+    /// clock can run far ahead, so no other timeout may change the outcome.
+    /// </summary>
+    /// <exception cref="TimeoutException">The task did not complete within a minute of real time.</exception>
+    public async Task AdvanceInStepsAsync(Task task, TimeSpan step, CancellationToken cancellationToken)
+    {
+        var start = System.GetTimestamp();
+        while (!await CompletesSoonAsync(task, cancellationToken))
+        {
+            if (System.GetElapsedTime(start) > TimerWaitTimeout)
+                throw new TimeoutException($"The task is still running after the clock reached {GetElapsedTime(0)}.");
+            Advance(step);
+        }
+    }
+
+    /// <summary>
+    /// Verifies that a task is still running just before a timeout, and then advances the clock until the task
+    /// completes. The timeout must have started since the clock last advanced, or start later.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The task completed before the timeout.</exception>
+    public async Task ExpireAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        Advance(timeout - TimeSpan.FromMilliseconds(1));
+        if (await CompletesSoonAsync(task, cancellationToken))
+            throw new InvalidOperationException($"The task completed before its timeout of {timeout}.", task.Exception);
+        await AdvanceInStepsAsync(task, timeout / 10, cancellationToken);
     }
 
     /// <summary>Advances the clock and fires each timer at its due time.</summary>
@@ -82,6 +114,13 @@ public sealed class ManualTime : TimeProvider
 
         foreach (var timerStarted in matched)
             timerStarted.SetResult();
+    }
+
+    private static async Task<bool> CompletesSoonAsync(Task task, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(task, Task.Delay(StepPause, System, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        return task.IsCompleted;
     }
 
     private ManualTimer? TakeNextDueTimer(long end)

@@ -17,8 +17,9 @@ internal sealed class LoopbackSession : IAsyncDisposable
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
     private readonly PeerSession session;
 
-    public LoopbackSession(ILogger logger, TimeSpan? holdTime = null)
+    public LoopbackSession(ILogger logger, TimeSpan? holdTime = null, TimeProvider? time = null)
     {
+        time ??= TimeProvider.System;
         listener.Start();
         var peer = new PeerDefinition("tor", new Asn(64500))
         {
@@ -26,12 +27,14 @@ internal sealed class LoopbackSession : IAsyncDisposable
             Address = IpAddress.ParseOrThrow("127.0.0.1"),
             Port = ((IPEndPoint)listener.LocalEndpoint).Port,
             HoldTime = holdTime,
+            // A manual clock can run ahead while the connection is being opened.
+            ConnectTime = TimeSpan.FromHours(1),
         };
         Loop = new PeerLoop(
             new DesiredSession(peer, 1, ImmutableDictionary<Prefix, RoutePolicy>.Empty),
             new BfdThread(TimeProvider.System, logger),
-            TimeProvider.System, logger);
-        session = new PeerSession(Loop, isRestarting: false, TimeSpan.Zero, TimeProvider.System, logger);
+            time, logger);
+        session = new PeerSession(Loop, isRestarting: false, TimeSpan.Zero, time, logger);
     }
 
     public PeerLoop Loop { get; }

@@ -1,7 +1,9 @@
+using System.Net.Sockets;
 using Clarion.Bgp.Session;
 using Clarion.Model.Communities;
 using Clarion.Placement.Bgp;
 using Clarion.Primitives;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Logging;
 
 namespace Clarion.Tests.Integration.Speaker;
@@ -11,24 +13,27 @@ public sealed class MisbehavingRouterTests
 {
     private const int RouteCount = 4_000;
 
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Session_backs_off_and_logs_once_when_the_router_closes_every_connection()
     {
         var log = new CapturingLogger();
-        var startTimestamp = TimeProvider.System.GetTimestamp();
-        await using var session = new LoopbackSession(log);
+        var time = new ManualTime();
+        await using var session = new LoopbackSession(log, time: time);
         for (var count = 0; count < 4; count++)
         {
-            using var socket = await session.AcceptAsync(Cancellation);
+            var accepting = session.AcceptAsync(Cancellation);
+            await time.AdvanceInStepsAsync(accepting, Step, Cancellation);
+            using var socket = await accepting;
             // Close every second connection with a TCP RST.
             socket.LingerState = new(count % 2 == 0, 0);
         }
 
         // The three retries wait 1, 2 and 4 s, and jitter shortens each wait by up to half.
-        Assert.InRange(
-            TimeProvider.System.GetElapsedTime(startTimestamp), TimeSpan.FromSeconds(3.4), TimeSpan.MaxValue);
+        Assert.InRange(time.GetElapsedTime(0), TimeSpan.FromSeconds(3.4), TimeSpan.MaxValue);
         Assert.Equal(
             "No BGP session with tor (" + session.Loop.Status.Address + "): the peer closed the connection",
             Assert.Single(log.Lines).Text);
@@ -38,16 +43,19 @@ public sealed class MisbehavingRouterTests
     public async Task Hold_timer_expires_when_the_router_sends_a_message_byte_by_byte()
     {
         var log = new CapturingLogger();
-        await using var session = new LoopbackSession(log, holdTime: TimeSpan.FromSeconds(3));
+        var time = new ManualTime();
+        await using var session = new LoopbackSession(log, holdTime: TimeSpan.FromSeconds(3), time);
         using var socket = await session.AcceptAsync(Cancellation);
         LoopbackSession.Establish(socket);
         await log.WaitForMessageAsync(1370, "established", Cancellation);
         // This is the start of an UPDATE message whose header declares 4,096 bytes.
-        byte[] message = [.. Enumerable.Repeat((byte)0xff, 16), 0x10, 0, 2, .. new byte[100]];
+        byte[] message = [.. Enumerable.Repeat((byte)0xff, 16), 0x10, 0, 2, .. new byte[4_000]];
         for (var byteIndex = 0; session.Loop.Status.State == PeerState.Established; byteIndex++)
         {
-            await socket.SendAsync(message.AsMemory(byteIndex, 1), Cancellation);
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Cancellation);
+            // The node can close the connection at any time, so a failed send is no error.
+            socket.Send(message.AsSpan(byteIndex, 1), SocketFlags.None, out _);
+            time.Advance(Step);
+            await time.WaitForTimerAsync(_ => true, Cancellation);
         }
 
         // The session publishes its status before it logs the reason.

@@ -5,13 +5,12 @@ using System.Text;
 using Clarion.Primitives;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Routing.Snapshots;
-using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
-/// <summary>The base class for tests of access controls. Their clock advances only when a test advances it.</summary>
-public abstract class AccessFilterTest : ProxyTest
+/// <summary>The base class for tests of access controls.</summary>
+public abstract class AccessFilterTest : ManualTimeProxyTest
 {
     protected const string First = "127.0.0.2";
     protected const string Second = "127.0.0.3";
@@ -22,14 +21,9 @@ public abstract class AccessFilterTest : ProxyTest
     }
 
     private protected AccessFilterTest(AccessOptions options)
-        : this(options, new ManualTime())
+        : base(options)
     {
     }
-
-    private AccessFilterTest(AccessOptions options, ManualTime time)
-        : base(time, options) => Time = time;
-
-    protected ManualTime Time { get; }
 
     protected static Prefix[] ParseRanges(string text) =>
         Prefix.TryParse(text, out var range) ? [range] : throw new FormatException(text);

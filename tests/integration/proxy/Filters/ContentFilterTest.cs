@@ -5,12 +5,18 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>The base class for tests of filters that change responses.</summary>
-public abstract class ContentFilterTest(long? memoryBytes = null) : ProxyTest(memoryBytes: memoryBytes)
+public abstract class ContentFilterTest : ProxyTest
 {
     /// <summary>The key of the backend that runs the test's handler.</summary>
     protected const string App = "a/app:80";
 
     private TestBackend? app;
+
+    /// <param name="time">The clock of the proxy, or null for the system clock.</param>
+    protected ContentFilterTest(long? memoryBytes = null, TimeProvider? time = null)
+        : base(time ?? TimeProvider.System, memoryBytes: memoryBytes)
+    {
+    }
 
     public override async ValueTask DisposeAsync()
     {

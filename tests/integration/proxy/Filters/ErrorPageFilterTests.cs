@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.WebSockets;
 using Clarion.Proxy.Filters.Content;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
@@ -9,6 +10,16 @@ namespace Clarion.Tests.Integration.Proxy.Filters;
 public sealed class ErrorPageFilterTests : ContentFilterTest
 {
     private static readonly ResponseContent Page = new("<p>Sorry</p>", "text/html");
+
+    private readonly ManualTime time;
+
+    public ErrorPageFilterTests()
+        : this(new ManualTime())
+    {
+    }
+
+    private ErrorPageFilterTests(ManualTime time)
+        : base(time: time) => this.time = time;
 
     [Theory]
     [InlineData(false, "GET", "<p>Sorry</p>")]
@@ -196,8 +207,15 @@ public sealed class ErrorPageFilterTests : ContentFilterTest
                 await RespondAsync(context);
         });
 
-        using var response = await GetAsync("/404");
+        var request = GetAsync("/404");
+        if (path == "/never")
+        {
+            var timeout = TimeSpan.FromSeconds(5);
+            await time.WaitForTimerAsync(due => due == timeout, Cancellation);
+            await time.ExpireAsync(request, timeout, Cancellation);
+        }
 
+        using var response = await request;
         Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
         Assert.Empty(await ReadAsync(response));
         await WaitForLogAsync(logged);

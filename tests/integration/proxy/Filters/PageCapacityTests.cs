@@ -1,10 +1,11 @@
 using System.Net;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
-public sealed class PageCapacityTests() : ContentFilterTest(MemoryBytes)
+public sealed class PageCapacityTests() : ContentFilterTest(MemoryBytes, new ManualTime())
 {
     /// <summary>A budget that leaves 512 KiB for pages.</summary>
     private const long MemoryBytes = 16 * 1024 * 1024;

@@ -14,12 +14,9 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
 /// <summary>Tests the timeouts of <see cref="UpstreamRule"/>.</summary>
-public sealed class UpstreamTimeoutTests : ProxyTest
+public sealed class UpstreamTimeoutTests : ManualTimeProxyTest
 {
-    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>A timeout that a working backend meets even on a busy machine.</summary>
-    private static readonly TimeSpan Generous = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
 
     private Uri Url => new($"http://127.0.0.1:{Port}/");
 
@@ -28,10 +25,12 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     [InlineData(true)]
     public async Task Silence_before_the_response_causes_504(bool usesHttp2)
     {
-        await ServeAsync(new UpstreamRule { ReadTimeout = Short }, Backend, usesHttp2);
+        await ServeAsync(new UpstreamRule { ReadTimeout = Limit }, Backend, usesHttp2);
         Client.DefaultRequestHeaders.Add("x-action", "never");
 
-        using var response = await GetAsync("/");
+        var request = GetAsync("/");
+        await ExpireAsync(request, Limit);
+        using var response = await request;
 
         Assert.Equal(HttpStatusCode.GatewayTimeout, response.StatusCode);
         await WaitForCauseAsync("ReadTimeout");
@@ -47,12 +46,14 @@ public sealed class UpstreamTimeoutTests : ProxyTest
             await context.Response.WriteAsync("start", context.RequestAborted);
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         });
-        await ServeAsync(new UpstreamRule { ReadTimeout = Generous }, backend, usesHttp2);
+        await ServeAsync(new UpstreamRule { ReadTimeout = Limit }, backend, usesHttp2);
 
         using var response = await Client.GetAsync(Url, HttpCompletionOption.ResponseHeadersRead, Cancellation);
 
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        await Assert.ThrowsAsync<HttpRequestException>(() => response.Content.ReadAsStringAsync(Cancellation));
+        var body = response.Content.ReadAsStringAsync(Cancellation);
+        await ExpireAsync(body, Limit);
+        await Assert.ThrowsAsync<HttpRequestException>(() => body);
         await WaitForCauseAsync("ReadTimeout");
     }
 
@@ -61,13 +62,15 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     [InlineData(true)]
     public async Task Backend_that_does_not_read_the_upload_causes_504(bool usesHttp2)
     {
-        await ServeAsync(new UpstreamRule { SendTimeout = Short }, Backend, usesHttp2);
+        await ServeAsync(new UpstreamRule { SendTimeout = Limit }, Backend, usesHttp2);
         using var client = await LoopbackClient.ConnectAsync("127.0.0.1", Port);
         await SendAsync(client, "POST / HTTP/1.1\r\nHost: a\r\nx-action: never\r\nContent-Length: 25000000\r\n\r\n");
 
         _ = client.SendAsync(new byte[25_000_000], Cancellation).AsTask();
 
-        Assert.Equal("HTTP/1.1 504", await ReceiveStatusAsync(client));
+        var status = ReceiveStatusAsync(client);
+        await ExpireAsync(status, Limit);
+        Assert.Equal("HTTP/1.1 504", await status);
     }
 
     [Theory]
@@ -75,11 +78,20 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     [InlineData(true)]
     public async Task Slow_upload_triggers_no_timeout(bool usesHttp2)
     {
-        await ServeAsync(new UpstreamRule { ReadTimeout = Generous, SendTimeout = Generous }, Backend, usesHttp2);
+        var hasFirstByte = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var backend = await TestBackend.StartAsync(async context =>
+        {
+            await context.Request.Body.ReadExactlyAsync(new byte[1], context.RequestAborted);
+            hasFirstByte.SetResult();
+            await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
+        });
+        await ServeAsync(new UpstreamRule { ReadTimeout = Limit, SendTimeout = Limit * 3 }, backend, usesHttp2);
         using var client = await LoopbackClient.ConnectAsync("127.0.0.1", Port);
-        await SendAsync(client, "POST / HTTP/1.1\r\nHost: a\r\nx-action: later\r\nContent-Length: 2\r\n\r\na");
+        await SendAsync(client, "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\na");
 
-        await Task.Delay(Generous + TimeSpan.FromSeconds(1), TimeProvider.System, Cancellation);
+        // The proxy may not have finished its write yet, so the pause stays below the send timeout.
+        await hasFirstByte.Task.WaitAsync(UpstreamRig.WaitTimeout, Cancellation);
+        Time.Advance(Limit * 2);
         await SendAsync(client, "b");
 
         Assert.Equal("HTTP/1.1 200", await ReceiveStatusAsync(client));
@@ -90,40 +102,55 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     [InlineData(true)]
     public async Task Idle_WebSocket_is_closed(bool usesHttp2)
     {
-        await ServeAsync(new UpstreamRule { ReadTimeout = Generous }, Backend, usesHttp2);
+        await ServeAsync(new UpstreamRule { ReadTimeout = Limit }, Backend, usesHttp2);
         using var socket = new ClientWebSocket();
         await socket.ConnectAsync(new Uri($"ws://127.0.0.1:{Port}/"), Cancellation);
         await socket.SendAsync(new byte[1], WebSocketMessageType.Binary, true, Cancellation);
         Assert.Equal(1, (await socket.ReceiveAsync(new byte[1], Cancellation)).Count);
 
-        await Assert.ThrowsAsync<WebSocketException>(() => socket.ReceiveAsync(new byte[1], Cancellation));
+        var receiving = socket.ReceiveAsync(new byte[1], Cancellation);
+        await ExpireAsync(receiving, Limit);
+        await Assert.ThrowsAsync<WebSocketException>(() => receiving);
 
         await WaitForCauseAsync("ReadTimeout");
+    }
+
+    [Fact]
+    public async Task Timeouts_do_not_count_a_pause_in_the_upload()
+    {
+        using var timer = new TransferTimer(
+            new UpstreamRule { ReadTimeout = Limit, SendTimeout = Limit }, () => { }, Time);
+        timer.SetUploading(true);
+        await timer.MeasureWriteAsync(ValueTask.CompletedTask);
+
+        Time.Advance(Limit * 10);
+
+        Assert.Null(timer.Failure);
     }
 
     [Fact]
     public async Task Timeouts_count_neither_the_whole_response_nor_a_slow_client()
     {
         var time = new ManualTime();
-        var settings = new UpstreamRule { ReadTimeout = Generous, SendTimeout = Generous * 100 };
+        var settings = new UpstreamRule { ReadTimeout = Limit, SendTimeout = Limit * 100 };
         using var timer = new TransferTimer(settings, () => { }, time);
         for (var i = 0; i < 10; i++)
         {
             var read = new TaskCompletionSource<int>();
             var measured = timer.MeasureReadAsync(new ValueTask<int>(read.Task));
-            time.Advance(Generous * 0.9);
+            time.Advance(Limit * 0.9);
             read.SetResult(1);
             await measured;
         }
 
         // The client does not accept the last data, and the blocked endpoint does not accept the upload.
         _ = timer.MeasureWriteAsync(new ValueTask(new TaskCompletionSource().Task)).AsTask();
-        time.Advance(Generous * 1_000);
+        time.Advance(Limit * 1_000);
         timer.Resume();
-        time.Advance(Generous * 99);
+        time.Advance(Limit * 99);
         Assert.Null(timer.Failure);
 
-        time.Advance(Generous * 2);
+        time.Advance(Limit * 2);
         Assert.Equal("SendTimeout", timer.Failure?.Cause);
     }
 
@@ -133,9 +160,11 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     public async Task Unanswered_SYN_causes_504(bool usesHttp2)
     {
         using var listener = CreateSilentListener();
-        await ServeAsync(new UpstreamRule { ConnectTimeout = Short }, $"{listener.LocalEndPoint}", usesHttp2);
+        await ServeAsync(new UpstreamRule { ConnectTimeout = Limit }, $"{listener.LocalEndPoint}", usesHttp2);
 
-        using var response = await GetAsync("/");
+        var request = GetAsync("/");
+        await ExpireAsync(request, Limit);
+        using var response = await request;
 
         Assert.Equal(HttpStatusCode.GatewayTimeout, response.StatusCode);
         await WaitForCauseAsync("ConnectTimeout");
@@ -147,10 +176,12 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     public async Task Tiny_connect_timeout_does_not_eject_the_endpoint_for_other_routes(int millis, bool isEjected)
     {
         using var listener = CreateSilentListener();
-        var endpoint = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty, TimeProvider.System);
+        var endpoint = new BackendEndpoint($"{listener.LocalEndPoint}", EndpointPool.Empty, Time);
+        var timeout = TimeSpan.FromMilliseconds(millis);
 
-        await Assert.ThrowsAsync<UpstreamException>(() =>
-            EndpointConnector.ConnectAsync(endpoint, true, Cancellation, TimeSpan.FromMilliseconds(millis)));
+        var connecting = EndpointConnector.ConnectAsync(endpoint, true, Cancellation, timeout);
+        Time.Advance(timeout);
+        await Assert.ThrowsAsync<UpstreamException>(() => connecting);
 
         Assert.Equal(isEjected, endpoint.LastConnectFailure is not null);
     }
@@ -159,7 +190,8 @@ public sealed class UpstreamTimeoutTests : ProxyTest
     public async Task Connect_timeout_applies_to_a_TCP_route()
     {
         using var silent = CreateSilentListener();
-        var settings = new UpstreamRule { ConnectTimeout = TimeSpan.FromMilliseconds(1) };
+        var timeout = TimeSpan.FromMilliseconds(1);
+        var settings = new UpstreamRule { ConnectTimeout = timeout };
         var rule = new StreamRule("a/www", [""], [new WeightedBackend("pod", 1, [])])
         {
             Policies = AddPolicy(new ProxyPolicy { Upstream = settings }),
@@ -169,7 +201,10 @@ public sealed class UpstreamTimeoutTests : ProxyTest
         var endpoints = new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [$"{silent.LocalEndPoint}"] };
         await Proxy.ApplySnapshotAsync(new RoutingSnapshot([port], endpoints) { Policies = Policies });
 
-        Assert.True(await Record.ExceptionAsync(() => SendRawAsync("")) is null or IOException);
+        var relay = SendRawAsync("");
+        await Time.WaitForTimerAsync(due => due == timeout, Cancellation);
+        Time.Advance(timeout);
+        Assert.True(await Record.ExceptionAsync(() => relay) is null or IOException);
 
         var failure = Assert.Single(Statistics.Failures.GetRecent(["TCPRoute/a/www"]).Failures!);
         Assert.Equal("ConnectTimeout", failure.Cause);

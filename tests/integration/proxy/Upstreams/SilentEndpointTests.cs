@@ -4,6 +4,7 @@ using Clarion.Api.Gateways;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;
@@ -25,7 +26,7 @@ public sealed class SilentEndpointTests
     [Fact]
     public Task Request_to_a_silent_endpoint_ends() => UpstreamRig.RunForAllProtocolsAsync(
         UnacknowledgedRequestFailsAsync, AcknowledgedRequestFailsAsync, NewConnectionsFailTogetherAsync,
-        IdempotentRequestMovesAsync, RequestToARemovedEndpointFailsAsync, HangingAuthorizationServerTimesOutAsync);
+        IdempotentRequestMovesAsync, RequestToARemovedEndpointFailsAsync);
 
     [Fact]
     public Task Slow_or_busy_endpoint_is_not_cut_off() => UpstreamRig.RunForAllProtocolsAsync(
@@ -51,6 +52,30 @@ public sealed class SilentEndpointTests
             "the silence is detected", UpstreamRig.WaitTimeout, _ => Task.FromResult(empty.IsSilent), Cancellation);
         unread.CloseIfSilent(onlyIfRemoved: false);
         Assert.Equal("response".Length, await unread.ReceiveAsync(new byte[100], Cancellation));
+    }
+
+    [Theory]
+    [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
+    public async Task Hanging_authorization_server_times_out(UpstreamProtocol protocol)
+    {
+        var time = new ManualTime();
+        await using var rig = new UpstreamRig(protocol, time: time);
+        var hasArrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var endpoint = rig.CreateEndpoint(connection =>
+        {
+            hasArrived.TrySetResult();
+            return connection.DiscardAsync();
+        });
+        rig.OtherBackends["auth"] = [endpoint.Address];
+        var server = new AuthServer("auth", new HttpExternalAuth("HTTP", new BackendReference("")), rig.IsHttp2);
+        rig.Rule = rig.Rule with { AuthServers = [server] };
+        await rig.SetEndpointsAsync();
+
+        var request = rig.GetAsync();
+        await hasArrived.Task.WaitAsync(UpstreamRig.WaitTimeout, Cancellation);
+        await time.ExpireAsync(request, TimeSpan.FromSeconds(10), Cancellation);
+
+        await rig.AssertFailureAsync(request, 503, "AuthTimeout");
     }
 
     private static async Task UnacknowledgedRequestFailsAsync(UpstreamRig rig)
@@ -93,15 +118,6 @@ public sealed class SilentEndpointTests
         endpoint.GoSilent();
         await rig.SetEndpointsAsync();
         await rig.AssertFailureAsync(request, 502, "EndpointSilent");
-    }
-
-    private static async Task HangingAuthorizationServerTimesOutAsync(UpstreamRig rig)
-    {
-        rig.OtherBackends["auth"] = [rig.CreateEndpoint(connection => connection.DiscardAsync()).Address];
-        var server = new AuthServer("auth", new HttpExternalAuth("HTTP", new BackendReference("")), rig.IsHttp2);
-        rig.Rule = rig.Rule with { AuthServers = [server] };
-        await rig.SetEndpointsAsync();
-        await rig.AssertFailureAsync(rig.GetAsync(), 503, "AuthTimeout");
     }
 
     private static async Task RemovedEndpointFinishesAsync(UpstreamRig rig)

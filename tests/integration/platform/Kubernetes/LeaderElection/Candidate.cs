@@ -11,16 +11,19 @@ internal sealed class Candidate : IAsyncDisposable
     private const int WaitingForLeaseEventId = 1030;
 
     private readonly KubernetesClient client;
+    private readonly TimeProvider time;
     private readonly CancellationTokenSource stop = new();
     private readonly TaskCompletionSource stopAllowed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim termStarted = new(0);
     private readonly SemaphoreSlim termEnded = new(0);
     private readonly Task runTask;
 
-    public Candidate(ClientConfiguration configuration, LeaderElectionOptions options)
+    /// <param name="time">The clock of the election. Requests always time out in real time.</param>
+    public Candidate(ClientConfiguration configuration, LeaderElectionOptions options, TimeProvider time)
     {
+        this.time = time;
         client = KubernetesClient.Connect(configuration, TimeProvider.System, Log);
-        Elector = new LeaderElector(client, options, TimeProvider.System, Log);
+        Elector = new LeaderElector(client, options, time, Log);
         runTask = Elector.RunAsync(LeadAsync, stop.Token);
     }
 
@@ -36,7 +39,7 @@ internal sealed class Candidate : IAsyncDisposable
     /// </summary>
     public bool DelaysStop { get; set; }
 
-    private static TimeSpan Now => TimeProvider.System.GetElapsedTime(0);
+    private TimeSpan Now => time.GetElapsedTime(0);
 
     public void AllowStop() => stopAllowed.SetResult();
 

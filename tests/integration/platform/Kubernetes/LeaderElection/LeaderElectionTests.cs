@@ -4,6 +4,7 @@ using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Kubernetes.LeaderElection;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 
@@ -131,21 +132,16 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     public async Task Candidate_replaces_a_dead_leader_after_the_lease_duration_and_write_timeout()
     {
         // The test asserts only a lower bound. ScriptedLeaderElectionTests checks the exact times.
-        options = options with
-        {
-            LeaseDuration = TimeSpan.FromSeconds(3),
-            RenewDeadline = TimeSpan.FromSeconds(2),
-            WriteTimeout = TimeSpan.FromSeconds(0.5),
-        };
+        var time = new ManualTime();
+        options = options with { RetryPeriod = TimeSpan.FromMinutes(5), WriteTimeout = TimeSpan.FromMinutes(20) };
         await using var second = StartCandidate("second");
         await second.WaitForLeadershipAsync(Cancellation);
         await second.StopAsync();
         await SetHolderAsync("dead");
-        var startTimestamp = TimeProvider.System.GetTimestamp();
-        await using var third = StartCandidate("third");
-        await third.WaitForLeadershipAsync(Cancellation);
+        await using var third = StartCandidate("third", time: time);
+        await time.AdvanceUntilAsync(third.WaitForLeadershipAsync(Cancellation), options.RetryPeriod, Cancellation);
         var minTakeoverDelay = options.LeaseDuration + options.WriteTimeout;
-        Assert.InRange(TimeProvider.System.GetElapsedTime(startTimestamp), minTakeoverDelay, TimeSpan.MaxValue);
+        Assert.InRange(Assert.Single(third.Terms).Begin, minTakeoverDelay, TimeSpan.MaxValue);
     }
 
     [Fact]
@@ -161,17 +157,20 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task Leader_stops_at_the_next_renewal_and_rejoins_the_election_when_its_lease_is_taken()
     {
-        options = options with { WriteTimeout = TimeSpan.FromSeconds(2) };
-        await using var first = StartCandidate("first");
+        var time = new ManualTime();
+        options = options with { RetryPeriod = TimeSpan.FromSeconds(10) };
+        await using var first = StartCandidate("first", time: time);
         await first.WaitForLeadershipAsync(Cancellation);
         await SetHolderAsync("other-leader");
+        await time.WaitForTimerAsync(due => due == options.RetryPeriod, Cancellation);
+        time.Advance(options.RetryPeriod);
         await first.WaitForTermEndAsync(Cancellation);
         Assert.False(first.Elector.IsLeader);
         Assert.Contains(
             "now held by other-leader", Assert.Single(first.Log.GetMessages(1032)), StringComparison.Ordinal);
 
         await SetHolderAsync("other-leader", leaseDuration: TimeSpan.FromSeconds(1));
-        await first.WaitForLeadershipAsync(Cancellation);
+        await time.AdvanceUntilAsync(first.WaitForLeadershipAsync(Cancellation), options.RetryPeriod, Cancellation);
         Assert.Equal(2, first.Terms.Count);
     }
 
@@ -225,8 +224,8 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         Assert.True(first.Elector.IsLeader ^ second.Elector.IsLeader);
     }
 
-    private Candidate StartCandidate(string identity, int? port = null) =>
-        new Candidate(server.CreateConfiguration(port), options with { Identity = identity });
+    private Candidate StartCandidate(string identity, int? port = null, TimeProvider? time = null) =>
+        new(server.CreateConfiguration(port), options with { Identity = identity }, time ?? TimeProvider.System);
 
     private async Task<Lease> GetLeaseAsync() =>
         (await admin.GetAsync(Kinds.Lease, options.Lease, Cancellation)).ValueOrThrow;
