@@ -233,10 +233,11 @@ public sealed class DistributionTests : IAsyncDisposable
     [Fact]
     public async Task Proxy_reports_the_parts_that_it_cannot_apply_and_serves_the_others()
     {
-        var ports = FreePorts.Take(2);
+        var freePort = FreePorts.Take(1)[0];
         using var occupied = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        occupied.Bind(new IPEndPoint(IPAddress.IPv6Any, ports[1]));
+        occupied.Bind(new IPEndPoint(IPAddress.IPv6Any, 0));
         occupied.Listen();
+        var occupiedPort = ((IPEndPoint)occupied.LocalEndPoint!).Port;
         var good = new HttpRule("a/good", [""], [new HttpRouteMatch()], [], [new WeightedBackend("none", 1, [])]);
         var bad = new HttpRule("b/bad", [""], [new HttpRouteMatch(new("RegularExpression", "("))], [], []);
         var leader = rig.StartReplica(isLeader: true);
@@ -244,8 +245,8 @@ public sealed class DistributionTests : IAsyncDisposable
         {
             Ports =
             [
-                new GatewayPort("a/front", 80, ports[0], [new GatewayListener("http", "", [good])]),
-                new GatewayPort("b/front", 443, ports[1], [new GatewayListener("https", "", [bad], ["b/tls"])]),
+                new GatewayPort("a/front", 80, freePort, [new GatewayListener("http", "", [good])]),
+                new GatewayPort("b/front", 443, occupiedPort, [new GatewayListener("https", "", [bad], ["b/tls"])]),
             ],
             Certificates = new Dictionary<string, TlsCertificate> { ["b/tls"] = new("invalid", "invalid") },
         }));
@@ -262,10 +263,11 @@ public sealed class DistributionTests : IAsyncDisposable
         Assert.Collection(
             errors,
             error => Assert.StartsWith("Cannot load certificate b/tls: ", error.Message, StringComparison.Ordinal),
-            error => Assert.StartsWith($"Cannot listen on port {ports[1]}", error.Message, StringComparison.Ordinal),
+            error => Assert.StartsWith(
+                $"Cannot listen on port {occupiedPort}", error.Message, StringComparison.Ordinal),
             error => Assert.Contains("regular expression \"(\"", error.Message, StringComparison.Ordinal));
         using var http = new HttpClient();
-        using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{ports[0]}/"), Cancellation);
+        using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{freePort}/"), Cancellation);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
     }
 

@@ -4,7 +4,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
@@ -72,7 +71,7 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
     {
         await using var client = Connect(server.CreateConfiguration());
         using var controller = new GatewayControllerComponent(
-            "pod", "default", FreePorts.Take(1)[0], client, TimeProvider.System, NullLoggerFactory.Instance);
+            "pod", "default", 0, client, TimeProvider.System, NullLoggerFactory.Instance);
         await using var tasks = new BackgroundTasks();
         tasks.Start(controller.RunAsync);
         await WaitForReasonsAsync("Accepted ResolvedRefs");

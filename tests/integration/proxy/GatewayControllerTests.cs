@@ -154,7 +154,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         await SetProxyReadinessAsync("True");
         await using var leaderNetwork = TcpProxy.Start(server.Port);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        List<Task> tasks = [RunControllerAsync("first", leaderNetwork.Port, FreePorts.Take(1)[0], stop.Token)];
+        List<Task> tasks = [RunControllerAsync("first", leaderNetwork.Port, proxyPort: 0, stop.Token)];
         try
         {
             await WaitForOutputAsync("true", GetReadiness);
@@ -308,7 +308,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
     }
 
     private Task RunControllerAsync(string pod, CancellationToken cancellationToken) =>
-        RunControllerAsync(pod, server.Port, FreePorts.Take(1)[0], cancellationToken);
+        RunControllerAsync(pod, server.Port, proxyPort: 0, cancellationToken);
 
     private async Task RunControllerAsync(string pod, int apiPort, int proxyPort, CancellationToken cancellationToken)
     {

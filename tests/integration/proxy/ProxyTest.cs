@@ -90,7 +90,7 @@ public abstract class ProxyTest : IAsyncLifetime
     /// </summary>
     protected Task ServeAsync(GatewayPort port, string faultyEndpoint = "")
     {
-        var closedEndpoint = $"127.0.0.1:{FreePorts.Take(1)[0]}";
+        var closedEndpoint = $"127.0.0.1:{FreePorts.Closed}";
         return Proxy.ApplySnapshotAsync(new RoutingSnapshot(
             [port],
             new Dictionary<string, IReadOnlyList<string>>

@@ -3,41 +3,86 @@ using System.Net.Sockets;
 
 namespace Clarion.Testing.Network;
 
-/// <summary>Finds unused TCP ports outside the kernel's ephemeral port range.</summary>
+/// <summary>
+/// Reserves ports for listeners that cannot bind port 0 and report the result: external programs, and components that
+/// read their port from a snapshot or a flag. All other listeners bind port 0.
+/// </summary>
+/// <remarks>
+/// A reserved port stays free for TCP and UDP until the process exits. The kernel does not assign it, because it is
+/// below the ephemeral range. Other test processes do not take it, because each process locks its blocks of ports.
+/// </remarks>
 public static class FreePorts
 {
     private const int RangeStart = 10_000;
-    private const int RangeEnd = 17_000;
 
-    /// <summary>The port counter. Concurrent processes start at different offsets.</summary>
-    private static int portCounter = Environment.ProcessId * 61;
+    /// <summary>The end of the range, which is below the default health probe port and the ports of Gateways.</summary>
+    private const int RangeEnd = 17_400;
 
-    /// <summary>Returns distinct free ports. This process does not reuse them until the range wraps around.</summary>
+    private const int BlockLength = 50;
+
+    private static readonly Lock Gate = new();
+
+    /// <summary>The locks of this process. The list keeps the garbage collector from closing them.</summary>
+    private static readonly List<Socket> BlockLocks = [];
+
+    private static readonly Queue<int> Reserved = new();
+
+    private static readonly Lazy<int> LazyClosedPort = new(() => Take(1)[0]);
+
+    /// <summary>A port that refuses all connections and datagrams. No test may bind it.</summary>
+    public static int Closed => LazyClosedPort.Value;
+
+    /// <summary>Returns ports that no other caller receives.</summary>
+    /// <exception cref="InvalidOperationException">All ports are reserved.</exception>
     public static int[] Take(int count)
     {
-        var ports = new List<int>();
-        while (ports.Count < count)
+        lock (Gate)
         {
-            var port = RangeStart + (int)((uint)Interlocked.Increment(ref portCounter) % (RangeEnd - RangeStart));
-            if (IsFree(port))
-                ports.Add(port);
+            while (Reserved.Count < count)
+                ReserveBlock();
+            return [.. Enumerable.Range(0, count).Select(_ => Reserved.Dequeue())];
         }
-
-        return [.. ports];
     }
 
+    private static void ReserveBlock()
+    {
+        for (var start = RangeStart; start < RangeEnd; start += BlockLength)
+        {
+            // An abstract socket belongs to the network namespace like the ports, and the kernel releases it on exit.
+            var blockLock = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            if (!TryBind(blockLock, new UnixDomainSocketEndPoint($"\0clarion-test-ports/{start}")))
+            {
+                blockLock.Dispose();
+                continue;
+            }
+
+            BlockLocks.Add(blockLock);
+            foreach (var port in Enumerable.Range(start, BlockLength).Where(IsFree))
+                Reserved.Enqueue(port);
+            return;
+        }
+
+        throw new InvalidOperationException($"All ports from {RangeStart} to {RangeEnd} are reserved.");
+    }
+
+    /// <summary>Returns whether no unrelated program listens on a TCP port.</summary>
     private static bool IsFree(int port)
+    {
+        // The probe must not listen. A child process that another test starts holds a copy of the socket until its
+        // exec, and a listening copy would occupy the port. A bound copy does not, because of SO_REUSEADDR.
+        using var probe = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
+        probe.DualMode = true;
+        return TryBind(probe, new IPEndPoint(IPAddress.IPv6Any, port));
+    }
+
+    private static bool TryBind(Socket socket, EndPoint endPoint)
     {
         try
         {
-            // The probe must not listen. A child process that another test starts holds a copy of the socket until
-            // its exec, and a listening copy would occupy the port. A bound copy does not, because of SO_REUSEADDR.
-            using var probe = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
-            probe.DualMode = true;
-            probe.Bind(new IPEndPoint(IPAddress.IPv6Any, port));
+            socket.Bind(endPoint);
             return true;
         }
-        catch (SocketException)
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             return false;
         }

@@ -18,7 +18,7 @@ public sealed class QueryCommandTests : IDisposable
 
     public QueryCommandTests() => File.WriteAllText(kubeconfig, $$$"""
         {"current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
-         "clusters": [{"name": "c", "cluster": {"server": "https://127.0.0.1:{{{FreePorts.Take(1)[0]}}}"}}]}
+         "clusters": [{"name": "c", "cluster": {"server": "https://127.0.0.1:{{{FreePorts.Closed}}}"}}]}
         """);
 
     [Theory]

@@ -4,8 +4,9 @@ using System.Text;
 using Clarion.Api.Authentication;
 using Clarion.Hosting.Http;
 using Clarion.Testing.Clocks;
-using Clarion.Testing.Network;
+using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Clarion.Tests.Integration.Health;
 
@@ -17,15 +18,16 @@ public sealed class AuthenticatedServerTests : IAsyncDisposable
     private const string ViewerAddress = "127.77.1.1";
     private const string AttackerAddress = "127.77.1.66";
 
-    private readonly int port = FreePorts.Take(1)[0];
     private readonly CancellationTokenSource stop = new();
     private readonly List<TcpClient> connections = [];
     private readonly FakeTokenAuthorizer authorizer = new();
     private readonly Task serverTask;
+    private ListenOptions? listener;
 
     public AuthenticatedServerTests() => serverTask = new AuthenticatedServer(
         authorizer, new Dictionary<string, RequestDelegate> { ["/"] = _ => Task.CompletedTask },
-        options => options.Listen(IPAddress.Loopback, port), Assert.Fail).RunAsync(stop.Token);
+        options => options.Listen(IPAddress.Loopback, 0, endpoint => listener = endpoint), Assert.Fail)
+        .RunAsync(stop.Token);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -96,7 +98,10 @@ public sealed class AuthenticatedServerTests : IAsyncDisposable
     {
         var connection = new TcpClient(new IPEndPoint(IPAddress.Parse(source), 0));
         connections.Add(connection);
-        await connection.ConnectAsync(IPAddress.Loopback, port, Cancellation);
+        var address = await Eventually.WaitUntilAsync(
+            "the server listens", TimeSpan.FromSeconds(60), _ => Task.FromResult(listener?.IPEndPoint),
+            endPoint => endPoint?.Port > 0, Cancellation);
+        await connection.ConnectAsync(address!, Cancellation);
         return connection;
     }
 

@@ -1,7 +1,6 @@
 using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
@@ -113,7 +112,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
         await using var client = KubernetesClient.Connect(
             server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
         using var controller = new GatewayControllerComponent(
-            "pod", "default", FreePorts.Take(1)[0], client, TimeProvider.System, logs, servesIngress: true)
+            "pod", "default", 0, client, TimeProvider.System, logs, servesIngress: true)
         {
             DefaultLoadBalancerClass = "example.com/lb",
         };

@@ -14,7 +14,7 @@ public sealed class FailureCauseTests
     public static TheoryData<UpstreamProtocol> TlsProtocols =>
         [UpstreamProtocol.Http1OverTls, UpstreamProtocol.Http2OverTls];
 
-    private static string ClosedAddress => $"127.0.0.1:{FreePorts.Take(1)[0]}";
+    private static string ClosedAddress => $"127.0.0.1:{FreePorts.Closed}";
 
     [Theory]
     [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]

@@ -13,7 +13,7 @@ public sealed class HiddenFailureTests : IAsyncDisposable
     private const int MaxRequests = 100;
 
     private readonly UpstreamRig rig = new(UpstreamProtocol.Http1);
-    private readonly string closedAddress = $"127.0.0.1:{FreePorts.Take(1)[0]}";
+    private readonly string closedAddress = $"127.0.0.1:{FreePorts.Closed}";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

@@ -167,7 +167,7 @@ public sealed class ClientErrorTests(ApiServerFixture api) : IAsyncLifetime
     {
         var server = await api.GetApiServerAsync();
         await using var unreachableClient = KubernetesClient.Connect(
-            server.CreateConfiguration(FreePorts.Take(1)[0]), TimeProvider.System, log);
+            server.CreateConfiguration(FreePorts.Closed), TimeProvider.System, log);
         var error = (await unreachableClient.CreateAsync(Kinds.ConfigMap, CreateConfigMap(ns, "a"), Cancellation))
             .Error!;
         Assert.Equal((ApiErrorReason.Unreachable, 0), (error.Reason, error.Code));
