@@ -56,7 +56,7 @@ internal sealed class BenchmarkApiServer : IAsyncDisposable
     public async Task InstallCrdsAsync(string file, CancellationToken cancellation)
     {
         await Kubectl($"apply --server-side -f {file}").RunOrThrowAsync(cancellation);
-        await Kubectl("wait --for=condition=Established crd --all").RunOrThrowAsync(cancellation);
+        await server.WaitForAllWritesAsync(cancellation);
     }
 
     /// <summary>

@@ -4,7 +4,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
@@ -46,7 +45,6 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
           oidc: {clientID: wiki}
         """;
 
-    private string binariesFolder = "";
     private LocalApiServer server = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -55,8 +53,7 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
     {
         if (!TestTools.TryFindKubernetes(out var folder))
             Assert.Skip(TestTools.KubernetesSkipReason);
-        binariesFolder = folder;
-        server = await LocalApiServer.StartAsync(binariesFolder);
+        server = await LocalApiServer.StartAsync(folder);
         await InstallCrdAsync(GatewayGroup, "v1", "GatewayClass", "gatewayclasses");
         await InstallCrdAsync(GatewayGroup, "v1", "Gateway", "gateways");
         await InstallCrdAsync(GatewayGroup, "v1", "HTTPRoute", "httproutes");
@@ -144,9 +141,8 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
             line => line.Contains("securitypolicies.gateway.envoyproxy.io, so Clarion", StringComparison.Ordinal));
     }
 
-    private async Task InstallCrdAsync(string group, string version, string kind, string plural)
-    {
-        await RunKubectlAsync("create -f -", $$$"""
+    private Task<string> InstallCrdAsync(string group, string version, string kind, string plural) =>
+        RunKubectlAsync("create -f -", $$$"""
             apiVersion: apiextensions.k8s.io/v1
             kind: CustomResourceDefinition
             metadata: {name: {{{plural}}}.{{{group}}}, annotations: {api-approved.kubernetes.io: unapproved}}
@@ -158,8 +154,6 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
               - {name: {{{version}}}, served: true, storage: true, subresources: {status: {}},
                  schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}} }
             """);
-        await WaitForOutputAsync("", $"get {plural} -o name");
-    }
 
     private Task<string> WaitForReasonsAsync(string expected) =>
         WaitForOutputAsync(expected, "get httproute wiki -o jsonpath={..reason}");
@@ -168,10 +162,8 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
         $"kubectl {arguments} shows {expected}", TimeSpan.FromMinutes(1), _ => RunKubectlAsync(arguments),
         output => output.Trim() == expected, Cancellation);
 
-    private Task<string> RunKubectlAsync(string arguments, string? input = null) => (Command.Bash(
-        $"{binariesFolder}/kubectl --server https://127.0.0.1:{server.Port} --token {server.Token} -n default "
-        + $"--insecure-skip-tls-verify --cache-dir {server.Folder}/cache {arguments}") with { Input = input })
-        .RunOrThrowAsync(Cancellation);
+    private Task<string> RunKubectlAsync(string arguments, string? input = null) =>
+        server.RunKubectlAsync(arguments, input, Cancellation);
 
     /// <summary>Runs loops until it is disposed.</summary>
     private sealed class BackgroundTasks : IAsyncDisposable

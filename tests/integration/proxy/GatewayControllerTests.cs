@@ -9,7 +9,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Routing.Distribution;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
-using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
@@ -41,7 +40,6 @@ public sealed class GatewayControllerTests : IAsyncLifetime
     ];
 
     private readonly AdjustableClock clock = new();
-    private string binariesFolder = "";
     private LocalApiServer server = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -50,9 +48,8 @@ public sealed class GatewayControllerTests : IAsyncLifetime
     {
         if (!TestTools.TryFindKubernetes(out var folder))
             Assert.Skip(TestTools.KubernetesSkipReason);
-        binariesFolder = folder;
         server = await LocalApiServer.StartAsync(
-            binariesFolder, "--feature-gates=ClusterTrustBundle=true",
+            folder, "--feature-gates=ClusterTrustBundle=true",
             "--runtime-config=certificates.k8s.io/v1beta1=true");
         await RunKubectlAsync("create -f -", string.Join("\n---\n", Objects.Select(resource => $$$"""
             apiVersion: apiextensions.k8s.io/v1
@@ -66,7 +63,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
               - {name: {{{resource.Version}}}, served: true, storage: true, subresources: {status: {}},
                  schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}} }
             """)));
-        await WaitForOutputAsync("/one", "apply -f -", string.Join("\n---\n", Objects.Select(resource =>
+        await RunKubectlAsync("apply -f -", string.Join("\n---\n", Objects.Select(resource =>
             $"apiVersion: {Group}/{resource.Version}\nkind: {resource.Kind}\nmetadata: {{name: one}}\nspec: "
                 + $"{{{resource.Spec}}}")));
         await RunKubectlAsync("create service clusterip mail --tcp 25");
@@ -110,7 +107,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         await RunKubectlAsync($"create -f {Path.Combine(SourceTree.Root, "deploy/chart/clarion-crds.yaml")}");
         await RunKubectlAsync(
             "patch gateway one --type merge -p 'spec: {listeners: [{name: a, port: 80, protocol: HTTP}]}'");
-        await WaitForOutputAsync("/one", "apply -f -", """
+        await RunKubectlAsync("apply -f -", """
             apiVersion: clarion-lb.dev/v1alpha1
             kind: TrafficPolicy
             metadata: {name: one}
@@ -323,15 +320,12 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         await controller.RunAsync(cancellationToken);
     }
 
-    private Task<string> WaitForOutputAsync(string expected, string arguments, string? input = null) =>
-        Eventually.WaitUntilAsync(
-        $"kubectl {arguments} shows {expected}", TimeSpan.FromMinutes(1), _ => RunKubectlAsync(arguments, input),
+    private Task<string> WaitForOutputAsync(string expected, string arguments) => Eventually.WaitUntilAsync(
+        $"kubectl {arguments} shows {expected}", TimeSpan.FromMinutes(1), _ => RunKubectlAsync(arguments),
         output => output.Contains(expected, StringComparison.Ordinal), Cancellation);
 
-    private Task<string> RunKubectlAsync(string arguments, string? input = null) => (Command.Bash(
-        $"{binariesFolder}/kubectl --server https://127.0.0.1:{server.Port} --token {server.Token} -n default "
-        + $"--insecure-skip-tls-verify --cache-dir {server.Folder}/cache {arguments}") with { Input = input })
-        .RunOrThrowAsync(Cancellation);
+    private Task<string> RunKubectlAsync(string arguments, string? input = null) =>
+        server.RunKubectlAsync(arguments, input, Cancellation);
 
     /// <summary>The system's time provider with a wall clock that a test can set ahead.</summary>
     private sealed class AdjustableClock : TimeProvider

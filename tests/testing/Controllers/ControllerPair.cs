@@ -44,10 +44,10 @@ public sealed class ControllerPair : IAsyncDisposable
                 kubectl apply -k deploy/ha
                 kubectl patch service -n metallb-system metallb-webhook-service \
                     -p '{"spec": {"type": "ExternalName", "externalName": "localhost"}}'
-                kubectl wait --for=condition=Established crd --all
             } >&2
             kubectl create token -n metallb-system controller
             """).RunOrThrowAsync(cancellation);
+        await pair.Server.WaitForAllWritesAsync(cancellation);
         await File.WriteAllTextAsync(
             pair.GetPath("controller"), LocalKubeconfig.Create(pair.Server, token), cancellation);
         return pair;
@@ -94,16 +94,16 @@ public sealed class ControllerPair : IAsyncDisposable
     /// <summary>
     /// Configures the API server to call the webhook on this port and to reject writes if the call fails.
     /// </summary>
-    public Task RequireWebhookAsync(int port, CancellationToken cancellation)
+    public async Task RequireWebhookAsync(int port, CancellationToken cancellation)
     {
         var changes = Enumerable.Range(0, WebhookCount).Select(i => $$"""
             {"op": "replace", "path": "/webhooks/{{i}}/clientConfig/service/port", "value": {{port}} },
             {"op": "replace", "path": "/webhooks/{{i}}/failurePolicy", "value": "Fail"},
             {"op": "replace", "path": "/webhooks/{{i}}/timeoutSeconds", "value": 30}
             """);
-        return CreateShellCommand(
-            "kubectl patch validatingwebhookconfiguration metallb-webhook-configuration --type=json "
-            + $"-p '[{string.Join(',', changes)}]'").RunOrThrowAsync(cancellation);
+        await Server.RunKubectlAsync(
+            "patch validatingwebhookconfiguration metallb-webhook-configuration --type=json "
+            + $"-p '[{string.Join(',', changes)}]'", input: null, cancellation);
     }
 
     /// <summary>

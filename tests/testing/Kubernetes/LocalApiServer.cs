@@ -6,7 +6,9 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Clarion.Testing.Network;
+using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
+using Clarion.Testing.Waiting;
 
 namespace Clarion.Testing.Kubernetes;
 
@@ -68,6 +70,7 @@ public sealed class LocalApiServer : TestServer
         apiServer.WriteKeys();
         apiServer.StartEtcd();
         await apiServer.StartServerAsync();
+        await apiServer.WaitForSystemNamespacesAsync();
         return apiServer;
     }
 
@@ -79,9 +82,34 @@ public sealed class LocalApiServer : TestServer
         return int.Parse(gitVersion.Split('.')[1], CultureInfo.InvariantCulture);
     }
 
+    /// <summary>
+    /// Runs kubectl as the administrator in the default namespace, and returns its output or throws. The CRDs, RBAC
+    /// objects and webhook configurations that kubectl reports are in effect on return.
+    /// </summary>
+    /// <param name="arguments">The arguments in shell syntax.</param>
+    /// <param name="input">The standard input, or null.</param>
+    /// <param name="cancellationToken">Ends kubectl.</param>
+    public async Task<string> RunKubectlAsync(string arguments, string? input, CancellationToken cancellationToken)
+    {
+        var command = Command.Bash(
+            $"{toolsFolder}/kubectl --server https://127.0.0.1:{Port} --token {Token} -n default "
+            + $"--insecure-skip-tls-verify --cache-dir {Folder}/kubectl {arguments}");
+        var output = await (command with { Input = input }).RunOrThrowAsync(cancellationToken);
+        await WaitForWritesAsync(output, cancellationToken);
+        return output;
+    }
+
+    /// <summary>
+    /// Waits until all CRDs, RBAC objects and webhook configurations are in effect. Call it after an external program
+    /// such as Helm has written them.
+    /// </summary>
+    public Task WaitForAllWritesAsync(CancellationToken cancellationToken) => WaitForWritesAsync(
+        $"{WriteBarrier.CrdGroup} {WriteBarrier.RbacGroup} {WriteBarrier.AdmissionGroup}", cancellationToken);
+
     /// <summary>Kills the API server. etcd keeps running.</summary>
     public async Task KillServerAsync()
     {
+        ThrowIfShared();
         await server!.DisposeAsync();
         server = null;
     }
@@ -92,6 +120,7 @@ public sealed class LocalApiServer : TestServer
     /// </summary>
     public async Task TerminateServerAsync()
     {
+        ThrowIfShared();
         server!.Terminate();
         using var timeout = new CancellationTokenSource(StartTimeout);
         while (await AcceptsConnectionsAsync(timeout.Token))
@@ -99,7 +128,11 @@ public sealed class LocalApiServer : TestServer
     }
 
     /// <summary>Suspends the API server. Its connections stay open, but it does not respond.</summary>
-    public void FreezeServer() => server!.Freeze();
+    public void FreezeServer()
+    {
+        ThrowIfShared();
+        server!.Freeze();
+    }
 
     /// <summary>Resumes a suspended API server.</summary>
     public void ThawServer() => server!.Thaw();
@@ -152,11 +185,16 @@ public sealed class LocalApiServer : TestServer
     /// <inheritdoc/>
     public override async Task CompactAsync(CancellationToken cancellationToken)
     {
+        ThrowIfShared();
         var range = await PostToEtcdAsync("/v3/kv/range", """{"key":"AA=="}""", cancellationToken);
         var revision = range["header"]!["revision"]!.GetValue<string>();
         var body = "{\"revision\":\"" + revision + "\",\"physical\":true}";
         await PostToEtcdAsync("/v3/kv/compaction", body, cancellationToken);
     }
+
+    /// <inheritdoc/>
+    protected override Task WaitForWritesAsync(string text, CancellationToken cancellationToken) =>
+        new WriteBarrier(this, cancellationToken).WaitAsync(text);
 
     /// <inheritdoc/>
     protected override async ValueTask StopAsync()
@@ -235,6 +273,12 @@ public sealed class LocalApiServer : TestServer
         StartEtcd();
         await StartServerAsync();
     }
+
+    /// <summary>Waits for the four system namespaces, which the server can create after it has become ready.</summary>
+    private async Task WaitForSystemNamespacesAsync() => await Eventually.WaitUntilAsync(
+        "the system namespaces exist", StartTimeout,
+        token => SendAsync(HttpMethod.Get, "/api/v1/namespaces", null, token),
+        list => JsonNode.Parse(list)!["items"]!.AsArray().Count >= 4, CancellationToken.None);
 
     private async Task<bool> AcceptsConnectionsAsync(CancellationToken cancellationToken)
     {

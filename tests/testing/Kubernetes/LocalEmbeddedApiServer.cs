@@ -38,6 +38,7 @@ public sealed class LocalEmbeddedApiServer : TestServer
     /// <inheritdoc/>
     public override Task CompactAsync(CancellationToken cancellationToken)
     {
+        ThrowIfShared();
         server.Compact();
         return Task.CompletedTask;
     }

@@ -24,6 +24,12 @@ public abstract class TestServer : IAsyncDisposable
     /// <summary>The path of the PEM file with the CA certificates that verify the server.</summary>
     public abstract string CaFile { get; }
 
+    /// <summary>
+    /// Whether several test classes use the server. A shared server rejects changes to CRDs and webhook
+    /// configurations, compaction, and outages. Nodes and RBAC objects are allowed, and need unique names.
+    /// </summary>
+    public bool IsShared { get; set; }
+
     /// <summary>An HTTP client that is authenticated as the administrator.</summary>
     protected HttpClient AdminClient => adminClient.Value;
 
@@ -57,19 +63,19 @@ public abstract class TestServer : IAsyncDisposable
 
     /// <summary>
     /// Sends a request as the administrator and returns the response body. Use it for requests that the client under
-    /// test does not support.
+    /// test does not support. A write to a CRD, an RBAC object or a webhook configuration is in effect on return.
     /// </summary>
+    /// <exception cref="InvalidOperationException">The request would affect other tests on a shared server.</exception>
     public async Task<string> SendAsync(
         HttpMethod method, string path, string? json, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(method, path);
-        if (json is not null)
-            request.Content = new StringContent(json, Encoding.UTF8, new MediaTypeHeaderValue("application/json"));
-        using var response = await AdminClient.SendAsync(request, cancellationToken);
-        var body = await response.Content.ReadAsStringAsync(cancellationToken);
-        return response.IsSuccessStatusCode
-            ? body
-            : throw new HttpRequestException($"{method} {path}: {(int)response.StatusCode} {body}");
+        if (method == HttpMethod.Get)
+            return await SendWithoutWaitingAsync(method, path, json, cancellationToken);
+        if (path.Split('/') is [_, _, WriteBarrier.CrdGroup or WriteBarrier.AdmissionGroup, ..])
+            ThrowIfShared();
+        var body = await SendWithoutWaitingAsync(method, path, json, cancellationToken);
+        await WaitForWritesAsync(path, cancellationToken);
+        return body;
     }
 
     /// <summary>Creates a namespace that no other test uses.</summary>
@@ -89,6 +95,32 @@ public abstract class TestServer : IAsyncDisposable
             adminClient.Value.Dispose();
         await StopAsync();
         GC.SuppressFinalize(this);
+    }
+
+    internal async Task<string> SendWithoutWaitingAsync(
+        HttpMethod method, string path, string? json, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(method, path);
+        if (json is not null)
+            request.Content = new StringContent(json, Encoding.UTF8, new MediaTypeHeaderValue("application/json"));
+        using var response = await AdminClient.SendAsync(request, cancellationToken);
+        var body = await response.Content.ReadAsStringAsync(cancellationToken);
+        return response.IsSuccessStatusCode
+            ? body
+            : throw new HttpRequestException($"{method} {path}: {(int)response.StatusCode} {body}");
+    }
+
+    /// <summary>Waits until the writes to the API groups that a text mentions are in effect.</summary>
+    protected virtual Task WaitForWritesAsync(string text, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Rejects an operation that would affect other tests.</summary>
+    protected void ThrowIfShared()
+    {
+        if (IsShared)
+        {
+            throw new InvalidOperationException(
+                "The test changes the global state of a shared API server. Add IClassFixture to its class.");
+        }
     }
 
     /// <summary>Stops the server and deletes its files.</summary>

@@ -2,7 +2,6 @@ using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
-using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Deploy;
 
@@ -53,6 +52,11 @@ public sealed class DeployServer : IAsyncLifetime
         httpClient.DefaultRequestHeaders.Authorization = new("Bearer", LocalApiServer.AdminToken);
     }
 
+    /// <summary>Creates a CRD, which is in effect on return.</summary>
+    public Task CreateCrdAsync(string json) => ApiServer.SendAsync(
+        HttpMethod.Post, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", json,
+        TestContext.Current.CancellationToken);
+
     public async ValueTask DisposeAsync()
     {
         httpClient?.Dispose();
@@ -60,45 +64,44 @@ public sealed class DeployServer : IAsyncLifetime
             await apiServer.DisposeAsync();
     }
 
-    /// <summary>Runs kubectl as an administrator in the repository root, and throws if it fails.</summary>
-    /// <returns>The standard output of kubectl.</returns>
-    public Task<string> RunKubectlAsync(params string[] arguments) => new Command(
-        Path.Combine(TestTools.Folder, "kubectl"),
-        ["--server", Address, "--token", LocalApiServer.AdminToken, "--insecure-skip-tls-verify",
-            "--cache-dir", Path.Combine(ApiServer.Folder, "kubectl"), .. arguments])
-    {
-        WorkingDirectory = LabFolder.Repository,
-    }.RunOrThrowAsync(TestContext.Current.CancellationToken);
-
-    /// <summary>Runs Helm as an administrator in the metallb-system namespace, and throws if it fails.</summary>
-    public Task<string> RunHelmAsync(params string[] arguments) => new Command(
-        Path.Combine(TestTools.Folder, "helm"),
-        ["-n", "metallb-system", "--kube-apiserver", Address, "--kube-token", LocalApiServer.AdminToken,
-            "--kube-insecure-skip-tls-verify", .. arguments])
-    {
-        WorkingDirectory = LabFolder.Repository,
-        // Ports are reused, so the default cache could contain the discovery document of an earlier API server.
-        Environment = new Dictionary<string, string> { ["KUBECACHEDIR"] = Path.Combine(ApiServer.Folder, "kubectl") },
-    }.RunOrThrowAsync(TestContext.Current.CancellationToken);
-
-    /// <summary>Applies Clarion's CRDs, replacing any existing ones, and waits until they are established.</summary>
-    public async Task InstallCrdsAsync()
-    {
-        await RunKubectlAsync("apply", "-f", "deploy/manifests/namespace.yaml", "-f", "deploy/chart/clarion-crds.yaml");
-        await WaitForCrdsAsync();
-    }
-
     /// <summary>
-    /// Waits until all CRDs are established. <c>kubectl wait</c> is repeated, because it fails instead of waiting if a
-    /// new CRD has no conditions yet.
+    /// Runs kubectl as an administrator in the repository root, and throws if it fails. CRDs, RBAC objects and webhook
+    /// configurations are in effect on return.
     /// </summary>
-    public Task WaitForCrdsAsync() => Eventually.WaitUntilAsync(
-        "all CRDs are established", TimeSpan.FromSeconds(60),
-        _ => RunKubectlAsync("wait", "--for=condition=Established", "crd", "--all"), _ => true,
-        TestContext.Current.CancellationToken);
+    /// <returns>The standard output of kubectl.</returns>
+    public Task<string> RunKubectlAsync(params string[] arguments) => RunAsync(
+        "kubectl",
+        ["--server", Address, "--token", LocalApiServer.AdminToken, "--insecure-skip-tls-verify"], arguments);
+
+    /// <summary>Runs Helm in the metallb-system namespace, in the same way as <see cref="RunKubectlAsync"/>.</summary>
+    public Task<string> RunHelmAsync(params string[] arguments) => RunAsync(
+        "helm",
+        ["-n", "metallb-system", "--kube-apiserver", Address, "--kube-token", LocalApiServer.AdminToken,
+            "--kube-insecure-skip-tls-verify"], arguments);
+
+    /// <summary>Applies Clarion's CRDs, replacing any existing ones.</summary>
+    public Task InstallCrdsAsync() =>
+        RunKubectlAsync("apply", "-f", "deploy/manifests/namespace.yaml", "-f", "deploy/chart/clarion-crds.yaml");
 
     /// <summary>Returns the minor version of the API server, such as 34 for Kubernetes 1.34.</summary>
     public Task<int> GetMinorVersionAsync() => ApiServer.GetMinorVersionAsync(TestContext.Current.CancellationToken);
 
     private string Address => $"https://127.0.0.1:{ApiServer.Port}";
+
+    private async Task<string> RunAsync(string tool, string[] connectionFlags, string[] arguments)
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        var output = await new Command(Path.Combine(TestTools.Folder, tool), [.. connectionFlags, .. arguments])
+        {
+            WorkingDirectory = LabFolder.Repository,
+            // The default cache could contain the discovery document of an earlier API server with the same port.
+            Environment = new Dictionary<string, string>
+            {
+                ["KUBECACHEDIR"] = Path.Combine(ApiServer.Folder, "kubectl"),
+            },
+        }.RunOrThrowAsync(cancellation);
+        if (arguments[0] != "get")
+            await ApiServer.WaitForAllWritesAsync(cancellation);
+        return output;
+    }
 }

@@ -74,7 +74,6 @@ public sealed partial class ExampleManifestTests(DeployServer server) : IClassFi
         if (manifest.Contains("gateway.networking.k8s.io", StringComparison.Ordinal))
             await server.RunKubectlAsync("apply", "--server-side", "-f", GatewayCrds.GetPath("standard"));
 
-        // This call also waits for the Gateway API CRDs.
         await server.InstallCrdsAsync();
         await server.RunKubectlAsync("apply", "--validate=strict", "-f", path);
     }

@@ -43,7 +43,6 @@ public sealed class InstallOverMetalLbTests : IAsyncLifetime
             [.. installCommand.Split(' '), "-f", "tests/integration/cli/Deploy/Examples/metallb-webhook.yaml"]);
 
         await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion.yaml");
-        await server.WaitForCrdsAsync();
 
         await AssertOnlyClarionWebhooksRemainAsync();
         var crd = await server.GetAsync(
@@ -111,7 +110,6 @@ public sealed class InstallOverMetalLbTests : IAsyncLifetime
 
     private async Task CreatePeerAsync()
     {
-        await server.WaitForCrdsAsync();
         var stored = await server.SendAsync(HttpMethod.Post, V1Beta2Peers, Peer);
         Assert.Equal("BGPPeer", stored["kind"]!.GetValue<string>());
     }

@@ -27,7 +27,6 @@ public sealed class InstalledCrdsFixture : IAsyncLifetime
         if (!Server.IsRunning)
             return;
         await Server.RunKubectlAsync("apply", "-k", "deploy/manifests");
-        await Server.WaitForCrdsAsync();
         const string folder = "tests/integration/cli/Deploy/Examples";
         applyOutput = await Server.RunKubectlAsync(
             "apply", "--validate=strict", "-f", $"{folder}/layer2.yaml", "-f", $"{folder}/bgp.yaml");

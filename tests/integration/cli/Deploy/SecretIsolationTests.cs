@@ -226,12 +226,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     {
         if ((string?)(await server.GetAsync(GetPath("secrets", TenantKey)))["kind"] == "Secret")
             return;
-        await server.SendAsync(
-            HttpMethod.Post, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", GatewayClassCrd);
-        await Eventually.WaitUntilAsync(
-            "the API server lists GatewayClass in its discovery document", TimeSpan.FromSeconds(60),
-            _ => server.RunKubectlAsync("api-resources", "--api-group=gateway.networking.k8s.io", "-o", "name"),
-            names => names.Length > 0, Cancellation);
+        await server.CreateCrdAsync(GatewayClassCrd);
         await server.RunKubectlAsync($"apply {Manifests}".Split(' '));
         await CreateSecretAsync(Password);
         await CreateSecretAsync(TenantKey);

@@ -54,8 +54,6 @@ public sealed class NoisyNeighborTests : IAsyncLifetime
                    "schema": {"openAPIV3Schema":
                     {"type": "object", "x-kubernetes-preserve-unknown-fields": true} } }]} }
                 """);
-            await WaitUntilAsync(
-                $"{plural} are served", async () => await GetAsync($"/apis/{Group}/v1/{plural}") != "");
         }
     }
 

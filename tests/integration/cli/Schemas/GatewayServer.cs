@@ -39,7 +39,6 @@ public sealed class GatewayServer : IAsyncLifetime
 
         // The CRDs are too long for the annotation that "kubectl apply" writes.
         await server.RunKubectlAsync("create", "-f", crdPath);
-        await server.WaitForCrdsAsync();
     }
 
     public ValueTask DisposeAsync() => server.DisposeAsync();

@@ -6,7 +6,8 @@ namespace Clarion.Tests.Integration.Controller;
 /// <summary>Tests pools that contain the IPs of nodes or of the API server.</summary>
 public abstract class HostAddressTests(ServerFixture api)
 {
-    public sealed class OnEmbeddedApiServer(EmbeddedApiServerFixture api) : HostAddressTests(api)
+    public sealed class OnEmbeddedApiServer(EmbeddedApiServerFixture api)
+        : HostAddressTests(api), IClassFixture<EmbeddedApiServerFixture>
     {
         /// <summary>
         /// Runs only on the embedded API server, because kube-apiserver manages this EndpointSlice and reverts changes

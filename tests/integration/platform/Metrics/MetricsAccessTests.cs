@@ -1,7 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Net;
-using System.Text.Json.Nodes;
-using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Metrics;
@@ -49,17 +47,6 @@ public abstract class MetricsAccessTests(ServerFixture api)
                  "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"{{{Namespace}}}"},
                  "subjects":[{"kind":"ServiceAccount","name":"{{{account}}}","namespace":"{{{Namespace}}}"}]}
                 """, Cancellation);
-
-            // The RBAC authorizer reads from informers, and the metrics server would cache an early denial.
-            var review = $$"""
-                {"spec":{"user":"system:serviceaccount:{{Namespace}}:{{account}}",
-                         "nonResourceAttributes":{"path":"/metrics","verb":"get"} } }
-                """;
-            await Eventually.WaitUntilAsync(
-                "the permission is in effect", TimeSpan.FromSeconds(60),
-                token => server.SendAsync(
-                    HttpMethod.Post, "/apis/authorization.k8s.io/v1/subjectaccessreviews", review, token),
-                response => (bool)JsonNode.Parse(response)!["status"]!["allowed"]!, Cancellation);
         }
     }
 

@@ -1,7 +1,6 @@
 using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
@@ -30,7 +29,6 @@ public sealed class IngressControllerTests : IAsyncLifetime
 
     private const string GetSlicePorts = "get endpointslice ingress-clarion-v4 --ignore-not-found -o jsonpath={..port}";
 
-    private string binariesFolder = "";
     private LocalApiServer server = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -39,8 +37,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
     {
         if (!TestTools.TryFindKubernetes(out var folder))
             Assert.Skip(TestTools.KubernetesSkipReason);
-        binariesFolder = folder;
-        server = await LocalApiServer.StartAsync(binariesFolder);
+        server = await LocalApiServer.StartAsync(folder);
     }
 
     public async ValueTask DisposeAsync() => await server.DisposeAsync();
@@ -144,8 +141,6 @@ public sealed class IngressControllerTests : IAsyncLifetime
         $"kubectl {arguments} shows {expected}", TimeSpan.FromMinutes(1), _ => RunKubectlAsync(arguments),
         output => output.Trim() == expected, Cancellation);
 
-    private Task<string> RunKubectlAsync(string arguments, string? input = null) => (Command.Bash(
-        $"{binariesFolder}/kubectl --server https://127.0.0.1:{server.Port} --token {server.Token} -n default "
-        + $"--insecure-skip-tls-verify --cache-dir {server.Folder}/cache {arguments}") with { Input = input })
-        .RunOrThrowAsync(Cancellation);
+    private Task<string> RunKubectlAsync(string arguments, string? input = null) =>
+        server.RunKubectlAsync(arguments, input, Cancellation);
 }

@@ -6,18 +6,15 @@ namespace Clarion.Tests.Integration.Kubernetes;
 /// <summary>Provides the kube-apiserver that this suite shares. The first test that needs it starts it.</summary>
 public sealed class ApiServerFixture : ServerFixture
 {
-    private readonly Lazy<Task<LocalApiServer>> server = new(StartAsync);
+    private readonly Lazy<Task<LocalApiServer>> server;
+
+    public ApiServerFixture() => server = new Lazy<Task<LocalApiServer>>(StartAsync);
 
     /// <summary>Returns the API server, or skips the test if the Kubernetes binaries are missing.</summary>
     public Task<LocalApiServer> GetApiServerAsync() => server.Value;
 
     /// <inheritdoc/>
-    public override async Task<TestServer> GetServerAsync()
-    {
-        var local = await GetApiServerAsync();
-        await CustomResources.InstallAsync(local);
-        return local;
-    }
+    public override async Task<TestServer> GetServerAsync() => await server.Value;
 
     /// <inheritdoc/>
     protected override async ValueTask StopAsync()
@@ -26,10 +23,13 @@ public sealed class ApiServerFixture : ServerFixture
             await (await server.Value).DisposeAsync();
     }
 
-    private static async Task<LocalApiServer> StartAsync()
+    private async Task<LocalApiServer> StartAsync()
     {
         if (!TestTools.TryFindKubernetes(out var binaries))
             Assert.Skip(TestTools.KubernetesSkipReason);
-        return await LocalApiServer.StartAsync(binaries);
+        var apiServer = await LocalApiServer.StartAsync(binaries);
+        await CustomResources.InstallAsync(apiServer);
+        apiServer.IsShared = IsShared;
+        return apiServer;
     }
 }

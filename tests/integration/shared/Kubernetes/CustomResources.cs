@@ -1,63 +1,43 @@
-using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Sources;
-using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Kubernetes;
 
 /// <summary>Installs the CRDs from the deployment manifests into a test API server.</summary>
 internal static class CustomResources
 {
-    private const string Path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-    private static readonly TimeSpan InstallTimeout = TimeSpan.FromSeconds(60);
-    private static readonly ConcurrentDictionary<LocalApiServer, Lazy<Task>> InstallTasks = new();
+    private const string CrdsPath = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
-    /// <summary>Installs all CRDs once per API server and waits until they are served.</summary>
-    public static Task InstallAsync(LocalApiServer server) =>
-        InstallTasks.GetOrAdd(
-            server, key => new Lazy<Task>(() => InstallAsync(key, GetNames(), CancellationToken.None)))
-            .Value;
+    /// <summary>Installs all CRDs and waits until they are served.</summary>
+    /// <param name="change">Changes each CRD before it is installed, or null.</param>
+    public static Task InstallAsync(LocalApiServer server, Action<JsonNode>? change = null)
+    {
+        var documents = ReadDocuments().ToList();
+        if (change is not null)
+            documents.ForEach(change);
+        return CreateAsync(server, documents, CancellationToken.None);
+    }
 
     /// <summary>Returns the names of all CRDs, for example <c>bgppeers.metallb.io</c>.</summary>
     public static string[] GetNames() => [.. ReadDocuments().Select(GetName)];
 
     /// <summary>Installs the named CRDs and waits until they are served.</summary>
-    public static async Task InstallAsync(
-        LocalApiServer server, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
-    {
-        foreach (var document in ReadDocuments().Where(document => names.Contains(GetName(document))))
-            await CreateAsync(server, document.ToJsonString(), cancellationToken);
-        await Eventually.WaitUntilAsync("the CRDs are served", InstallTimeout, async pollToken =>
-        {
-            var list =
-                JsonNode.Parse(await server.SendAsync(HttpMethod.Get, Path, null, pollToken))!["items"]!.AsArray();
-            return list.Count(item => names.Contains(GetName(item!)) && IsServed(item!)) == names.Count;
-        }, cancellationToken);
-    }
+    public static Task InstallAsync(
+        LocalApiServer server, IReadOnlyCollection<string> names, CancellationToken cancellationToken) =>
+        CreateAsync(server, ReadDocuments().Where(document => names.Contains(GetName(document))), cancellationToken);
 
-    private static async Task CreateAsync(LocalApiServer server, string json, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await server.SendAsync(HttpMethod.Post, Path, json, cancellationToken);
-        }
-        catch (HttpRequestException exception) when (exception.Message.Contains(" 409 ", StringComparison.Ordinal))
-        {
-            // Another test class has already created the CRD.
-        }
-    }
+    private static async Task CreateAsync(
+        LocalApiServer server, IEnumerable<JsonNode> documents, CancellationToken cancellationToken) =>
+        await Task.WhenAll(documents.Select(
+            document => server.SendAsync(HttpMethod.Post, CrdsPath, document.ToJsonString(), cancellationToken)));
 
     private static string GetName(JsonNode document) => document["metadata"]!["name"]!.GetValue<string>();
 
-    private static bool IsServed(JsonNode document) => document["status"]?["conditions"]?.AsArray().Any(condition =>
-        condition!["type"]!.GetValue<string>() == "Established"
-        && condition["status"]!.GetValue<string>() == "True") ?? false;
-
     private static IEnumerable<JsonNode> ReadDocuments()
     {
-        var text = File.ReadAllText(System.IO.Path.Combine(SourceTree.Root, "deploy", "chart", "clarion-crds.yaml"));
+        var text = File.ReadAllText(Path.Combine(SourceTree.Root, "deploy", "chart", "clarion-crds.yaml"));
         foreach (var part in text.Split("\n---\n"))
         {
             if (YamlText.TryParse(part, out var node, out _) && node is not null)

@@ -7,9 +7,13 @@ namespace Clarion.Tests.Integration.Kubernetes;
 /// <summary>
 /// Provides the suite's shared API server, with MetalLB's CRDs installed. To run on both the embedded API server and
 /// kube-apiserver, a test class takes this fixture and declares a nested subclass for each server.
+/// A class that changes global state declares the fixture with <c>IClassFixture</c>, and gets a dedicated server.
 /// </summary>
 public abstract class ServerFixture : IAsyncDisposable
 {
+    /// <summary>Whether this is the assembly's fixture, which xUnit creates before it starts any test class.</summary>
+    protected bool IsShared { get; } = TestContext.Current.TestClass is null;
+
     /// <summary>Returns the server and starts it on first use. Skips the test if the server is unavailable.</summary>
     public abstract Task<TestServer> GetServerAsync();
 

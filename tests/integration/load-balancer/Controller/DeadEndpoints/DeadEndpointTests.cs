@@ -4,9 +4,9 @@ using Clarion.Tests.Integration.Speaker;
 
 namespace Clarion.Tests.Integration.Controller.DeadEndpoints;
 
-/// <summary>Tests dead endpoint removal against a real API server.</summary>
+/// <summary>Tests dead endpoint removal against a dedicated API server, because one test adds a CRD.</summary>
 [NeedsApiServer]
-public sealed class DeadEndpointTests(ControllerApiServerFixture api)
+public sealed class DeadEndpointTests(ControllerApiServerFixture api) : IClassFixture<ControllerApiServerFixture>
 {
     private const string LoadBalancer = "LoadBalancer";
 
@@ -128,11 +128,7 @@ public sealed class DeadEndpointTests(ControllerApiServerFixture api)
              "status": {"parents": [{"parentRef": {"name": "front"}, "controllerName": "clarion-lb.dev/gateway",
                "conditions": [{"type": "Accepted", "status": "True"}]}]}}
             """;
-        await Eventually.WaitUntilAsync(
-            "the route is created", TimeSpan.FromSeconds(60),
-            _ => cluster.PostAsync(
-                $"/apis/gateway.networking.k8s.io/v1/namespaces/{cluster.Namespace}/httproutes", Route),
-            _ => true, TestContext.Current.CancellationToken);
+        await cluster.PostAsync($"/apis/gateway.networking.k8s.io/v1/namespaces/{cluster.Namespace}/httproutes", Route);
         await cluster.StartControllerAsync();
 
         await cluster.ReportGoneAsync(1);

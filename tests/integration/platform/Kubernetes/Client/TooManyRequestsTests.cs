@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Sources;
-using Clarion.Testing.Waiting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Kubernetes.Client;
@@ -36,14 +35,6 @@ public sealed class TooManyRequestsTests
             HttpMethod.Post, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", BobAdminBinding,
             cancellationToken);
         var configuration = server.CreateConfiguration(token: LocalApiServer.BobToken);
-
-        // The RBAC authorizer reads from informers, and the client does not retry a 403 response.
-        await using var probe = KubernetesClient.Connect(
-            configuration, TimeProvider.System, NullLoggerFactory.Instance);
-        await Eventually.WaitUntilAsync(
-            "the binding is in effect", TimeSpan.FromSeconds(60),
-            token => probe.ListAsync(Kinds.Namespace, ListQuery.All, token), list => list.IsSuccess,
-            cancellationToken);
 
         // The requests of a new client wait for its connection, so they reach the server together.
         await using var client = KubernetesClient.Connect(
