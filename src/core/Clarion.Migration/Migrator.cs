@@ -88,9 +88,8 @@ public static class Migrator
         var candidates = new List<(ObjectReport Report, InputObject Item, MigratedObject? Output)>();
         foreach (var report in reports)
         {
-            // A lost setting must not hide that the object is invalid, unless the source has already reported that.
-            if (report.Outcome != MigrationOutcome.Converted
-                && !report.Lost.Exists(setting => setting.Impact == LossImpact.Invalid))
+            // A lost setting must not hide that the object is invalid.
+            if (report.Outcome != MigrationOutcome.Converted)
                 candidates.Add((report, report.Input, null));
             foreach (var output in report.Output)
                 candidates.Add((report, new InputObject(output.Json), output));
@@ -105,7 +104,7 @@ public static class Migrator
         foreach (var (index, (report, item, output)) in candidates.Index())
         {
             var isUnsupported = output is null && report.Outcome == MigrationOutcome.Unsupported;
-            foreach (var problem in problems[index].Where(problem => problem.IsError || !isUnsupported))
+            foreach (var problem in problems[index].Where(problem => !isUnsupported || IsNewError(report, problem)))
                 Record(report, output is null ? null : item, problem);
             if (!isUnsupported && !problems[index].Any(problem => problem.IsError))
                 context.Accepted.Add(item);
@@ -113,6 +112,10 @@ public static class Migrator
                 report.Output.Remove(output);
         }
     }
+
+    /// <summary>Returns whether a problem is an error in a field that the source has not reported as invalid.</summary>
+    private static bool IsNewError(ObjectReport report, Diagnostic problem) => problem.IsError && !report.Lost.Exists(
+        setting => setting.Impact == LossImpact.Invalid && setting.Diagnostic.Field == problem.Field);
 
     /// <param name="output">The output object that has the problem, or null if the input object has it.</param>
     private static void Record(ObjectReport report, InputObject? output, Diagnostic problem)

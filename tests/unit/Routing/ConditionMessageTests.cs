@@ -44,6 +44,22 @@ public sealed class ConditionMessageTests
             GetRouteMessage("ResolvedRefs"));
     }
 
+    [Fact]
+    public void Result_lists_each_problem_of_a_route_with_its_location_and_effect()
+    {
+        var slow = CreateBackendRule("web", "/a") with { Timeouts = new HttpRouteTimeouts(Request: "1d") };
+        AddRoute(CreateBackendRule("missing"), slow);
+
+        var diagnostics = cluster.Translate().GetDiagnostics("HTTPRoute", new ObjectKey("a", "www"));
+
+        Assert.Equal(
+            [
+                "HTTPRoute/a/www spec.rules[1] UnsupportedValue Rejected",
+                "HTTPRoute/a/www spec.rules[0] BackendNotFound Degraded",
+            ],
+            diagnostics.Select(item => $"{item.Subject} {item.Field} {item.Code} {item.Effect}"));
+    }
+
     [Theory]
     [InlineData("999999999h", "too long. Use at most 720h (30 days).")]
     [InlineData("1d", "invalid. Use a duration such as 500ms, 30s or 1h30m.")]

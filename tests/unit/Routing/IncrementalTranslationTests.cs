@@ -234,5 +234,9 @@ public sealed class IncrementalTranslationTests
             .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, ApiJson.Default.PolicyStatus)}"),
         .. translation.Routes.OrderBy(item => item.Key.Key).Select(item => JsonSerializer.Serialize(
             new RouteStatus(item.Value), ApiJson.Default.RouteStatus)),
+        .. from kind in (string[])["Gateway", "HTTPRoute", "BackendTLSPolicy"]
+           from name in Enumerable.Range(0, NameCount).SelectMany(index => (string[])[$"g{index}", $"n{index}"])
+           from diagnostic in translation.GetDiagnostics(kind, new ObjectKey("a", name))
+           select diagnostic.ToString(),
     ]);
 }
