@@ -1827,10 +1827,13 @@ spec:
                         properties:
                           detail:
                             type: string
-                            description: "The offending value and the fix."
+                            description: "The problem, with the offending value."
                           family:
                             type: string
                             description: "The address family of the affected routes. It is absent if all routes are affected."
+                          fix:
+                            type: string
+                            description: "The action that fixes the problem."
                           kind:
                             type: string
                             description: "The kind of the problem, such as OtherDaemon or BfdNotUp."

@@ -39,7 +39,7 @@ public sealed class PlatformTests : IAsyncLifetime
             """, Cancellation);
         var result = await CreateArm64Command(root, "validate", pools).RunAsync(Cancellation);
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("is reversed; use 192.0.2.1-192.0.2.9", result.Output, StringComparison.Ordinal);
+        Assert.Contains("is reversed. Use 192.0.2.1-192.0.2.9", result.Output, StringComparison.Ordinal);
     }
 
     [Fact]

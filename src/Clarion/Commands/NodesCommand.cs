@@ -1,7 +1,6 @@
 using Clarion.Api.Vocabulary;
 using Clarion.Health;
 using Clarion.Health.Facts;
-using Clarion.Inspection.Findings;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Commands;
@@ -58,15 +57,15 @@ internal static class NodesCommand
                 && dryRun.FindSpeaker(node) is not { IsReady: true });
         // A finding about several nodes has no single node, but its subject is one of them.
         var findings = dryRun.Health.ClusterFindings
-            .Where(finding => finding.Node is not null || finding.Subject.StartsWith("Node/", StringComparison.Ordinal))
-            .Select(finding => Finding.FromHealth(finding).WithNamespace(dryRun.Snapshot)).ToList();
+            .Where(finding => finding.Node is not null || finding.Subject.Kind == "Node")
+            .Select(finding => dryRun.Snapshot.WithNamespace(finding.Diagnostic)).ToList();
         return CommandOutcome.FromDocument(
             new Document(
                 CreateTable(dryRun), SpeakerTable.CreateAnnouncementsTable(speakers),
                 PingTable.Create(speakers),
                 WarningsCommand.CreateTable(findings) with { Title = "Warnings" },
                 dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. speakers.Errors])),
-            hasProblem || findings.Exists(finding => finding.Level == FindingLevel.Problem));
+            hasProblem || findings.Exists(finding => finding.IsError));
     }
 
     private static Cell[] CreateRow(DryRun dryRun, string name, NodeFacts? node, int serviceCount)
@@ -118,7 +117,7 @@ internal static class NodesCommand
             { IsExcluded: true } => ($"label {Labels.ExcludeFromLoadBalancers}: announces nothing", Tone.Warning),
             { IsOutOfService: true } => ("taint out-of-service: announces nothing", Tone.Warning),
             { IsCordoned: true } => ("cordoned: announces nothing", Tone.Warning),
-            _ when FindProblem(dryRun, node.Name) is { } problem => ($"degraded: {problem.Reason.Code}", Tone.Bad),
+            _ when FindProblem(dryRun, node.Name) is { } problem => ($"degraded: {problem.Code}", Tone.Bad),
             _ => ("available", Tone.Good),
         };
         return ((Cell)text).WithTone(tone);
@@ -126,7 +125,7 @@ internal static class NodesCommand
 
     private static HealthFinding? FindProblem(DryRun dryRun, NodeName node) =>
         dryRun.Health.ClusterFindings.FirstOrDefault(
-            finding => finding.Node == node && finding.Impact >= Impact.Degraded);
+            finding => finding.Node == node && finding.Diagnostic.IsError);
 
     private static bool IsSpeakerReady(DryRun dryRun, NodeFacts node, ComponentPod speaker) =>
         dryRun.Snapshot.CanComputePlacement

@@ -47,11 +47,11 @@ internal static class PoolsCommand
     private static CommandOutcome Report(DryRun dryRun)
     {
         var configuration = dryRun.Configuration;
-        var hasProblem = configuration.Errors.Any(error => error.Source.Kind is "IPAddressPool" or "ConfigMap")
+        var hasProblem = configuration.Errors.Any(error => error.Subject.Kind is "IPAddressPool" or "ConfigMap")
             || dryRun.Allocator.Usage.Any(usage => usage.WaitingCount > 0);
         var hostAddressWarnings =
-            configuration.Warnings.Where(warning => warning.Reason == ValidationReason.ContainsHostAddress)
-            .Select(warning => ((Cell)$"{warning.Detail}.").WithTone(Tone.Warning));
+            configuration.Warnings.Where(warning => warning.Code == nameof(ValidationReason.ContainsHostAddress))
+            .Select(warning => ((Cell)DiagnosticText.Format(warning)).WithTone(Tone.Warning));
         return CommandOutcome.FromDocument(
             new Document(
                 CreateTable(dryRun),
@@ -96,13 +96,13 @@ internal static class PoolsCommand
         Cell.FromList(pool.Ranges.Select(FormatRange)) with
         {
             Text = FindValidationError(dryRun, pool.Name) is { } error
-                ? $"{error.Field}: {error.Detail}"
+                ? DiagnosticText.Format(error, DiagnosticPrefix.Field)
                 : Cell.None.Text,
         },
     ];
 
-    private static ValidationError? FindValidationError(DryRun dryRun, PoolName pool) => dryRun.Configuration.Errors
-        .FirstOrDefault(error => error.Source == new ConfigurationSource("IPAddressPool", pool.Value));
+    private static Diagnostic? FindValidationError(DryRun dryRun, PoolName pool) => dryRun.Configuration.Errors
+        .FirstOrDefault(error => error.Subject == new ObjectId("IPAddressPool", pool.Value));
 
     private static Cell CreateUsageCell(AddressPool pool, in PoolUsage usage)
     {

@@ -73,7 +73,7 @@ internal static class ServicesCommand
                 ExitCode.ProblemFound);
         }
         var problems = services.ConvertAll(service =>
-            ServiceFindings.Find(service).FirstOrDefault(finding => finding.Level == FindingLevel.Problem));
+            ServiceFindings.Find(service).FirstOrDefault(finding => finding.IsError));
         var rows = services.Zip(problems, (service, problem) => CreateRow(dryRun, service, problem));
         return CommandOutcome.FromDocument(
             new Document(
@@ -93,7 +93,7 @@ internal static class ServicesCommand
             problems.Exists(problem => problem is not null));
     }
 
-    private static Cell[] CreateRow(DryRun dryRun, ServiceView service, Finding? problem) =>
+    private static Cell[] CreateRow(DryRun dryRun, ServiceView service, Diagnostic? problem) =>
     [
         service.Name.Namespace,
         (Cell)service.Name.Name with { Subject = service.Name.ToString() },
@@ -115,7 +115,7 @@ internal static class ServicesCommand
     /// <summary>
     /// Creates the state cell. JSON and YAML output has a one-word code, and table output describes the first problem.
     /// </summary>
-    private static Cell CreateStateCell(ServiceView service, Finding? problem)
+    private static Cell CreateStateCell(ServiceView service, Diagnostic? problem)
     {
         if (problem is { Reason: var reason })
             return new Cell($"{reason.Code}: {reason.Sentence}", reason.Code) { Tone = Tone.Bad };

@@ -50,7 +50,7 @@ internal static class StatusCommand
     {
         var findings = Finding.FindAll(dryRun, new Layer2QueryResult([]), gateways);
         var notChecked = dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors]);
-        var problems = findings.Count(finding => finding.Level == FindingLevel.Problem);
+        var problems = findings.Count(finding => finding.IsError);
         var isComplete = notChecked.IsEmpty;
         var summary = new FactsSection("summary",
         [
@@ -135,7 +135,7 @@ internal static class StatusCommand
         var total = view.Gateways.Count;
         var withProblems = view.Gateways.Count(gateway => GatewayFindings.FindForGateway(view, gateway).Any()
             || UnmanagedServiceFindings.FindForGateway(dryRun, view, gateway)
-                .Any(finding => finding.Level == FindingLevel.Problem));
+                .Any(finding => finding.IsError));
         var staleText = view.Gateways.Any(GatewayFindings.HasStaleProxy) ? ", at least one proxy is stale" : "";
         return SummarizeObjects(total, withProblems, DescribeProxies(view) + staleText);
     }
@@ -176,7 +176,8 @@ internal static class StatusCommand
     private static Cell SummarizeConfiguration(DryRun dryRun)
     {
         var isLegacy = dryRun.Configuration.Warnings
-            .Any(warning => warning.Reason == ValidationReason.LegacyConfigMapInUse);
+            
+            .Any(warning => warning.Code == nameof(ValidationReason.LegacyConfigMapInUse));
         var pools = dryRun.Configuration.Pools.Length;
         var l2Advertisements = dryRun.Configuration.L2Rules.Length;
         var bgpAdvertisements = dryRun.Configuration.BgpRules.Length;

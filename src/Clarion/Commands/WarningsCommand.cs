@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands;
@@ -8,7 +7,7 @@ internal static class WarningsCommand
 {
     private static readonly Column[] Columns =
     [
-        new Column("LEVEL", "level"), new Column("OBJECT", "about"), new Column("MESSAGE", "finding"),
+        new Column("LEVEL", "severity"), new Column("OBJECT", "object"), new Column("MESSAGE", "finding"),
     ];
 
     public static Command Create(Invocation invocation) => new QueryCommand(
@@ -25,8 +24,13 @@ internal static class WarningsCommand
             },
             cancellationToken));
 
-    public static TableSection CreateTable(IEnumerable<Finding> findings) =>
-        new TableSection("warnings", Columns, [.. findings.Select(CreateRow)]) { IdentityColumnCount = 3 };
+    /// <summary>Creates the table of findings. People see each cause once, and scripts get every finding.</summary>
+    public static TableSection CreateTable(IReadOnlyList<Diagnostic> findings) =>
+        new TableSection("warnings", Columns, [.. findings.Select(CreateRow)])
+        {
+            GroupedRows = [.. DiagnosticGroup.Create(findings).Select(CreateRow)],
+            IdentityColumnCount = 3,
+        };
 
     private static CommandOutcome CreateReport(DryRun dryRun, Layer2QueryResult speakers, GatewayView gateways)
     {
@@ -39,26 +43,18 @@ internal static class WarningsCommand
                 ? "No problems found."
                 : "No problems found, but some checks could not be run.",
         };
-        var hasProblem = findings.Exists(finding => finding.Level == FindingLevel.Problem);
+        var hasProblem = findings.Exists(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document(table, notChecked, DryRun.CreateUntestedPathSection(hasProblem)), hasProblem);
     }
 
-    private static Cell[] CreateRow(Finding finding) =>
+    private static Cell[] CreateRow(Diagnostic finding) =>
     [
-        finding.Level == FindingLevel.Problem
-            ? ((Cell)"problem").WithTone(Tone.Bad)
-            : ((Cell)"notice").WithTone(Tone.Warning),
-        Cell.FromObjectReference(finding.Subject),
-        new Cell(finding.Text, new JsonObject
-        {
-            ["code"] = finding.Reason.Code,
-            ["message"] = finding.Message,
-            ["remedy"] = finding.Reason.Remedy,
-            ["docs"] = finding.Reason.Anchor,
-        })
-        {
-            Remedy = finding.MessageIncludesRemedy ? null : finding.Reason.Remedy,
-        },
+        FindingCells.CreateSeverity(finding), FindingCells.CreateSubject(finding.Subject),
+        FindingCells.CreateMessage(finding),
     ];
+
+    private static Cell[] CreateRow(DiagnosticGroup group) => group.Subjects.Count == 1
+        ? CreateRow(group.Summary)
+        : [FindingCells.CreateSeverity(group.Summary), group.Label, FindingCells.CreateMessage(group.Summary)];
 }

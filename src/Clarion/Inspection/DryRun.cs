@@ -204,7 +204,7 @@ internal sealed class DryRun
         var unknown = Health.Addresses.Values.Where(verdict => verdict.State == HealthState.Unknown).ToList();
         if (!Health.Unchecked.IsEmpty || unknown.Count == 0)
             return Health.Unchecked;
-        var example = unknown.MinBy(verdict => verdict.Address)!.Findings[0].Message;
+        var example = unknown.MinBy(verdict => verdict.Address)!.Findings[0].Diagnostic.Message;
         return [$"The health of {Cell.FormatCount(unknown.Count, "IP")} is unknown. {example}"];
     }
 
@@ -222,9 +222,7 @@ internal sealed class DryRun
     private ClusterHealth EvaluateHealth(IEnumerable<AllocationOutcome> outcomes)
     {
         var failures = outcomes.Where(outcome => outcome.Reason != AllocationReason.Allocated).ToDictionary(
-            outcome => outcome.Service,
-            outcome => new AllocationFailure(
-                AllocationReasons.Catalog[outcome.Reason], outcome.Detail, outcome.HasSpecificFix));
+            outcome => outcome.Service, outcome => outcome.GetFailure()!);
         var input = HealthInputReader.Read(
             Configuration, LoadBalancerClass, Snapshot.Services.Items, Snapshot.EndpointSlices.Items,
             Snapshot.Nodes.Items, [.. Speakers.Select(pod => pod.Object)], Snapshot.Reports.Items);

@@ -33,7 +33,7 @@ internal static class HealthCells
                 verdict.Address.ToString(), Create(verdict.State),
                 Cell.FromList(verdict.Layer2Nodes.Select(node => node.Value)),
                 Cell.FromList(verdict.BgpNodes.Select(node => node.Value)),
-                verdict.State == HealthState.Healthy ? null : verdict.Findings[0].Reason.Code,
+                verdict.State == HealthState.Healthy ? null : verdict.Findings[0].Code,
             }),
         ])
     {

@@ -64,9 +64,11 @@ internal sealed class HtmlRenderer(string filter)
 
     private void WriteTable(TableSection table)
     {
+        // A filter searches the individual rows, because a grouped row names only a few of its objects.
+        var matching = filter.Length == 0 ? table.DisplayedRows : table.Rows.Where(MatchesFilter);
+
         // Sort rows with errors first, so that the row limit does not hide them.
-        var rows = table.Rows.Where(MatchesFilter).OrderByDescending(row => row.Any(cell => cell.Tone == Tone.Bad))
-            .ToList();
+        var rows = matching.OrderByDescending(row => row.Any(cell => cell.Tone == Tone.Bad)).ToList();
         if (rows.Count == 0)
         {
             Append($"<p class='Faint'>{(table.Rows.Count == 0 ? table.EmptyText : "Nothing matches the filter.")}</p>");

@@ -17,6 +17,15 @@ internal sealed record TableSection(string Key, IReadOnlyList<Column> Columns, I
     /// </summary>
     public (int Rows, string Hint)? Limit { get; init; }
 
+    /// <summary>
+    /// The rows that replace <see cref="Rows"/> in human-readable output, where one row can stand for many. Null shows
+    /// all rows.
+    /// </summary>
+    public IReadOnlyList<Cell[]>? GroupedRows { get; init; }
+
+    /// <summary>The rows of human-readable output.</summary>
+    public IReadOnlyList<Cell[]> DisplayedRows => GroupedRows ?? Rows;
+
     /// <summary>The number of leading columns that together identify a row.</summary>
     public int IdentityColumnCount { get; init; } = 1;
 
@@ -28,14 +37,21 @@ internal sealed record TableSection(string Key, IReadOnlyList<Column> Columns, I
     public override Section? GetChangesSince(Section? earlier)
     {
         var previous = earlier as TableSection;
-        var previousKeys = previous?.Rows.Select(GetChangeKey).ToHashSet() ?? [];
-        var identities = Rows.Select(GetIdentity).ToHashSet();
-        var removed = previous?.Rows.Where(row => !identities.Contains(GetIdentity(row))).Select(CreateRemovedRow)
-            ?? [];
-        var changed = Rows.Where(row => !previousKeys.Contains(GetChangeKey(row))).Concat(removed).ToList();
-        if (changed.Count > 0)
-            return this with { Rows = changed };
-        return previous is null && EmptyText is not null ? this : null;
+        var changed = GetChangedRows(Rows, previous?.Rows ?? []);
+        if (changed.Count == 0)
+            return previous is null && EmptyText is not null ? this : null;
+
+        // If a change does not show in the grouped rows, the individual rows are displayed.
+        var changedGroups = GroupedRows is null ? [] : GetChangedRows(GroupedRows, previous?.DisplayedRows ?? []);
+        return this with { Rows = changed, GroupedRows = changedGroups.Count > 0 ? changedGroups : null };
+    }
+
+    private List<Cell[]> GetChangedRows(IReadOnlyList<Cell[]> current, IReadOnlyList<Cell[]> previous)
+    {
+        var previousKeys = previous.Select(GetChangeKey).ToHashSet();
+        var identities = current.Select(GetIdentity).ToHashSet();
+        var removed = previous.Where(row => !identities.Contains(GetIdentity(row))).Select(CreateRemovedRow);
+        return [.. current.Where(row => !previousKeys.Contains(GetChangeKey(row))), .. removed];
     }
 
     private string GetIdentity(Cell[] row) =>

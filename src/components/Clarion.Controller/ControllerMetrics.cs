@@ -90,6 +90,6 @@ internal static class ControllerMetrics
             new KeyValuePair<string, object?>("ip", verdict.Address.ToString()),
             new KeyValuePair<string, object?>("service", (cause?.Service ?? verdict.Services[0]).ToString()),
             new KeyValuePair<string, object?>("state", verdict.State.ToString()),
-            new KeyValuePair<string, object?>("reason", cause?.Reason.Code ?? ""));
+            new KeyValuePair<string, object?>("reason", cause?.Code ?? ""));
     }
 }

@@ -7,7 +7,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Hosts;
 using Clarion.Model.Tracking;
-using Clarion.Model.Validation;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Inputs;
@@ -95,7 +94,7 @@ public sealed class ConfigurationInformers
     /// <summary>
     /// Returns a reference to the object that a validation error concerns, or null if the object no longer exists.
     /// </summary>
-    public ObjectReference? Find(ConfigurationSource source) =>
+    public ObjectReference? Find(ObjectId source) =>
         referenceLookupsByKind.GetValueOrDefault(source.Kind)?.Invoke(source.Name);
 }
 

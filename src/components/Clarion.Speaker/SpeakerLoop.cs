@@ -1,7 +1,6 @@
 using Clarion.Hosting.Loops;
 using Clarion.Inputs;
 using Clarion.Model.Tracking;
-using Clarion.Model.Validation;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Ownership;
@@ -237,7 +236,7 @@ internal sealed class SpeakerLoop : IDisposable
         var current = ownership.ClusterState.Configuration;
         if (ReferenceEquals(current, configuration))
             return;
-        foreach (ValidationError error in current.Errors.Except(configuration.Errors))
+        foreach (Diagnostic error in current.Errors.Except(configuration.Errors))
             Log.InvalidConfiguration(logger, error.ToString());
         configuration = current;
     }

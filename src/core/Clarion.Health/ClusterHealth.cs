@@ -48,12 +48,13 @@ public sealed record AddressHealth(
     {
         if (State == HealthState.Healthy)
             return null;
-        var withoutEndpoints = Findings.Where(finding => finding.Reason.Code == nameof(PlacementReason.NoEndpoints))
+        var withoutEndpoints = Findings.Where(finding => finding.Code == nameof(PlacementReason.NoEndpoints))
             .Select(finding => finding.Service).ToHashSet();
         if (withoutEndpoints.Count == Services.Length)
             return Findings[0];
-        return Findings.FirstOrDefault(
-            finding => finding.Impact > Impact.Notice && !withoutEndpoints.Contains(finding.Service)) ?? Findings[0];
+        var cause = Findings.FirstOrDefault(
+            finding => finding.Effect >= DiagnosticEffect.Unknown && !withoutEndpoints.Contains(finding.Service));
+        return cause ?? Findings[0];
     }
 }
 

@@ -17,7 +17,7 @@ namespace Clarion.Health;
 /// <list type="number">
 /// <item><see cref="ObservedCluster"/> decides which reports are current and indexes them.</item>
 /// <item>The rules of each area check the cluster, each Service and each IP.</item>
-/// <item>The strongest impact among the findings of an IP determines its state.</item>
+/// <item>The strongest effect among the findings of an IP determines its state.</item>
 /// </list>
 /// </remarks>
 public sealed class HealthEvaluator
@@ -57,9 +57,9 @@ public sealed class HealthEvaluator
     /// <summary>Evaluates the health of every IP. The result depends only on the input.</summary>
     public static ClusterHealth Evaluate(HealthInput input) => new HealthEvaluator(input).EvaluateCluster();
 
-    /// <summary>Sorts findings by impact and then by root cause. Equal findings keep their order.</summary>
+    /// <summary>Sorts findings by effect and then by root cause. Equal findings keep their order.</summary>
     internal static ImmutableArray<HealthFinding> Sort(IEnumerable<HealthFinding> findings) =>
-        [.. findings.OrderByDescending(finding => finding.Impact).ThenBy(finding => finding.Rank)];
+        [.. findings.OrderByDescending(finding => finding.Effect).ThenBy(finding => finding.Rank)];
 
     private ClusterHealth EvaluateCluster()
     {
@@ -142,8 +142,8 @@ public sealed class HealthEvaluator
         {
             foreach (var finding in check(rules))
             {
-                if (finding.Impact == Impact.NotChecked)
-                    uncheckedItems.Add(finding.Message);
+                if (finding.Effect == DiagnosticEffect.NotChecked)
+                    uncheckedItems.Add(finding.Diagnostic.Message);
                 else
                     findings.Add(finding);
             }
@@ -154,24 +154,25 @@ public sealed class HealthEvaluator
 
     private static HealthFinding SetNodeSubject(HealthFinding finding)
     {
-        if (finding.Subject.Length > 0)
+        if (!finding.Subject.IsEmpty)
             return finding;
-        return finding with { Subject = finding.Node is { } node ? $"Node/{node}" : "Cluster" };
+        var subject = finding.Node is { } node ? new ObjectId("Node", node.Value) : new ObjectId("Cluster", "");
+        return finding with { Subject = subject };
     }
 
     private static HealthFinding SetSubject(HealthFinding finding, ServiceName service) =>
-        finding.Subject.Length > 0 ? finding : finding with { Subject = $"Service/{service}" };
+        finding.Subject.IsEmpty ? finding with { Subject = service.ToObjectId() } : finding;
 
     private static IEnumerable<HealthFinding> SelectForService(
         ImmutableArray<HealthFinding> findings, ServiceName service) =>
         findings.Where(finding => finding.Service is null || finding.Service == service);
 
     private static HealthState GetState(IEnumerable<HealthFinding> findings) =>
-        findings.Max(finding => (Impact?)finding.Impact) switch
+        findings.Max(finding => (DiagnosticEffect?)finding.Effect) switch
         {
-            Impact.Down => HealthState.Down,
-            Impact.Degraded => HealthState.Degraded,
-            Impact.Unknown => HealthState.Unknown,
+            DiagnosticEffect.Down => HealthState.Down,
+            DiagnosticEffect.Degraded => HealthState.Degraded,
+            DiagnosticEffect.Unknown => HealthState.Unknown,
             _ => HealthState.Healthy,
         };
 

@@ -3,16 +3,31 @@ using Clarion.Model.Services;
 
 namespace Clarion.Health;
 
-/// <summary>A problem, a notice or a missing fact that a health rule has found.</summary>
-/// <param name="Reason">The catalog entry with the reason code and the default fix.</param>
-/// <param name="Message">One sentence that names the object and the offending value.</param>
-public sealed record HealthFinding(Impact Impact, CauseRank Rank, ReasonText Reason, string Message)
+/// <summary>A diagnostic of a health rule, with the data that places it in the verdicts of IPs and Services.</summary>
+public sealed record HealthFinding(Diagnostic Diagnostic, CauseRank Rank)
 {
-    /// <summary>The action that fixes the problem. It is empty if <see cref="Message"/> contains the fix.</summary>
-    public string Fix { get; init; } = Reason.Remedy;
+    public string Code => Diagnostic.Code;
 
-    /// <summary>The message, followed by the fix.</summary>
-    public string Text => Fix.Length == 0 ? Message : $"{Message} {Fix}";
+    /// <summary>
+    /// The effect on the state of an IP. Degraded and Down make the diagnostic an error. The effects before
+    /// <see cref="DiagnosticEffect.Unknown"/> do not change the state.
+    /// </summary>
+    public DiagnosticEffect Effect
+    {
+        get => Diagnostic.Effect;
+        init => Diagnostic = Diagnostic with
+        {
+            Effect = value,
+            Severity = value >= DiagnosticEffect.Degraded ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+        };
+    }
+
+    /// <summary>The diagnostic's subject. If a rule sets none, the evaluator uses the Service or the node.</summary>
+    public ObjectId Subject
+    {
+        get => Diagnostic.Subject;
+        init => Diagnostic = Diagnostic with { Subject = value };
+    }
 
     /// <summary>The node on which the problem occurs, or null if it does not concern a single node.</summary>
     public NodeName? Node { get; init; }
@@ -22,11 +37,6 @@ public sealed record HealthFinding(Impact Impact, CauseRank Rank, ReasonText Rea
 
     /// <summary>The IP that the finding is limited to. The evaluator sets it for the findings of IP rules.</summary>
     public IpAddress? Address { get; init; }
-
-    /// <summary>
-    /// The object to look at, as KIND/NAME. If a rule does not set it, the evaluator uses the Service or the node.
-    /// </summary>
-    public string Subject { get; init; } = "";
 
     /// <summary>
     /// Whether Kubernetes normally resolves the problem within a minute. Conditions and Events wait for that time.
@@ -39,31 +49,27 @@ public sealed record HealthFinding(Impact Impact, CauseRank Rank, ReasonText Rea
     public Func<AddressFacts, bool>? Affects { get; init; }
 
     /// <param name="detail">A self-contained sentence, or null to use the generic sentence of the catalog.</param>
-    public static HealthFinding Create(Impact impact, CauseRank rank, ReasonText reason, string? detail) =>
-        new(impact, rank, reason, reason.FormatMessage(detail));
-}
+    public static HealthFinding Create(DiagnosticEffect effect, CauseRank rank, ReasonText reason, string? detail) =>
+        new(new Diagnostic(reason, detail), rank) { Effect = effect };
 
-/// <summary>The effect of a finding on the state of an IP, from the weakest to the strongest.</summary>
-public enum Impact
-{
-    /// <summary>The finding is listed among the checks that could not be made, and does not change the state.</summary>
-    NotChecked,
+    /// <summary>Returns a copy with a specific fix, or with the remedy of the catalog if the fix is null.</summary>
+    internal HealthFinding WithFix(string? fix) => this with { Diagnostic = Diagnostic with { Fix = fix } };
 
-    /// <summary>The finding deserves attention, but does not change the state.</summary>
-    Notice,
-
-    /// <summary>A fact is missing that is needed to decide whether the IP works.</summary>
-    Unknown,
-
-    /// <summary>Some traffic may fail, or a configured protection is not in effect.</summary>
-    Degraded,
-
-    /// <summary>No traffic can reach an endpoint.</summary>
-    Down,
+    /// <summary>Returns a copy that is grouped with the other findings that have the same cause.</summary>
+    /// <param name="cause">See <see cref="Diagnostic.Cause"/>.</param>
+    /// <param name="node">The node on which the cause must be fixed, if the cause does not name it.</param>
+    internal HealthFinding WithCause(string cause, NodeName? node = null) => this with
+    {
+        Diagnostic = Diagnostic with
+        {
+            Cause = cause,
+            Related = node is { } name ? new ObjectId("Node", name.Value) : default,
+        },
+    };
 }
 
 /// <summary>
-/// The layer in which a finding occurs. Among findings with the same impact, the earlier layer is listed first, because
+/// The layer in which a finding occurs. Among findings with the same effect, the earlier layer is listed first, because
 /// its problems cause those of the later layers.
 /// </summary>
 public enum CauseRank

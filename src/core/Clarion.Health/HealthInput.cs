@@ -34,8 +34,8 @@ public sealed record HealthInput(ClusterState Cluster)
     /// Why the allocator cannot satisfy each pending Service. It only explains a missing IP, and never changes a state.
     /// The CLI provides it, because the Services' conditions are out of date while the controller is not running.
     /// </summary>
-    public IReadOnlyDictionary<ServiceName, AllocationFailure> AllocationFailures { get; init; } =
-        ImmutableDictionary<ServiceName, AllocationFailure>.Empty;
+    public IReadOnlyDictionary<ServiceName, Diagnostic> AllocationFailures { get; init; } =
+        ImmutableDictionary<ServiceName, Diagnostic>.Empty;
 
     /// <summary>Why the reports could not be read, or null if <see cref="Reports"/> is complete.</summary>
     public string? ReportsError { get; init; }
@@ -52,11 +52,6 @@ public sealed record HealthInput(ClusterState Cluster)
     /// </summary>
     public string? ObjectsError { get; init; }
 }
-
-/// <summary>The reason why the allocator cannot satisfy the request of a Service.</summary>
-/// <param name="Detail">A self-contained sentence, or null to use the generic sentence of the catalog.</param>
-/// <param name="HasSpecificFix">Whether the detail contains a fix that replaces the catalog's remedy.</param>
-public sealed record AllocationFailure(ReasonText Reason, string? Detail, bool HasSpecificFix);
 
 /// <summary>A LoadBalancer Service that Clarion manages, with its parsed request and its EndpointSlices.</summary>
 public sealed record ManagedService(Service Resource, ServiceRequest Request, IReadOnlyList<EndpointSlice> Slices);

@@ -45,10 +45,23 @@ public sealed record Diagnostic(ReasonText Reason, string? Detail = null)
     /// <summary>The consequence for the configuration or the traffic.</summary>
     public DiagnosticEffect Effect { get; init; }
 
+    /// <summary>
+    /// The problem without the names and addresses of the affected object, if one cause can affect many objects. It
+    /// keeps every value that is needed for the fix. <see cref="DiagnosticGroup"/> shows it instead of the details.
+    /// </summary>
+    public string? Cause { get; init; }
+
     public bool IsError => Severity == DiagnosticSeverity.Error;
 
     /// <summary>The detail as a complete sentence, without the fix.</summary>
     public string Message => Reason.FormatMessage(Detail);
+
+    /// <summary>
+    /// Creates a diagnostic from the message of a condition or an Event. That message was formatted with its fix and
+    /// is not taken apart again, so <see cref="Fix"/> is empty.
+    /// </summary>
+    public static Diagnostic FromReportedText(ReasonText reason, string? message) =>
+        new(reason, message) { Fix = string.IsNullOrEmpty(message) ? null : "" };
 
     /// <summary>Returns the object, the field, the detail and the fix in one line.</summary>
     public override string ToString() => DiagnosticText.Format(this, DiagnosticPrefix.SubjectAndField);

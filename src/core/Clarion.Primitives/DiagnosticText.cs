@@ -27,11 +27,16 @@ public static class DiagnosticText
 
         var sentences = entries.Take(shownCount)
             .GroupBy(entry => entry.Fix, entry => entry.Problem)
-            .SelectMany(problems => problems.Append(problems.Key));
+            .SelectMany(problems => problems.Append(problems.Key))
+            .Where(sentence => sentence.Length > 0);
         if (shownCount < entries.Count)
             sentences = sentences.Append($"Errors that are not shown: {entries.Count - shownCount}.");
         return string.Join(' ', sentences);
     }
+
+    /// <summary>Returns the detail and the fix as the continuation of a line, so without capitalization.</summary>
+    public static string FormatContinuation(Diagnostic diagnostic) =>
+        $"{diagnostic.Reason.FormatMessage(diagnostic.Detail, capitalize: false)} {diagnostic.Fix}".TrimEnd();
 
     /// <summary>Returns the detail of a diagnostic as a sentence, for output that shows the fix separately.</summary>
     public static string FormatProblem(Diagnostic diagnostic, DiagnosticPrefix prefix)

@@ -1,6 +1,6 @@
 namespace Clarion.Primitives;
 
-/// <summary>Identifies the object that a <see cref="Diagnostic"/> is about. The default value identifies none.</summary>
+/// <summary>Identifies the object that a <see cref="Diagnostic"/> is about. The default identifies none.</summary>
 public readonly record struct ObjectId
 {
     private readonly string? kind;

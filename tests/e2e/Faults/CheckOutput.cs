@@ -35,7 +35,7 @@ internal sealed record CheckOutput(string Location, int ExitCode, IReadOnlyList<
 /// <summary>The part of the output that concerns one IP, or a Service without an IP.</summary>
 /// <param name="Result">One of <c>passed</c>, <c>inconclusive</c> and <c>failed</c>.</param>
 /// <param name="Lines">
-/// A line <c>STEP STATUS CODE: MESSAGE</c> for each step, and a line <c>Finding IMPACT CODE: MESSAGE</c> for each
+/// A line <c>STEP STATUS CODE: MESSAGE</c> for each step, and a line <c>Finding EFFECT CODE: MESSAGE</c> for each
 /// finding. The steps are named Service, Neighbor, Layer2Tcp, BgpTcp and Client.
 /// </param>
 internal sealed record CheckedAddress(IPAddress? Address, string Result, string Verdict, IReadOnlyList<string> Lines)
@@ -45,7 +45,7 @@ internal sealed record CheckedAddress(IPAddress? Address, string Result, string 
         var steps = entry["steps"]!.AsArray()
             .Select(step => $"{step!["name"]} {step["status"]} {step["code"]}: {step["message"]}");
         var findings = entry["findings"]!.AsArray()
-            .Select(finding => $"Finding {finding!["impact"]} {finding["code"]}: {finding["message"]}");
+            .Select(finding => $"Finding {finding!["effect"]} {finding["code"]}: {finding["detail"]}");
         return new CheckedAddress(
             IPAddress.TryParse((string?)entry["ip"], out var address) ? address : null,
             (string)entry["result"]!, (string)entry["verdict"]!, [.. steps, .. findings]);

@@ -32,8 +32,8 @@ public sealed class ReturnPathTests
         await fixture.Speaker.WriteLineAsync($"routes {LoadBalancerIp}/32");
         await fixture.Speaker.WaitForLineAsync(
             "log Connections through router (10.9.0.1:179) may fail: rp_filter=1 drops "
-            + "client packets on eth0 because replies leave through a different interface; set "
-            + "net.ipv4.conf.all.rp_filter and net.ipv4.conf.eth0.rp_filter to 2");
+            + "client packets on eth0 because replies leave through a different interface. Set "
+            + "net.ipv4.conf.all.rp_filter and net.ipv4.conf.eth0.rp_filter to 2.");
         await fixture.WaitForStatusAsync("Established 1");
         await Wait.UntilAsync(
             async () =>

@@ -136,7 +136,7 @@ public sealed class SessionOptionTests
         await EstablishSessionAsync(firstSpeaker, secondSpeaker, """, "dualStackAddressFamily": true""", "");
         await firstSpeaker.WriteLineAsync($"routes {Route}/32 2001:db8:1::1/128");
         await firstSpeaker.WaitForLineAsync("log Connections through router (10.9.0.2:179) may fail: "
-            + "the peer does not accept IPv6 routes; activate IPv6 unicast for this node on the router");
+            + "the peer does not accept IPv6 routes. Activate IPv6 unicast for this node on the router.");
         await RoutedNode.WaitForStatusAsync(firstSpeaker, "Established 1");
     }
 

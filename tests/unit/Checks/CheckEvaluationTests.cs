@@ -192,8 +192,8 @@ public sealed class CheckEvaluationTests
         var health = cluster.Evaluate();
         Assert.Equal(CheckOutcome.Passed, NodeEvaluator.Evaluate(health).Outcome);
 
-        var blocked = new HealthFinding(
-            Impact.Degraded, CauseRank.Membership, new ReasonText("PortBlocked", "", "", ""), "");
+        var blocked = HealthFinding.Create(
+            DiagnosticEffect.Degraded, CauseRank.Membership, new ReasonText("PortBlocked", "", "", ""), "");
         var result = NodeEvaluator.Evaluate(health with { ClusterFindings = [blocked] });
         Assert.Equal(CheckOutcome.Failed, result.Outcome);
         Assert.Equal("The speakers report PortBlocked.", result.Steps[0].Message);

@@ -5,6 +5,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Health;
 using Clarion.Model.Services;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Health;
 
@@ -30,7 +31,7 @@ public sealed class AddressRuleTests
         if (expected is null)
             Assert.Null(Find("StatusWriterConflict"));
         else
-            Assert.Contains(expected, Assert.Single(GetFindings()).Text, StringComparison.Ordinal);
+            Assert.Contains(expected, Assert.Single(GetFindings()).Format(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -54,33 +55,33 @@ public sealed class AddressRuleTests
         cluster.Services["web"] = service with { Status = service.Status with { Conditions = [condition] } };
 
         var finding = Find("StatusWriterConflict");
-        Assert.Equal((Impact.Degraded, "Named."), (finding?.Impact, finding?.Text));
+        Assert.Equal((DiagnosticEffect.Degraded, "Named."), (finding?.Effect, finding?.Format()));
     }
 
     [Theory]
-    [InlineData("192.0.2.255", Impact.Degraded)]
-    [InlineData("192.0.2.0", Impact.Notice)]
+    [InlineData("192.0.2.255", DiagnosticEffect.Degraded)]
+    [InlineData("192.0.2.0", DiagnosticEffect.None)]
     [InlineData("203.0.113.255", null)]
-    public void Assigned_IP_that_a_subnet_of_a_node_reserves_is_reported(string ip, Impact? expected)
+    public void Assigned_IP_that_a_subnet_of_a_node_reserves_is_reported(string ip, DiagnosticEffect? expected)
     {
         cluster.AddService("web", ip, "n1");
-        Assert.Equal(expected, Find("AddressReservedInSubnet")?.Impact);
+        Assert.Equal(expected, Find("AddressReservedInSubnet")?.Effect);
     }
 
     [Theory]
-    [InlineData("192.0.2.1", Impact.Notice)]
+    [InlineData("192.0.2.1", DiagnosticEffect.None)]
     [InlineData("192.0.2.100", null)]
-    public void Assigned_IP_that_a_node_uses_as_a_gateway_is_reported(string ip, Impact? expected)
+    public void Assigned_IP_that_a_node_uses_as_a_gateway_is_reported(string ip, DiagnosticEffect? expected)
     {
         cluster.AddService("web", ip, "n1");
-        Assert.Equal(expected, Find("AddressIsGateway")?.Impact);
+        Assert.Equal(expected, Find("AddressIsGateway")?.Effect);
     }
 
     [Theory]
-    [InlineData(null, 81, Impact.Degraded)]
-    [InlineData("key", 80, Impact.Degraded)]
+    [InlineData(null, 81, DiagnosticEffect.Degraded)]
+    [InlineData("key", 80, DiagnosticEffect.Degraded)]
     [InlineData("key", 81, null)]
-    public void Newer_Service_is_reported_if_it_may_not_share_its_IP(string? key, int port, Impact? expected)
+    public void Newer_Service_is_reported_if_it_may_not_share_its_IP(string? key, int port, DiagnosticEffect? expected)
     {
         cluster.AddService("web", "192.0.2.100", "n1").AddService("www", "192.0.2.100", "n1")
             .Annotate("www", "metallb.io/allow-shared-ip", "key")
@@ -92,7 +93,7 @@ public sealed class AddressRuleTests
         if (key is not null)
             cluster.Annotate("web", "metallb.io/allow-shared-ip", key);
 
-        Assert.Equal(expected, Find("DuplicateAllocation")?.Impact);
+        Assert.Equal(expected, Find("DuplicateAllocation")?.Effect);
     }
 
     [Fact]
@@ -108,7 +109,7 @@ public sealed class AddressRuleTests
         Assert.DoesNotContain("k3s", JsonSerializer.Serialize(service, Kinds.Service.Json), StringComparison.Ordinal);
     }
 
-    private HealthFinding? Find(string reason) => GetFindings().Find(finding => finding.Reason.Code == reason);
+    private HealthFinding? Find(string reason) => GetFindings().Find(finding => finding.Code == reason);
 
     private List<HealthFinding> GetFindings() =>
         [.. cluster.Evaluate().Services[new ServiceName("default", "web")].Findings];

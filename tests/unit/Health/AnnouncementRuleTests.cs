@@ -51,7 +51,7 @@ public sealed class AnnouncementRuleTests
         var cluster = CreateLayer2Cluster().Own("a", new Layer2Address { Address = Ip, Conflicts = [conflict] });
 
         var cause = HasCause(cluster.Evaluate(Ip), HealthState.Down, "AddressConflict");
-        Assert.Contains(conflict.Mac, cause.Message, StringComparison.Ordinal);
+        Assert.Contains(conflict.Mac, cause.Diagnostic.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class AnnouncementRuleTests
         var verdict = CreateBgpCluster().AddSession("a", Rejected).AddSession("b", Rejected).Evaluate(RoutedIp);
 
         var cause = HasCause(verdict, HealthState.Down, "SessionDown");
-        Assert.Contains("Bad Peer AS", cause.Message, StringComparison.Ordinal);
+        Assert.Contains("Bad Peer AS", cause.Diagnostic.Message, StringComparison.Ordinal);
         Assert.False(verdict.IsAnnounced);
     }
 
@@ -94,7 +94,7 @@ public sealed class AnnouncementRuleTests
             .AddSession("a", TestCluster.Established("router", $"{RoutedIp}/32"));
 
         IsHealthy(cluster.Evaluate(RoutedIp));
-        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Subject == "BGPPeer/router");
+        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => $"{finding.Subject}" == "BGPPeer/router");
     }
 
     [Fact]

@@ -24,11 +24,11 @@ public sealed class BgpRuleTests
     public void Problem_of_an_established_session_affects_the_IPs_of_its_family(
         BgpProblemKind kind, string? family, string expected)
     {
-        var problem = new BgpSessionProblem { Kind = $"{kind}", Detail = "detail; fix", Family = family };
+        var problem = new BgpSessionProblem { Kind = $"{kind}", Detail = "detail", Fix = "Fix.", Family = family };
         var cluster = ChangeSession(CreateCluster(), session => session with { Problems = [problem] });
 
         Assert.Equal(expected, cluster.Summarize(Ip));
-        Assert.Equal("BGPPeer tor on node b: detail; fix.", Assert.Single(cluster.Evaluate().ClusterFindings).Text);
+        Assert.Equal("BGPPeer tor on node b: detail. Fix.", Assert.Single(cluster.Evaluate().ClusterFindings).Format());
     }
 
     [Theory]
@@ -104,7 +104,7 @@ public sealed class BgpRuleTests
         };
         Assert.Equal(
             ["BGPPeer spare selects no node", "BGPPeer spare receives no routes", "BFDProfile fast is used by no peer"],
-            GetNotices(cluster).Select(message => message.Split(';')[0]));
+            GetNotices(cluster).Select(message => message.Split('.')[0]));
     }
 
     [Theory]
@@ -151,8 +151,8 @@ public sealed class BgpRuleTests
         };
         Assert.Collection(
             HealthEvaluator.Evaluate(input).ClusterFindings,
-            finding => Assert.Contains("import receives routes", finding.Message, StringComparison.Ordinal),
-            finding => Assert.Equal("FRRConfiguration/metallb-system/export", finding.Subject));
+            finding => Assert.Contains("import receives routes", finding.Diagnostic.Message, StringComparison.Ordinal),
+            finding => Assert.Equal("FRRConfiguration/metallb-system/export", $"{finding.Subject}"));
     }
 
     private static TestCluster CreateCluster(string advertisement = "{}", string peer = External)
@@ -174,7 +174,7 @@ public sealed class BgpRuleTests
     private static List<string> GetNotices(TestCluster cluster) =>
     [
         .. from finding in cluster.Evaluate().ClusterFindings
-           where finding.Reason.Code == "BgpSettingIgnored"
-           select finding.Message,
+           where finding.Code == "BgpSettingIgnored"
+           select finding.Format(),
     ];
 }

@@ -25,7 +25,7 @@ public sealed class EndpointRuleTests
         cluster.AddService("web", Ip)
             .ChangeService("web", service => service with { Spec = service.Spec with { Selector = null } });
         var cause = HasCause(cluster.Evaluate(Ip), HealthState.Down, "NoEndpoints");
-        Assert.Contains("kubernetes.io/service-name=web", cause.Fix, StringComparison.Ordinal);
+        Assert.Contains("kubernetes.io/service-name=web", cause.Diagnostic.Fix, StringComparison.Ordinal);
 
         IsHealthy(cluster.AddSlice("web", "IPv4", new Endpoint()).Reply("a", Ip).Evaluate(Ip));
     }
@@ -90,10 +90,10 @@ public sealed class EndpointRuleTests
     public void Service_without_endpoints_does_not_hide_the_outage_of_a_shared_IP_from_alerts()
     {
         cluster.AddService("idle", Ip);
-        Assert.Equal("NoEndpoints", cluster.Evaluate(Ip).FindAlertCause()?.Reason.Code);
+        Assert.Equal("NoEndpoints", cluster.Evaluate(Ip).FindAlertCause()?.Code);
 
         cluster.AddService("web", Ip, "a");
-        Assert.Equal("AnnouncementMissing", cluster.Evaluate(Ip).FindAlertCause()?.Reason.Code);
+        Assert.Equal("AnnouncementMissing", cluster.Evaluate(Ip).FindAlertCause()?.Code);
     }
 
     [Fact]

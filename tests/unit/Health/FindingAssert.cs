@@ -11,16 +11,19 @@ internal static class FindingAssert
     /// <returns>The finding that determines the state.</returns>
     public static HealthFinding HasCause(AddressHealth verdict, HealthState state, string reason)
     {
-        Assert.Equal((state, reason), (verdict.State, verdict.Findings.FirstOrDefault()?.Reason.Code));
+        Assert.Equal((state, reason), (verdict.State, verdict.Findings.FirstOrDefault()?.Code));
         return verdict.Findings[0];
     }
 
     /// <summary>Asserts that an IP has no finding other than notices.</summary>
     public static void IsHealthy(AddressHealth verdict)
     {
-        Assert.DoesNotContain(verdict.Findings, finding => finding.Impact > Impact.Notice);
+        Assert.DoesNotContain(verdict.Findings, finding => finding.Effect >= DiagnosticEffect.Unknown);
         Assert.Equal(HealthState.Healthy, verdict.State);
     }
+
+    /// <summary>Returns the detail of a finding, followed by its fix.</summary>
+    public static string Format(this HealthFinding finding) => DiagnosticText.Format(finding.Diagnostic);
 
     public static string Join(this IEnumerable<NodeName> nodes) => string.Join(',', nodes);
 }

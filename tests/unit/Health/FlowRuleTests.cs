@@ -169,8 +169,8 @@ public sealed class FlowRuleTests
     private void AssertCause(HealthState state, string reason, string text)
     {
         var finding = FindingAssert.HasCause(cluster.Evaluate(Address), state, reason);
-        Assert.Contains(text, finding.Message, StringComparison.Ordinal);
-        Assert.Equal(finding.Text, cluster.EvaluateService("db").Flows!.Message);
+        Assert.Contains(text, finding.Diagnostic.Message, StringComparison.Ordinal);
+        Assert.Equal(finding.Format(), cluster.EvaluateService("db").Flows!.Message);
     }
 
     private void ReportPath(string node, StableFlowsPath path) =>

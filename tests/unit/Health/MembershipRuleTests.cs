@@ -22,7 +22,7 @@ public sealed class MembershipRuleTests
         var cluster = CreateCluster("a", "b").ReportPeer("a", CreatePeer("b", "Unknown", icmp, gossip));
 
         var finding = HasCause(cluster.Evaluate(Ip), HealthState.Degraded, reason);
-        Assert.Contains(text, finding.Message, StringComparison.Ordinal);
+        Assert.Contains(text, finding.Diagnostic.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class MembershipRuleTests
             .ReportPeer("c", CreatePeer("b", "Silent", "Reachable", gossipAtThirdNode));
 
         var finding = HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "GossipBlocked");
-        Assert.Equal(expected, finding.Text.Contains("restart the speaker on node b", StringComparison.Ordinal));
+        Assert.Equal(expected, finding.Format().Contains("restart the speaker on node b", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class NetworkRuleTests
         Assert.Equal(
             "Node n2 announces 203.0.113.100, but has no interface in subnet 203.0.113.0/24, which is configured on "
             + "node n1.",
-            cluster.Evaluate(DmzIp).Findings[0].Message);
+            cluster.Evaluate(DmzIp).Findings[0].Diagnostic.Message);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class NetworkRuleTests
         var finding = FindingAssert.HasCause(
             cluster.Evaluate(DmzIp), HealthState.Down, "InterfaceUnusable");
         Assert.EndsWith(
-            "eth1 on node n1 (Down), eth1 on node n2 (Missing).", finding.Message, StringComparison.Ordinal);
+            "eth1 on node n1 (Down), eth1 on node n2 (Missing).", finding.Diagnostic.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -174,7 +174,7 @@ public sealed class NetworkRuleTests
         AddProblem(cluster, "n2", HostProblem.StrictArpDisabled, null);
 
         Assert.DoesNotContain(
-            cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "StrictArpDisabled");
+            cluster.Evaluate().ClusterFindings, finding => finding.Code == "StrictArpDisabled");
     }
 
     [Theory]

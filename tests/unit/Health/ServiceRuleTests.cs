@@ -27,7 +27,8 @@ public sealed class ServiceRuleTests
             .Evaluate(Ip);
 
         Assert.Equal(HealthState.Healthy, verdict.State);
-        Assert.Equal(fix, verdict.Findings.SingleOrDefault(finding => finding.Reason.Code == "ForeignAnnotation")?.Fix);
+        Assert.Equal(
+            fix, verdict.Findings.SingleOrDefault(finding => finding.Code == "ForeignAnnotation")?.Diagnostic.Fix);
     }
 
     [Theory]
@@ -42,7 +43,7 @@ public sealed class ServiceRuleTests
             .Annotate("web", name, value).Evaluate(Ip);
 
         Assert.Equal(HealthState.Healthy, verdict.State);
-        Assert.Equal(code, verdict.Findings.SingleOrDefault()?.Reason.Code);
+        Assert.Equal(code, verdict.Findings.SingleOrDefault()?.Code);
     }
 
     [Fact]
@@ -50,6 +51,6 @@ public sealed class ServiceRuleTests
     {
         var verdict = new TestCluster("a").AddService("web", "", "a").EvaluateService("web");
 
-        Assert.Equal((HealthState.Down, "NoAddress"), (verdict.State, verdict.Findings[0].Reason.Code));
+        Assert.Equal((HealthState.Down, "NoAddress"), (verdict.State, verdict.Findings[0].Code));
     }
 }

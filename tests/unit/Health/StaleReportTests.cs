@@ -28,7 +28,7 @@ public sealed class StaleReportTests
         Inject(fault, "a");
 
         var cause = HasCause(cluster.Evaluate(Ip), HealthState.Unknown, "HealthDataMissing");
-        Assert.Contains("on node a ", cause.Message, StringComparison.Ordinal);
+        Assert.Contains("on node a ", cause.Diagnostic.Message, StringComparison.Ordinal);
         Assert.Contains(cluster.Evaluate().Unchecked, item => item.Contains("of node a ", StringComparison.Ordinal));
     }
 
@@ -82,7 +82,7 @@ public sealed class StaleReportTests
             large.ReportPeer("b", new MembershipPeer { Node = "a", Status = oldStatus });
 
         var cause = HasCause(large.Evaluate(Ip), HealthState.Unknown, "HealthDataMissing");
-        Assert.Contains("of node b ", cause.Message, StringComparison.Ordinal);
+        Assert.Contains("of node b ", cause.Diagnostic.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed class StaleReportTests
         cluster.ReportPeer("b", new MembershipPeer { Node = "a", Status = "Gone", IsReportStale = true });
 
         Assert.Equal([ReportState.Current, ReportState.Stale], GetStates("a", "b"));
-        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "SpeakerReportStale");
+        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Code == "SpeakerReportStale");
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public sealed class StaleReportTests
         ChangeSpeaker("b", speaker => speaker with { NotReadyReason = "no usable interface" });
         Vote("a", "b", "Leaving");
 
-        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Reason.Code == "SpeakerWaiting");
+        Assert.Contains(cluster.Evaluate().ClusterFindings, finding => finding.Code == "SpeakerWaiting");
     }
 
     private void ChangeSpeaker(string node, Func<SpeakerSection, SpeakerSection> change) =>

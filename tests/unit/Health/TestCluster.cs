@@ -182,7 +182,7 @@ internal sealed class TestCluster
     public string Summarize(string address)
     {
         var verdict = Evaluate(address);
-        return string.Join(' ', [$"{verdict.State}", .. verdict.Findings.Select(finding => finding.Reason.Code)]);
+        return string.Join(' ', [$"{verdict.State}", .. verdict.Findings.Select(finding => finding.Code)]);
     }
 
     private void AddNode(string name)

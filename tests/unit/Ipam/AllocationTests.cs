@@ -1,6 +1,7 @@
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
+using Clarion.Model.Validation;
 using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Ipam;
@@ -146,9 +147,9 @@ public sealed class AllocationTests
             "d", request => request with { FamilyPolicy = FamilyPolicy.RequireDualStack }));
         Assert.Equal("InvalidRequest", cluster.Put("e", request => request with
         {
-            Error = new(default, "spec.loadBalancerIP", default, "no address"),
+            Error = ValidationReason.Malformed.ToError(default, "spec.loadBalancerIP", "no address"),
         }));
-        Assert.Equal("spec.loadBalancerIP: no address", cluster.Outcomes["e"].Detail);
+        Assert.Equal("spec.loadBalancerIP: no address.", cluster.Outcomes["e"].Detail);
 
         cluster.SetPools(Cluster.CreatePool("p", "10.0.0.1-10.0.0.9"));
         Assert.Equal("10.0.0.1", cluster["a"]);

@@ -43,7 +43,7 @@ public sealed class ForeignRequestTests
         cluster.Restart(new Random(1));
         Assert.Equal(("10.0.0.0", AllocationReason.Allocated), (cluster["a"], cluster.GetReason("a")));
         Assert.Contains(
-            $"set {MetalLbIps} to \"10.0.0.5\"", cluster.Outcomes["a"].ForeignRequestMismatch,
+            $"set {MetalLbIps} to \"10.0.0.5\"", cluster.Outcomes["a"].ForeignRequestMismatch?.ToString(),
             StringComparison.Ordinal);
 
         Assert.Equal("10.0.0.5", Put("shop/a", 80, $"{CiliumIps}=10.0.0.5", $"{MetalLbIps}=10.0.0.5"));
@@ -88,7 +88,7 @@ public sealed class ForeignRequestTests
         Put("shop/old", 80);
         Assert.Equal("10.0.0.0", Put("shop/old", 80, $"{KubeVipIps}={value}"));
         Assert.Equal(AllocationReason.Allocated, cluster.GetReason("old"));
-        Assert.Contains(text, cluster.Outcomes["old"].ForeignRequestMismatch, StringComparison.Ordinal);
+        Assert.Contains(text, cluster.Outcomes["old"].ForeignRequestMismatch?.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

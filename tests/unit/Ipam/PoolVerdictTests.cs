@@ -53,13 +53,13 @@ public sealed class PoolVerdictTests
         var cluster = Cluster.Create(Cluster.CreatePool("a", "10.0.0.0/24"));
         cluster.Put("malformed", request => request with
         {
-            Error = new ValidationError(new ConfigurationSource("Service", "shop/malformed"), "f",
-                ValidationReason.InvalidRequestedAddress, "'x' is wrong"),
+            Error = ValidationReason.InvalidRequestedAddress.ToError(
+                new ObjectId("Service", "shop", "malformed"), "f", "'x' is wrong"),
         });
         cluster.Put(
             "v6-only", request => WithRequestedAddress(request, "10.0.0.7") with { Families = [IpFamily.IPv6] });
         cluster.Put("both-families", request => request with { FamilyPolicy = FamilyPolicy.RequireDualStack });
-        Assert.Equal(["a: InvalidRequest (f: 'x' is wrong)"], GetVerdicts(cluster, "malformed"));
+        Assert.Equal(["a: InvalidRequest (f: 'x' is wrong.)"], GetVerdicts(cluster, "malformed"));
         Assert.Equal(
             ["a: InvalidRequest (The Service requests 10.0.0.7, but its ClusterIPs are IPv6)"],
             GetVerdicts(cluster, "v6-only"));

@@ -3,6 +3,7 @@ using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
+using Clarion.Model.Validation;
 using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Ipam;
@@ -85,7 +86,7 @@ public sealed class StickinessTests
     {
         var cluster = Cluster.Create(Pool);
         cluster.Put("s");
-        cluster.Put("s", request => request with { Error = new(default, "f", default, "d") });
+        cluster.Put("s", request => request with { Error = ValidationReason.Malformed.ToError(default, "f", "d") });
         Assert.Equal(("10.0.0.1", AllocationReason.InvalidRequest), (cluster["s"], cluster.GetReason("s")));
     }
 

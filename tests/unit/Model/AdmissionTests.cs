@@ -3,7 +3,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Admission;
-using Clarion.Model.Validation;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Model;
 
@@ -187,8 +187,8 @@ public sealed class AdmissionTests
 
     private string DescribeVerdict(ApiObject? before, ApiObject? after)
     {
-        static IEnumerable<string> FormatErrors(string severity, IEnumerable<ValidationError> errors) =>
-            errors.Select(error => $"{severity}: {error.Source.Name} {error.Reason}");
+        static IEnumerable<string> FormatErrors(string severity, IEnumerable<Diagnostic> errors) =>
+            errors.Select(error => $"{severity}: {error.Subject.Name} {error.Code}");
         var verdict = Validate(before, after);
         return string.Join(
             "; ", FormatErrors("refused", verdict.Errors).Concat(FormatErrors("warned", verdict.Warnings)));

@@ -2,6 +2,7 @@ using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Model;
 
@@ -107,7 +108,7 @@ public sealed class BgpConfigurationTests
         BgpAdvertisementSpec spec, string field, ValidationReason reason)
     {
         var configuration = tracker.Update(CreateInput(spec));
-        Assert.Contains((field, reason), configuration.Errors.Select(error => (error.Field, error.Reason)));
+        Assert.Contains((field, reason), configuration.Errors.Select(error => (error.Field, error.GetReason())));
         Assert.True(Assert.Single(configuration.BgpRules).IsFrozen);
     }
 
@@ -137,7 +138,7 @@ public sealed class BgpConfigurationTests
             Communities = [CreateCommunity("a", ("custom", "1:1")), CreateCommunity("b", ("custom", "2:2"))],
         });
         Assert.Equal("1:1", configuration.BgpRules[0].Communities.ToString());
-        Assert.Equal("Community/b", Assert.Single(configuration.Errors).Source.ToString());
+        Assert.Equal("Community/b", Assert.Single(configuration.Errors).Subject.ToString());
     }
 
     [Fact]
@@ -173,9 +174,9 @@ public sealed class BgpConfigurationTests
             CreateInput(new BgpAdvertisementSpec() { AggregationLength = length }) with { Pools = [pool] });
         Assert.Empty(ParseWithLength(30).Errors);
         Assert.Equal(
-            "/29 is wider than 10.0.0.1-10.0.0.9 of pool \"p\", so its addresses are advertised as host routes; "
-                + "use a length of at least 30",
-            ParseWithLength(29).Errors.Single().Detail);
+            "/29 is wider than 10.0.0.1-10.0.0.9 of pool \"p\", so its addresses are advertised as host routes. "
+                + "Use a length of at least 30.",
+            DiagnosticText.Format(ParseWithLength(29).Errors.Single()));
         Assert.False(ParseWithLength(29).BgpRules[0].IsFrozen);
     }
 
@@ -204,7 +205,7 @@ public sealed class BgpConfigurationTests
         Assert.Equal((2, 0), (configuration.Peers.Length, configuration.Errors.Length));
         Assert.Equal(
             isDuplicate ? ["BGPPeer/a Duplicate"] : [],
-            configuration.Warnings.Select(warning => $"{warning.Source} {warning.Reason}"));
+            configuration.Warnings.Select(warning => $"{warning.Subject} {warning.Code}"));
     }
 
     [Theory]
@@ -231,7 +232,7 @@ public sealed class BgpConfigurationTests
         Assert.Equal((2, 0), (configuration.BgpRules.Length, configuration.Errors.Length));
         Assert.Equal(
             isDuplicate ? ["BGPAdvertisement/newer Duplicate"] : [],
-            configuration.Warnings.Select(warning => $"{warning.Source} {warning.Reason}"));
+            configuration.Warnings.Select(warning => $"{warning.Subject} {warning.Code}"));
     }
 
     [Theory]
@@ -257,7 +258,7 @@ public sealed class BgpConfigurationTests
         Assert.Equal(50, configuration.Peers[0].Bfd!.EchoInterval.TotalMilliseconds);
         Assert.Equal(
             expectsWarning ? [ValidationReason.SettingIgnored] : [],
-            configuration.Warnings.Select(warning => warning.Reason));
+            configuration.Warnings.Select(warning => warning.GetReason()));
     }
 
     [Fact]
@@ -266,7 +267,7 @@ public sealed class BgpConfigurationTests
         var configuration = tracker.Update(
             new ConfigurationInput() { BgpPeers = [CreatePeer(BasePeer with { DisableMp = true })] });
         var warning = Assert.Single(configuration.Warnings);
-        Assert.Equal(("spec.disableMP", ValidationReason.SettingIgnored), (warning.Field, warning.Reason));
+        Assert.Equal(("spec.disableMP", ValidationReason.SettingIgnored), (warning.Field, warning.GetReason()));
     }
 
     [Fact]
@@ -316,7 +317,8 @@ public sealed class BgpConfigurationTests
         Assert.Equal("metadata.annotations[clarion-lb.dev/med]", Assert.Single(invalid.Errors).Field);
         Assert.Equal(uint.MaxValue, invalid.BgpRules[0].Med);
         Assert.True(UpdateWithAnnotation("weighted", "true").BgpRules[0].IsWeighted);
-        Assert.Equal(ValidationReason.SettingIgnored, Assert.Single(UpdateWithAnnotation("mde", "1").Warnings).Reason);
+        Assert.Equal(
+            ValidationReason.SettingIgnored, Assert.Single(UpdateWithAnnotation("mde", "1").Warnings).GetReason());
     }
 
     private static BgpPeer CreatePeer(BgpPeerSpec spec) =>

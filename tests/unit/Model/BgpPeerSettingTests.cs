@@ -67,7 +67,7 @@ public sealed class BgpPeerSettingTests
         var peer = Update(CreatePeer(BasePeer, AllSources)).Peers[0];
 
         Assert.Null(peer.ResolveForNode(LabelSet.From(annotations), out var error));
-        Assert.Contains(expected, error, StringComparison.Ordinal);
+        Assert.Contains(expected, DiagnosticText.FormatContinuation(error!), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -35,7 +35,7 @@ public sealed class ConfigurationTrackerTests
     {
         var pool = tracker.Update(
             new ConfigurationInput() { Pools = [Objects.CreatePool("first", 0, 1, "10.0.0.7/24")] });
-        Assert.Equal(ValidationReason.HostBitsSet, Assert.Single(pool.Warnings).Reason);
+        Assert.Equal(ValidationReason.HostBitsSet, Assert.Single(pool.Warnings).GetReason());
         var legacy = tracker.Update(new ConfigurationInput()
         {
             Legacy = Objects.CreateLegacyDocument("1", """
@@ -85,7 +85,7 @@ public sealed class ConfigurationTrackerTests
         var after = tracker.Update(new ConfigurationInput() { Pools = [WithUnreadableField("spec.autoAssign")] });
         Assert.Equal("10.0.0.0-10.0.0.255", Assert.Single(after.Pools).Ranges[0].ToString());
         var error = Assert.Single(after.Errors);
-        Assert.Equal(("spec.autoAssign", ValidationReason.Malformed), (error.Field, error.Reason));
+        Assert.Equal(("spec.autoAssign", ValidationReason.Malformed), (error.Field, error.GetReason()));
         Assert.Empty(
             tracker.Update(new ConfigurationInput() { Pools = [WithUnreadableField("status.conditions")] }).Errors);
 
@@ -114,7 +114,7 @@ public sealed class ConfigurationTrackerTests
         Assert.Equal(["first", "second"], GetPoolNames(after));
         Assert.Equal("10.0.0.0-10.0.0.255", after.Pools[0].Ranges[0].ToString());
         Assert.Empty(after.FrozenPools);
-        Assert.Equal(ValidationReason.InvalidAddresses, Assert.Single(after.Errors).Reason);
+        Assert.Equal(ValidationReason.InvalidAddresses, Assert.Single(after.Errors).GetReason());
 
         var corrected = tracker.Update(CreateTwoPools("10.0.0.0/25", 3));
         Assert.Equal("10.0.0.0-10.0.0.127", corrected.Pools[0].Ranges[0].ToString());
@@ -151,8 +151,9 @@ public sealed class ConfigurationTrackerTests
             Assert.Equal(["zebra"], GetPoolNames(configuration));
             Assert.Equal("ant", Assert.Single(configuration.FrozenPools).Name.Value);
             var error = Assert.Single(configuration.Errors);
-            Assert.Equal("IPAddressPool/ant", error.Source.ToString());
-            Assert.Equal(("spec.addresses[1]", ValidationReason.OverlappingAddresses), (error.Field, error.Reason));
+            Assert.Equal("IPAddressPool/ant", error.Subject.ToString());
+            Assert.Equal(
+                ("spec.addresses[1]", ValidationReason.OverlappingAddresses), (error.Field, error.GetReason()));
         }
     }
 
@@ -179,7 +180,7 @@ public sealed class ConfigurationTrackerTests
 
         Assert.Equal(["first", "second"], GetPoolNames(configuration));
         Assert.Equal("10.0.1.0-10.0.1.255", configuration.Pools[1].Ranges[0].ToString());
-        Assert.Equal("IPAddressPool/second", Assert.Single(configuration.Errors).Source.ToString());
+        Assert.Equal("IPAddressPool/second", Assert.Single(configuration.Errors).Subject.ToString());
     }
 
     [Fact]
@@ -206,7 +207,7 @@ public sealed class ConfigurationTrackerTests
 
         Assert.Equal(("a", false), (updated.L2Rules[0].Pools[0].Value, updated.L2Rules[0].IsFrozen));
         Assert.Equal(("b", true), (restarted.L2Rules[0].Pools[0].Value, restarted.L2Rules[0].IsFrozen));
-        Assert.Equal(ValidationReason.Duplicate, Assert.Single(updated.Errors).Reason);
+        Assert.Equal(ValidationReason.Duplicate, Assert.Single(updated.Errors).GetReason());
     }
 
     private static ConfigurationInput CreateTwoPools(string firstAddresses, long generation) => new()

@@ -42,10 +42,9 @@ public sealed class HostAddressTests
         Assert.Empty(configuration.Errors);
         Assert.Equal(IpAddress.ParseOrThrow("10.0.0.5"), Assert.Single(configuration.HostAddresses).Address);
         Assert.Equal(
-            new ValidationError(
-                new ConfigurationSource("IPAddressPool", "first"), "spec.addresses",
-                ValidationReason.ContainsHostAddress,
-                "10.0.0.5 belongs to node \"n\"; Clarion never assigns it, so remove it from pool \"first\""),
+            ValidationReason.ContainsHostAddress.ToWarning(
+                new ObjectId("IPAddressPool", "first"), "spec.addresses",
+                "10.0.0.5 belongs to node \"n\", so Clarion never assigns it", "Remove it from pool \"first\"."),
             Assert.Single(configuration.Warnings));
     }
 
@@ -54,9 +53,9 @@ public sealed class HostAddressTests
     {
         var configuration = Update("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5");
         Assert.EndsWith(
-            "10.0.0.3 belongs to node \"n\", and 2 more; Clarion never assigns them, "
-                + "so remove them from pool \"first\"",
-            Assert.Single(configuration.Warnings).Detail, StringComparison.Ordinal);
+            "10.0.0.3 belongs to node \"n\", and 2 more, so Clarion never assigns them. "
+                + "Remove them from pool \"first\".",
+            DiagnosticText.Format(Assert.Single(configuration.Warnings)), StringComparison.Ordinal);
     }
 
     [Fact]

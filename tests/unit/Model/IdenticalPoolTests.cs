@@ -21,7 +21,7 @@ public sealed class IdenticalPoolTests
         var during = tracker.Update(new ConfigurationInput { Pools = [New, Old] });
         Assert.Equal("old", Assert.Single(during.Pools).Name.Value);
         Assert.Equal("new", Assert.Single(during.StandbyPools).Name.Value);
-        Assert.Equal(ValidationReason.IdenticalPool, Assert.Single(during.Warnings).Reason);
+        Assert.Equal(ValidationReason.IdenticalPool, Assert.Single(during.Warnings).GetReason());
         Assert.Empty(during.Errors);
         Assert.Empty(during.FrozenPools);
 
@@ -45,6 +45,6 @@ public sealed class IdenticalPoolTests
     {
         var configuration = tracker.Update(
             new ConfigurationInput { Pools = [Old, Objects.CreatePool("part", 2, 1, "10.0.0.0/24")] });
-        Assert.Equal(ValidationReason.OverlappingAddresses, Assert.Single(configuration.Errors).Reason);
+        Assert.Equal(ValidationReason.OverlappingAddresses, Assert.Single(configuration.Errors).GetReason());
     }
 }

@@ -45,7 +45,7 @@ public sealed class L2RuleParserTests
         }));
 
         Assert.Equal(["spec.ipAddressPools[1]", "spec.nodeSelectors[1]"], parsed.Errors.Select(error => error.Field));
-        Assert.All(parsed.Errors, error => Assert.Equal(ValidationReason.Duplicate, error.Reason));
+        Assert.All(parsed.Errors, error => Assert.Equal(ValidationReason.Duplicate, error.GetReason()));
     }
 
     [Theory]
@@ -61,6 +61,6 @@ public sealed class L2RuleParserTests
 
         var error = Assert.Single(parsed.Errors);
         Assert.Equal(("spec.preferredNodeSelectors[0].weight", ValidationReason.OutOfRange),
-            (error.Field, error.Reason));
+            (error.Field, error.GetReason()));
     }
 }

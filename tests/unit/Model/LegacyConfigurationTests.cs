@@ -28,9 +28,9 @@ public sealed class LegacyConfigurationTests
         Assert.Equal((true, false), (configuration.Pools[0].AutoAssign, configuration.Pools[0].AvoidBuggyIps));
         Assert.Equal(["a", "b"], configuration.L2Rules.Select(rule => rule.Pools.Single().Value));
         Assert.Empty(configuration.Errors);
-        Assert.Equal(ValidationReason.LegacyConfigMapInUse, Assert.Single(configuration.Warnings).Reason);
+        Assert.Equal(ValidationReason.LegacyConfigMapInUse, Assert.Single(configuration.Warnings).GetReason());
         Assert.Contains(
-            "run 'clarion migrate' to convert it", configuration.Warnings[0].Detail, StringComparison.Ordinal);
+            "Run 'clarion migrate' to convert it", configuration.Warnings[0].Fix, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,8 +70,8 @@ public sealed class LegacyConfigurationTests
         Assert.Equal("peers[1].peer-address", Assert.Single(withMissingAddress.Errors).Field);
         var invalid = Update("3", Text.Replace("10.0.0.2", "router", StringComparison.Ordinal));
         Assert.Equal(before.Peers.AsEnumerable(), invalid.Peers);
-        Assert.Equal(("peers[1]", "\"router\" is not an IP address; use one such as 192.0.2.1"), (
-            Assert.Single(invalid.Errors).Field, invalid.Errors[0].Detail));
+        Assert.Equal(("peers[1]", "\"router\" is not an IP address. Use one such as 192.0.2.1."), (
+            Assert.Single(invalid.Errors).Field, DiagnosticText.Format(invalid.Errors[0])));
     }
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed class LegacyConfigurationTests
 
         var error = Assert.Single(configuration.Errors);
         Assert.Equal(("ConfigMap/config", $"address-pools[1].{field}", reason),
-            (error.Source.ToString(), error.Field, error.Reason));
+            (error.Subject.ToString(), error.Field, error.GetReason()));
         Assert.Equal("first", Assert.Single(configuration.Pools).Name.Value);
         Assert.Single(configuration.FrozenPools);
     }
@@ -119,7 +119,7 @@ public sealed class LegacyConfigurationTests
 
         Assert.Equal(before.Pools, after.Pools);
         Assert.Equal(before.L2Rules, after.L2Rules);
-        Assert.Equal(ValidationReason.Malformed, Assert.Single(after.Errors).Reason);
+        Assert.Equal(ValidationReason.Malformed, Assert.Single(after.Errors).GetReason());
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class LegacyConfigurationTests
         Assert.Empty(configuration.Pools);
         Assert.Empty(configuration.L2Rules);
         var warning = Assert.Single(
-            configuration.Warnings, warning => warning.Reason == ValidationReason.LegacyConfigMapIgnored);
+            configuration.Warnings, warning => warning.GetReason() == ValidationReason.LegacyConfigMapIgnored);
         Assert.Contains("\"config\"", warning.Detail, StringComparison.Ordinal);
         Assert.Contains("BGPPeer \"router\"", warning.Detail, StringComparison.Ordinal);
 

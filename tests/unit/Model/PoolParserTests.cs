@@ -2,6 +2,7 @@ using Clarion.Api.Meta;
 using Clarion.Model.Pools;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Model;
 
@@ -39,7 +40,8 @@ public sealed class PoolParserTests
         Assert.True(parsed.IsValid);
         Assert.Equal(expected, Assert.Single(parsed.Value.Ranges).ToString());
         var warning = Assert.Single(parsed.Warnings);
-        Assert.Equal($"\"{entry}\" is interpreted as {suggestion}; use that notation instead", warning.Detail);
+        Assert.Equal(
+            $"\"{entry}\" is interpreted as {suggestion}. Use that notation instead.", DiagnosticText.Format(warning));
         var configuration = new ConfigurationTracker().Update(
             new ConfigurationInput() { Pools = [Objects.CreatePool("first", 0, 1, entry)] });
         Assert.Equal([warning], configuration.Warnings);
@@ -68,26 +70,29 @@ public sealed class PoolParserTests
         var parsed = PoolParser.Parse(Objects.CreatePool("first", 0, 1, "192.0.2.0/24", entry));
 
         var error = Assert.Single(parsed.Errors);
-        Assert.Equal(new ConfigurationSource("IPAddressPool", "first"), error.Source);
-        Assert.Equal(("spec.addresses[1]", reason), (error.Field, error.Reason));
+        Assert.Equal(new ObjectId("IPAddressPool", "first"), error.Subject);
+        Assert.Equal(("spec.addresses[1]", reason), (error.Field, error.GetReason()));
         Assert.Equal("192.0.2.0-192.0.2.255", Assert.Single(parsed.Value.Ranges).ToString());
     }
 
     [Theory]
     [InlineData(
         "10.89.0.243/24",
-        "covers all of 10.89.0.0-10.89.0.255; use 10.89.0.0/24 for that, or 10.89.0.243/32 for a single address")]
+        "covers all of 10.89.0.0-10.89.0.255",
+        "Use 10.89.0.0/24 for that, or 10.89.0.243/32 for a single address.")]
     [InlineData(
         "2001:db8::5/126",
-        "covers all of 2001:db8::4-2001:db8::7; use 2001:db8::4/126 for that, or 2001:db8::5/128 for a single address")]
-    public void CIDR_with_host_bits_covers_the_whole_network_and_produces_a_warning(string entry, string detail)
+        "covers all of 2001:db8::4-2001:db8::7",
+        "Use 2001:db8::4/126 for that, or 2001:db8::5/128 for a single address.")]
+    public void CIDR_with_host_bits_covers_the_whole_network_and_produces_a_warning(
+        string entry, string detail, string fix)
     {
         var parsed = PoolParser.Parse(Objects.CreatePool("first", 0, 1, "192.0.2.0/24", entry));
 
         Assert.True(parsed.IsValid);
         Assert.Equal(
-            new ValidationError(new ConfigurationSource("IPAddressPool", "first"), "spec.addresses[1]",
-                ValidationReason.HostBitsSet, $"\"{entry}\" {detail}"),
+            ValidationReason.HostBitsSet.ToWarning(
+                new ObjectId("IPAddressPool", "first"), "spec.addresses[1]", $"\"{entry}\" {detail}", fix),
             Assert.Single(parsed.Warnings));
     }
 
@@ -95,18 +100,18 @@ public sealed class PoolParserTests
     public void Error_message_suggests_the_correct_notation()
     {
         Assert.Equal(
-            "\"10.0.0.1\" is neither a CIDR nor a range; for a single address, use 10.0.0.1/32",
-            PoolParser.Parse(Objects.CreatePool("first", 0, 1, "10.0.0.1")).Errors[0].Detail);
+            "\"10.0.0.1\" is neither a CIDR nor a range. For a single address, use 10.0.0.1/32.",
+            DiagnosticText.Format(PoolParser.Parse(Objects.CreatePool("first", 0, 1, "10.0.0.1")).Errors[0]));
         Assert.Equal(
-            "\"10.0.0.9-10.0.0.1\" is reversed; use 10.0.0.1-10.0.0.9",
-            PoolParser.Parse(Objects.CreatePool("first", 0, 1, "10.0.0.9-10.0.0.1")).Errors[0].Detail);
+            "\"10.0.0.9-10.0.0.1\" is reversed. Use 10.0.0.1-10.0.0.9.",
+            DiagnosticText.Format(PoolParser.Parse(Objects.CreatePool("first", 0, 1, "10.0.0.9-10.0.0.1")).Errors[0]));
     }
 
     [Fact]
     public void Pool_without_addresses_is_rejected()
     {
         var error = Assert.Single(PoolParser.Parse(Objects.CreatePool("first", 0, 1)).Errors);
-        Assert.Equal(("spec.addresses", ValidationReason.EmptyPool), (error.Field, error.Reason));
+        Assert.Equal(("spec.addresses", ValidationReason.EmptyPool), (error.Field, error.GetReason()));
     }
 
     [Fact]
@@ -114,7 +119,7 @@ public sealed class PoolParserTests
     {
         var error = Assert.Single(
             PoolParser.Parse(Objects.CreatePool("first", 0, 1, "10.0.0.0/24", "10.0.0.255-10.0.1.4")).Errors);
-        Assert.Equal(("spec.addresses[1]", ValidationReason.OverlappingAddresses), (error.Field, error.Reason));
+        Assert.Equal(("spec.addresses[1]", ValidationReason.OverlappingAddresses), (error.Field, error.GetReason()));
     }
 
     [Fact]
@@ -151,6 +156,6 @@ public sealed class PoolParserTests
         Assert.Equal(
             ["spec.serviceAllocation.namespaces[2]", "spec.serviceAllocation.serviceSelectors[1]"],
             parsed.Errors.Select(error => error.Field));
-        Assert.All(parsed.Errors, error => Assert.Equal(ValidationReason.Duplicate, error.Reason));
+        Assert.All(parsed.Errors, error => Assert.Equal(ValidationReason.Duplicate, error.GetReason()));
     }
 }

@@ -1,11 +1,12 @@
 using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Model;
 
 public sealed class SelectorParserTests
 {
-    private static readonly ConfigurationSource Source = new("IPAddressPool", "first");
+    private static readonly ObjectId Source = new("IPAddressPool", "first");
 
     [Fact]
     public void Selector_requires_all_labels_and_expressions_to_match()
@@ -64,7 +65,7 @@ public sealed class SelectorParserTests
             Source, "spec.s");
 
         var error = Assert.Single(parsed.Errors);
-        Assert.Equal((field, reason, Source), (error.Field, error.Reason, error.Source));
+        Assert.Equal((field, reason, Source), (error.Field, error.GetReason(), error.Subject));
     }
 
     [Fact]

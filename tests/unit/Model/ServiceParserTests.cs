@@ -58,8 +58,9 @@ public sealed class ServiceParserTests
     public void Invalid_loadBalancerIPs_annotation_is_rejected(string annotation, ValidationReason reason)
     {
         var request = Parse(new ServiceSpec(), (CurrentPrefix + "loadBalancerIPs", annotation));
-        Assert.Equal(reason, request.Error!.Reason);
-        Assert.Equal("Service/shop/web", request.Error.Source.ToString());
+        Assert.NotNull(request.Error);
+        Assert.Equal(reason, request.Error.GetReason());
+        Assert.Equal("Service/shop/web", request.Error.Subject.ToString());
         Assert.Equal("metadata.annotations[metallb.io/loadBalancerIPs]", request.Error.Field);
         Assert.Empty(request.RequestedAddresses);
     }
@@ -73,7 +74,7 @@ public sealed class ServiceParserTests
         Assert.Equal(
             ValidationReason.InvalidRequestedAddress,
             Parse(new ServiceSpec() { LoadBalancerIP = "192.0.2.7" }, (CurrentPrefix + "loadBalancerIPs", "192.0.2.7"))
-                .Error!.Reason);
+                .Error!.GetReason());
     }
 
     [Fact]

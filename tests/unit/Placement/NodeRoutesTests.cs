@@ -132,7 +132,8 @@ public sealed class NodeRoutesTests
         Assert.Equal("fd89::1", Assert.Single(GetRoutes("a").Peers).Address.ToString());
         Assert.Equal("tor fd00::1/128", FormatRoutes("a"));
         Assert.Empty(GetRoutes("b").Peers);
-        Assert.Contains("\"rack-2\"", Assert.Single(GetRoutes("b").UnresolvedPeers).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"rack-2\"", Assert.Single(GetRoutes("b").UnresolvedPeers).Error.Detail, StringComparison.Ordinal);
 
         Handle(BgpConfiguration with { Peers = [peer] }, Annotate("b", "fd89:2::1"));
         Assert.Equal("tor fd00::1/128", FormatRoutes("b"));

@@ -1,7 +1,6 @@
 using Clarion.Api.Views;
 using Clarion.Health;
 using Clarion.Health.General;
-using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands.Bgp;
 
@@ -77,9 +76,9 @@ internal static class BgpCommand
         };
         // The table already shows the sessions that are down.
         var problems = dryRun.Health.ClusterFindings
-            .Where(finding => finding is { Rank: CauseRank.Session, Impact: >= Impact.Degraded })
-            .Where(finding => finding.Reason.Code != nameof(HealthReason.SessionDown))
-            .Select(finding => Finding.FromHealth(finding).WithNamespace(dryRun.Snapshot)).ToList();
+            .Where(finding => finding is { Rank: CauseRank.Session, Diagnostic.IsError: true })
+            .Where(finding => finding.Code != nameof(HealthReason.SessionDown))
+            .Select(finding => dryRun.Snapshot.WithNamespace(finding.Diagnostic)).ToList();
         return CommandOutcome.FromDocument(
             new Document(
                 table, WarningsCommand.CreateTable(problems) with { Title = "Warnings" },

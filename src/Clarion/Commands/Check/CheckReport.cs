@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Checks.Evaluation;
 using Clarion.Health;
+using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands.Check;
 
@@ -69,8 +70,8 @@ internal static class CheckReport
 
         foreach (var finding in subject.Findings)
         {
-            var fix = snapshot.WithNamespace(finding.Reason with { Remedy = finding.Fix }).Remedy;
-            rows.Add(["Finding", GetLabel(finding.Impact), (finding with { Fix = fix }).Text]);
+            var text = DiagnosticText.Format(snapshot.WithNamespace(finding.Diagnostic), DiagnosticPrefix.Field);
+            rows.Add(["Finding", GetLabel(finding.Effect), text]);
         }
 
         rows.Add(["Result", GetLabel(subject.Result.Outcome), subject.Result.Summary]);
@@ -103,14 +104,13 @@ internal static class CheckReport
         };
     }
 
-    private static JsonObject ToJson(HealthFinding finding) => new()
+    private static JsonObject ToJson(HealthFinding finding)
     {
-        ["impact"] = finding.Impact.ToString(),
-        ["code"] = finding.Reason.Code,
-        ["message"] = finding.Message,
-        ["remedy"] = finding.Fix,
-        ["docs"] = finding.Reason.Anchor,
-    };
+        var json = FindingCells.CreateMessage(finding.Diagnostic).Value!.AsObject();
+        json.Insert(0, "severity", FindingCells.CreateSeverity(finding.Diagnostic).Value);
+        json.Insert(1, "object", FindingCells.CreateSubject(finding.Subject).Value);
+        return json;
+    }
 
     private static string GetName(CheckStep step) => step switch
     {
@@ -149,8 +149,9 @@ internal static class CheckReport
         _ => Tone.Warning,
     });
 
-    private static Cell GetLabel(Impact impact) =>
-        CreateLabel(impact.ToString(), impact == Impact.Down ? Tone.Bad : Tone.Warning);
+    private static Cell GetLabel(DiagnosticEffect effect) => CreateLabel(
+        effect < DiagnosticEffect.Unknown ? "Notice" : effect.ToString(),
+        effect == DiagnosticEffect.Down ? Tone.Bad : Tone.Warning);
 
     private static Cell CreateLabel(string text, Tone tone) => ((Cell)text).WithTone(tone);
 }

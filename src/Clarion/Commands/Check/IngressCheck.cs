@@ -60,7 +60,7 @@ internal sealed class IngressCheck
         if (IngressClassReport.FindService(dryRun, classResult) is { } service)
             return (new IngressCheck(view, result, service), null);
         if (UnmanagedServiceFindings.FindForClass(dryRun, view, classResult).FirstOrDefault() is { } finding)
-            return Fail(finding.Text);
+            return Fail(DiagnosticText.Format(finding));
         var serviceKey = classResult.Service.Key;
         if (dryRun.UnmanagedServices.Any(unmanaged => unmanaged.Metadata.Key == serviceKey))
         {
@@ -142,10 +142,11 @@ internal sealed class IngressCheck
         [
             .. from finding in IngressFindings.FindForClass(view, ingressClass)
                    .Concat(IngressReport.GetFindings(view, result))
-               let isHarmless = finding.Level == FindingLevel.Notice
-                   || IngressFindings.IsIgnoredSetting(finding.Reason.Code)
+               let isHarmless = !finding.IsError
+                   || IngressFindings.IsIgnoredSetting(finding.Code)
                select new StepResult(
-                   CheckStep.Ingress, isHarmless ? StepStatus.Notice : StepStatus.Failed, finding.Text),
+                   CheckStep.Ingress, isHarmless ? StepStatus.Notice : StepStatus.Failed,
+                   DiagnosticText.Format(finding)),
         ];
         if (view.FailsClosed(key))
             steps.Add(new StepResult(CheckStep.Ingress, StepStatus.Failed, $"Ingress {key} fails closed with 500."));

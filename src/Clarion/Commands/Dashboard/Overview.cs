@@ -47,15 +47,18 @@ internal static class Overview
     /// Summarizes the findings. A Service without ready endpoints is not a load balancer fault, so it causes only a
     /// warning.
     /// </summary>
-    private static (Tone, string, string) Summarize(List<Finding> findings, bool isComplete)
+    private static (Tone, string, string) Summarize(List<Diagnostic> findings, bool isComplete)
     {
-        var problems = findings.FindAll(finding => finding.Level == FindingLevel.Problem);
+        var problems = findings.FindAll(finding => finding.IsError);
         // A missing announcement is usually caused by another problem, so prefer that problem for the summary.
-        var mainProblem = problems.Where(problem => problem.Reason.Code != nameof(PlacementReason.NoEndpoints))
-            .MinBy(problem => problem.Reason.Code == nameof(HealthReason.AnnouncementMissing));
+        var mainProblem = problems.Where(problem => problem.Code != nameof(PlacementReason.NoEndpoints))
+            .MinBy(problem => problem.Code == nameof(HealthReason.AnnouncementMissing));
         if (mainProblem is not null)
-            return (Tone.Bad, Cell.FormatCount(problems.Count, "problem"),
-                $"{mainProblem.Subject}: {mainProblem.Message}");
+        {
+            var detail = DiagnosticText.FormatProblem(mainProblem, FindingCells.GetPrefix(mainProblem));
+            return (Tone.Bad, Cell.FormatCount(problems.Count, "problem"), $"{mainProblem.Subject}: {detail}");
+        }
+
         if (!isComplete)
         {
             return (Tone.Warning, "Some checks could not be run",

@@ -13,7 +13,7 @@ internal static class AddressReport
     {
         var holders = dryRun.Services.Where(service => service.Request.AssignedAddresses.Contains(address)).ToList();
         var findings = holders.SelectMany(ServiceFindings.Find).Distinct()
-            .Select(finding => finding.WithNamespace(dryRun.Snapshot)).ToList();
+            .Select(finding => dryRun.Snapshot.WithNamespace(finding)).ToList();
         var requesters = dryRun.Services
             .Where(service => !holders.Contains(service))
             .Where(service => service.Request.RequestedAddresses.Contains(address)
@@ -47,11 +47,11 @@ internal static class AddressReport
             facts.Add(new Fact("Used by others", "otherServices", Cell.FromList(unmanagedServiceNames)));
         Cell[] advice =
         [
-            .. findings.Select(finding => ((Cell)$"{finding.Subject}: {finding.Text}").WithTone(Tone.Bad)),
+            .. findings.Select(finding => ((Cell)FindingCells.FormatAdvice(finding)).WithTone(Tone.Bad)),
             .. holderNames.Concat(unmanagedServiceNames).Select(name => $"For details, run clarion explain {name}")
                 .DefaultIfEmpty(GetAdvice(dryRun, address, pool, frozenPool)),
         ];
-        var hasProblem = findings.Exists(finding => finding.Level == FindingLevel.Problem);
+        var hasProblem = findings.Exists(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("address", facts) { Title = $"Address {address}" },

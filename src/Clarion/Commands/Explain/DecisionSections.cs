@@ -46,7 +46,9 @@ internal static class DecisionSections
         {
             // The predicted reason must not imply an announcement that no speaker reports.
             var isMissing = placement.IsAnnounced && service.Announcers.Count == 0 && !service.Health.Findings.IsEmpty;
-            var text = isMissing ? service.Health.Findings[0].Reason : PlacementReasons.Catalog[placement.Reason];
+            var text = isMissing
+                ? service.Health.Findings[0].Diagnostic.Reason
+                : PlacementReasons.Catalog[placement.Reason];
             var tone = placement.IsAnnounced && !isMissing ? Tone.Good : Tone.Bad;
             if (placement.Owner is not null || !placement.IsAnnounced)
                 facts.Add(new Fact("Expected node", "owner", placement.Owner?.Value));

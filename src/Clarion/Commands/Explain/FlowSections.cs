@@ -12,7 +12,7 @@ internal static class FlowSections
     {
         if (service.Health.Flows is not { Plan: var plan } flows)
             yield break;
-        var state = new Cell(flows.Cause?.Message ?? plan.Detail, flows.Reason.Code);
+        var state = new Cell(flows.Cause?.Diagnostic.Message ?? plan.Detail, flows.Reason.Code);
         List<Fact> facts = [new("State", "state", state.WithTone(flows.Cause is null ? Tone.Good : Tone.Warning))];
         if (plan.Service.IsSpread)
         {

@@ -21,8 +21,8 @@ internal static class GatewayReport
         var service = dryRun.Services.FirstOrDefault(entry =>
             entry.Object.Metadata.Key == GatewayService.FindKey(gateway, view.Objects.FindService)
             && GatewayService.IsOwnedBy(gateway, entry.Object.Metadata));
-        Finding[] serviceFindings = service is null ? [] : [.. ServiceFindings.Find(service)];
-        Finding[] findings =
+        Diagnostic[] serviceFindings = service is null ? [] : [.. ServiceFindings.Find(service)];
+        Diagnostic[] findings =
         [
             .. GatewayFindings.CheckPods(view),
             .. UnmanagedServiceFindings.FindForGateway(dryRun, view, gateway),
@@ -30,11 +30,11 @@ internal static class GatewayReport
             // Omit the address conditions if the Gateway's Service has findings, because those already explain the
             // cause.
             .. GatewayFindings.FindForGateway(view, gateway).Where(
-                finding => serviceFindings.Length == 0 || finding.Reason.Code is not
+                finding => serviceFindings.Length == 0 || finding.Code is not
                 (nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable))),
             .. TrafficPolicyFindings.FindForTarget(view, "Gateway", gateway.Metadata.Key),
         ];
-        var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
+        var hasProblem = findings.Any(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document(
                 CreateSummary(dryRun, gateway, service),

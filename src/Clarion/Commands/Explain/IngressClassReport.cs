@@ -20,13 +20,13 @@ internal static class IngressClassReport
             return ReportUnserved(ingressClass);
         var service = FindService(dryRun, result);
         var ingresses = view.Ingresses.Where(ingress => ingress.ClassName == name).ToList();
-        Finding[] findings =
+        Diagnostic[] findings =
         [
             .. GetFindings(dryRun, view, result),
             .. ingresses.SelectMany(ingress => IngressFindings.FindForIngress(view, ingress))
-                .OrderBy(finding => finding.Level).Take(MaxListedRows),
+                .OrderBy(finding => finding.Severity).Take(MaxListedRows),
         ];
-        var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
+        var hasProblem = findings.Any(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("ingressClass", GetAddressFacts(result, service)) { Title = $"IngressClass {name}" },
@@ -63,7 +63,7 @@ internal static class IngressClassReport
             }));
 
     /// <summary>Returns the findings that affect all Ingresses of a class, root cause first.</summary>
-    public static IEnumerable<Finding> GetFindings(DryRun dryRun, GatewayView view, IngressClassResult result) =>
+    public static IEnumerable<Diagnostic> GetFindings(DryRun dryRun, GatewayView view, IngressClassResult result) =>
     [
         .. GatewayFindings.CheckPods(view),
         .. FindService(dryRun, result) is { } service

@@ -23,12 +23,12 @@ internal static class IngressReport
         var service = IngressClassReport.FindService(dryRun, classResult);
         var failures = await ProxyFailures.QueryAsync(
             session, view.Pods, [$"{IngressNames.Kind}/{IngressNames.GetName(key)}"], cancellationToken);
-        Finding[] findings =
+        Diagnostic[] findings =
             [.. IngressClassReport.GetFindings(dryRun, view, classResult), .. GetFindings(view, result)];
         var policy = new EffectivePolicyTable(view);
         foreach (var rule in view.IngressRules[key])
             policy.Add(rule);
-        var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
+        var hasProblem = findings.Any(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document(
                 CreateSummary(dryRun, view, result, service),
@@ -49,7 +49,7 @@ internal static class IngressReport
     }
 
     /// <summary>Returns the findings of an Ingress and of the policies that target it.</summary>
-    public static IEnumerable<Finding> GetFindings(GatewayView view, IngressResult result) =>
+    public static IEnumerable<Diagnostic> GetFindings(GatewayView view, IngressResult result) =>
         IngressFindings.FindForIngress(view, result)
             .Concat(TrafficPolicyFindings.FindForTarget(view, IngressNames.Kind, result.Ingress.Metadata.Key));
 
@@ -102,7 +102,7 @@ internal static class IngressReport
     {
         if (view.FailsClosed(result.Ingress.Metadata.Key))
             return ((Cell)"fails closed").WithTone(Tone.Bad);
-        var codes = IngressFindings.FindUnacknowledged(view, result).Select(finding => finding.Reason.Code).ToList();
+        var codes = IngressFindings.FindUnacknowledged(view, result).Select(finding => finding.Code).ToList();
         return codes.Count > 0
             ? ((Cell)$"has problems: {string.Join(", ", codes.Distinct())}").WithTone(Tone.Bad)
             : ((Cell)"served").WithTone(Tone.Good);

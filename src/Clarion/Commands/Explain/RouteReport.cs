@@ -24,7 +24,7 @@ internal static class RouteReport
         CancellationToken cancellationToken)
     {
         var failures = await QueryFailuresAsync(session, view, kind, route, cancellationToken);
-        Finding[] findings =
+        Diagnostic[] findings =
         [
             .. GatewayFindings.CheckPods(view),
             .. GetManagedParents(view, route)
@@ -60,7 +60,7 @@ internal static class RouteReport
                 CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, view, findings, failures)]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection([.. view.ReadErrors, .. failures.Errors])),
-            findings.Any(finding => finding.Level == FindingLevel.Problem));
+            findings.Any(finding => finding.IsError));
     }
 
     /// <summary>Creates a table of all routes, with one row for each (route, parent) pair.</summary>
@@ -99,7 +99,7 @@ internal static class RouteReport
 
     /// <summary>Returns the advice. It never reports "no problems" for a route with recent failures.</summary>
     public static IEnumerable<Cell> GetAdvice(
-        DryRun dryRun, GatewayView view, Finding[] findings, ProxyFailures failures)
+        DryRun dryRun, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
     {
         if (findings.Length == 0 && failures.Failures.Count == 0 && view.ReadErrors.Count > 0)
             return ["No problems found, but some checks could not be run."];

@@ -16,7 +16,7 @@ internal static class ServiceReport
     {
         var speakers = FilterResponses(service, context);
         var sessions = BgpSections.FilterSessions(dryRun, service, context.Sessions);
-        Finding[] findings =
+        Diagnostic[] findings =
         [
             .. InstallationFindings.Find(dryRun).Where(finding => IsRelevant(service, finding)),
             .. ServiceFindings.Find(service),
@@ -24,7 +24,7 @@ internal static class ServiceReport
             .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
         var omittedRoutes = ReportedRoute.DescribeOmissions(dryRun.Health.Nodes.Values);
-        var hasProblem = findings.Any(finding => finding.Level == FindingLevel.Problem);
+        var hasProblem = findings.Any(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document([
                 CreateSummary(dryRun, service),
@@ -49,13 +49,13 @@ internal static class ServiceReport
             hasProblem);
     }
 
-    public static IEnumerable<Cell> GetAdvice(DryRun dryRun, Finding[] findings)
+    public static IEnumerable<Cell> GetAdvice(DryRun dryRun, Diagnostic[] findings)
     {
         if (findings.Length > 0)
         {
             return findings.Select(
-                finding => ((Cell)$"{finding.Subject}: {finding.WithNamespace(dryRun.Snapshot).Text}")
-                .WithTone(finding.Level == FindingLevel.Problem ? Tone.Bad : Tone.Warning));
+                finding => ((Cell)FindingCells.FormatAdvice(dryRun.Snapshot.WithNamespace(finding)))
+                .WithTone(finding.IsError ? Tone.Bad : Tone.Warning));
         }
 
         return dryRun.Health.Unchecked.IsEmpty
@@ -67,7 +67,7 @@ internal static class ServiceReport
     /// Returns findings for misplaced configuration objects if the Service lacks a pool or an advertisement. A
     /// misplaced object is a likely cause in both cases.
     /// </summary>
-    private static IEnumerable<Finding> GetConfigurationFindings(DryRun dryRun, ServiceView service)
+    private static IEnumerable<Diagnostic> GetConfigurationFindings(DryRun dryRun, ServiceView service)
     {
         var misplaced = ConfigurationFindings.FindMisplacedObjects(dryRun.Snapshot);
         if (service.Outcome?.Reason == AllocationReason.NoPools)
@@ -90,7 +90,7 @@ internal static class ServiceReport
     /// Returns whether an installation problem affects the Service. A speaker that is down is relevant only if the
     /// Service is not announced.
     /// </summary>
-    private static bool IsRelevant(ServiceView service, Finding finding) => finding.Level == FindingLevel.Problem
+    private static bool IsRelevant(ServiceView service, Diagnostic finding) => finding.IsError
         && (service.Announcers.Count == 0
             || finding.Reason != FindingReasons.Catalog[FindingReason.SpeakerDown]);
 

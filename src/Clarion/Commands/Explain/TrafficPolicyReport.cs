@@ -13,7 +13,8 @@ internal static class TrafficPolicyReport
 
     public static CommandOutcome Create(DryRun dryRun, GatewayView view, TrafficPolicy policy)
     {
-        Finding[] findings = [.. GatewayFindings.CheckPods(view), .. TrafficPolicyFindings.FindForPolicy(view, policy)];
+        Diagnostic[] findings =
+            [.. GatewayFindings.CheckPods(view), .. TrafficPolicyFindings.FindForPolicy(view, policy)];
         var settings = PolicyRedactor.GetSpec(policy)
             .Where(entry => entry.Key != "targetRefs" && entry.Value is not null)
             .Select(entry => new Cell[] { entry.Key, EffectivePolicyTable.CreateValueCell(entry.Value) });
@@ -40,7 +41,7 @@ internal static class TrafficPolicyReport
                     Title = "What to do",
                 },
                 dryRun.CreateNotCheckedSection(view.ReadErrors)),
-            findings.Any(finding => finding.Level == FindingLevel.Problem));
+            findings.Any(finding => finding.IsError));
     }
 
     /// <summary>Creates a table of all policies, with one row for each (policy, target) pair.</summary>

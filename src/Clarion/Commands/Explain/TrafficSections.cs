@@ -23,14 +23,20 @@ internal static class TrafficSections
     /// Returns hints from kube-proxy's pods and ConfigMap. They are notices, because only the health verdict decides
     /// whether a Service has a problem.
     /// </summary>
-    public static IEnumerable<Finding> GetNotices(ServiceView service, KubeProxyStatus proxy)
+    public static IEnumerable<Diagnostic> GetNotices(ServiceView service, KubeProxyStatus proxy)
     {
         var strictArpDisabled = HostProblems.Catalog[HostProblem.StrictArpDisabled];
-        var isReported = service.Health.Findings.Any(finding => finding.Reason.Code == strictArpDisabled.Code);
+        var isReported = service.Health.Findings.Any(finding => finding.Code == strictArpDisabled.Code);
         if (proxy.HasStrictArp == false && !isReported)
-            yield return Finding.Create(FindingLevel.Notice, "ConfigMap/kube-proxy", strictArpDisabled, null);
+        {
+            yield return Finding.Create(
+                DiagnosticSeverity.Warning, new ObjectId("ConfigMap", "kube-proxy"), strictArpDisabled, null);
+        }
         foreach (var node in service.Announcers.Where(node => proxy.ReadyNodes?.Contains(node) == false))
-            yield return Finding.Create(FindingLevel.Notice, FindingReason.KubeProxyDown, $"Node/{node}", null);
+        {
+            yield return Finding.Create(
+                DiagnosticSeverity.Warning, FindingReason.KubeProxyDown, new ObjectId("Node", node), null);
+        }
     }
 
     public static TableSection CreateEventsTable(DryRun dryRun, ServiceContext context) => new(

@@ -54,7 +54,7 @@ internal static class Layer2Command
         var reason = GroupCells.CreateReasonCell(group);
         if (owners.Count == 0 && worst.State != HealthState.Healthy)
         {
-            var cause = worst.Findings[0].Reason;
+            var cause = worst.Findings[0].Diagnostic.Reason;
             reason = new Cell(cause.Sentence, cause.Code) { Tone = Tone.Bad };
         }
         else if (reasons.TryGetValue($"{group.Services[0]} {group.Owner}", out var reportedReason))

@@ -105,7 +105,7 @@ internal static class PlanApplyCommand
                         new Column("SESSION", "change")], sessions),
                 WarningsCommand.CreateTable(findings),
                 planned.CreateNotCheckedSection()),
-            findings.Exists(finding => finding.Level == FindingLevel.Problem)
+            findings.Exists(finding => finding.IsError)
                 || sessions.Any(session => session[^1].Tone == Tone.Bad));
     }
 
@@ -113,21 +113,21 @@ internal static class PlanApplyCommand
     /// Predicts the findings of a state. The speakers' reports describe the current announcements, so only the
     /// verdict's missing IPs and its notices about the configuration apply to a planned state.
     /// </summary>
-    private static IEnumerable<Finding> GetFindings(DryRun dryRun)
+    private static IEnumerable<Diagnostic> GetFindings(DryRun dryRun)
     {
         var unannounced =
             from service in dryRun.Services
             where service.Placement is { IsAnnounced: false }
-            select Finding.Create(FindingLevel.Problem, $"Service/{service.Name}",
+            select Finding.Create(DiagnosticSeverity.Error, service.Name.ToObjectId(),
                 PlacementReasons.Catalog[service.Placement!.Reason], null);
         var pending = dryRun.Services.Where(service => service is { IsPending: true, HasAddress: false })
-            .Select(service => Finding.FromHealth(service.Health.Findings[0]));
+            .Select(service => service.Health.Findings[0].Diagnostic);
         var notices = dryRun.Health.GetAllFindings()
-            .Where(finding => finding is { Impact: Impact.Notice, Rank: <= CauseRank.Configuration })
-            .Select(Finding.FromHealth);
+            .Where(finding => finding is { Effect: < DiagnosticEffect.Unknown, Rank: <= CauseRank.Configuration })
+            .Select(finding => finding.Diagnostic);
         return Finding.FindInObjects(dryRun).Concat(pending).Concat(unannounced).Concat(notices)
-            .Select(finding => finding.WithNamespace(dryRun.Snapshot))
-            .OrderBy(finding => finding.Level);
+            .Select(finding => dryRun.Snapshot.WithNamespace(finding))
+            .OrderBy(finding => finding.Severity);
     }
 
     /// <summary>

@@ -45,9 +45,8 @@ internal static class ForeignAnnotationValidator
             if (foreign.Error is { } error)
             {
                 var isOverridden = !request.RequestedAddresses.IsEmpty || request.RequestedPool is not null;
-                yield return isOverridden
-                    ? manifest.CreateWarning(field, error.Reason, error.Detail)
-                    : manifest.CreateError(field, error.Reason, error.Detail);
+                var severity = isOverridden ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
+                yield return manifest.Locate(error with { Field = field, Severity = severity });
             }
 
             foreach (var address in foreign.Addresses.Except(request.RequestedAddresses)
@@ -63,7 +62,7 @@ internal static class ForeignAnnotationValidator
         foreach (var warning in ForeignAnnotationParser.FindIneffective(request, annotations))
         {
             var field = parent + warning.Field["metadata".Length..];
-            yield return manifest.CreateWarning(field, warning.Reason, warning.Detail);
+            yield return manifest.Locate(warning with { Field = field });
         }
 
         foreach (var name in (annotations?.Keys ?? []).Order(StringComparer.Ordinal))

@@ -1,9 +1,6 @@
 using Clarion.Inputs;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Primitives;
 using Clarion.Model.Legacy;
-using Clarion.Primitives;
-using Clarion.Model.Validation;
 using Clarion.Schemas;
 
 namespace Clarion.Commands.Validate;
@@ -34,7 +31,7 @@ internal sealed record LegacySource(ManifestObject Source, YamlLineMap? ConfigLi
     public bool HasExpectedName => Document.Name == LegacyConfigMap.Name;
 
     /// <summary>Converts a validation error or warning to a finding with its line in the file.</summary>
-    public ManifestDiagnostic ToFinding(ValidationError error, bool isError)
+    public ManifestDiagnostic Locate(Diagnostic error)
     {
         long line;
         if (ConfigLines is null)
@@ -45,11 +42,7 @@ internal sealed record LegacySource(ManifestObject Source, YamlLineMap? ConfigLi
             line = Source.Lines.GetTextLineOffset(Source.GetDocumentPath(ConfigField))
                 + ConfigLines.GetLine(error.Field);
 
-        return new(Source.File, line, new Diagnostic(ValidationReasons.Catalog[error.Reason], error.Detail)
-        {
-            Subject = new ObjectId("ConfigMap", Document.Name),
-            Field = error.Field,
-            Severity = isError ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
-        });
+        return new ManifestDiagnostic(
+            Source.File, line, error with { Subject = new ObjectId("ConfigMap", Document.Name) });
     }
 }

@@ -120,10 +120,9 @@ internal sealed class ManifestValidator(string clarionNamespace)
             Legacy = legacy?.Document,
         });
         // Skip unknown references, because the referenced objects may exist in the cluster.
-        findings.AddRange(configuration.Errors.Where(error => error.Reason != ValidationReason.UnknownReference)
-            .Select(error => ToFinding(error, effectiveObjects, legacy, isError: true)));
-        findings.AddRange(configuration.Warnings.Where(error => error.Reason != ValidationReason.UnknownReference)
-            .Select(error => ToFinding(error, effectiveObjects, legacy, isError: false)));
+        findings.AddRange(configuration.Errors.Concat(configuration.Warnings)
+            .Where(diagnostic => diagnostic.Code != nameof(ValidationReason.UnknownReference))
+            .Select(diagnostic => Locate(diagnostic, effectiveObjects, legacy)));
     }
 
     private void ValidateService(ManifestObject manifest)
@@ -132,10 +131,10 @@ internal sealed class ManifestValidator(string clarionNamespace)
             return;
         var request = ServiceParser.Parse(service);
         if (request.Error is { } error)
-            findings.Add(manifest.CreateError(error.Field, error.Reason, error.Detail));
+            findings.Add(manifest.Locate(error));
         findings.AddRange(ForeignAnnotationValidator.Validate(manifest, service, request));
         if (request.Warning is { } warning)
-            findings.Add(manifest.CreateWarning(warning.Field, warning.Reason, warning.Detail));
+            findings.Add(manifest.Locate(warning));
         findings.AddRange(
             Annotations.GetUnknownServiceAnnotations(service.Metadata).Select(name => manifest.CreateWarning(
             $"metadata.annotations[{name}]", ValidationReason.UnknownAnnotation,
@@ -144,16 +143,14 @@ internal sealed class ManifestValidator(string clarionNamespace)
                     + "clarion-lb.dev/weight.")));
     }
 
-    private static ManifestDiagnostic ToFinding(
-        ValidationError error, List<ManifestObject> effectiveObjects, LegacySource? legacy, bool isError)
+    private static ManifestDiagnostic Locate(
+        Diagnostic diagnostic, List<ManifestObject> effectiveObjects, LegacySource? legacy)
     {
-        if (error.Source.Kind == "ConfigMap")
-            return legacy!.ToFinding(error, isError);
-        var manifest = effectiveObjects.First(
-            other => other.Kind == error.Source.Kind && other.Name == error.Source.Name);
-        return isError
-            ? manifest.CreateError(error.Field, error.Reason, error.Detail)
-            : manifest.CreateWarning(error.Field, error.Reason, error.Detail);
+        var subject = diagnostic.Subject;
+        if (subject.Kind == "ConfigMap")
+            return legacy!.Locate(diagnostic);
+        return effectiveObjects.First(other => other.Kind == subject.Kind && other.Name == subject.Name)
+            .Locate(diagnostic);
     }
 
     private ImmutableArray<T> DeserializeAll<T>(List<ManifestObject> objects, ObjectKind<T> kind)

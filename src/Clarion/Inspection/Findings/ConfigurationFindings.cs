@@ -8,36 +8,26 @@ namespace Clarion.Inspection.Findings;
 /// <summary>Finds errors in Clarion's configuration objects and pools that have run out of addresses.</summary>
 internal static class ConfigurationFindings
 {
-    public static IEnumerable<Finding> Find(DryRun dryRun)
+    public static IEnumerable<Diagnostic> Find(DryRun dryRun)
     {
         var configuration = dryRun.Configuration;
-        return configuration.Errors.Select(error => FromValidationError(FindingLevel.Problem, error))
-            .Concat(configuration.Warnings.Select(warning => FromValidationError(FindingLevel.Notice, warning)))
+        return configuration.Errors.Concat(configuration.Warnings)
             .Concat(FindMisplacedObjects(dryRun.Snapshot))
             .Concat(CheckAdvertisements(dryRun))
-            .Concat(configuration.Pools.Select(pool => CheckPoolExhaustion(dryRun, pool.Name.Value)).OfType<Finding>());
+            .Concat(configuration.Pools.Select(pool => CheckPoolExhaustion(dryRun, pool.Name.Value))
+                .OfType<Diagnostic>());
     }
 
     /// <summary>Finds configuration objects in namespaces that Clarion does not watch.</summary>
-    public static IEnumerable<Finding> FindMisplacedObjects(ClusterSnapshot snapshot) =>
+    public static IEnumerable<Diagnostic> FindMisplacedObjects(ClusterSnapshot snapshot) =>
         snapshot.MisplacedObjects.Select(misplaced => Finding.Create(
-            FindingLevel.Problem, $"{misplaced.Kind}/{misplaced.Key}",
+            DiagnosticSeverity.Error, misplaced.Key.ToObjectId(misplaced.Kind),
             ValidationReasons.Catalog[ValidationReason.NamespaceNotWatched],
             $"The {misplaced.Kind} is in namespace \"{misplaced.Key.Namespace}\", but Clarion only watches "
                 + $"\"{snapshot.Namespace}\""));
 
-    /// <summary>
-    /// Converts a validation error. Its detail already names the field and the fix, so the catalog text is omitted.
-    /// </summary>
-    private static Finding FromValidationError(FindingLevel level, ValidationError error) => new(
-        level, error.Source.ToString(), ValidationReasons.Catalog[error.Reason],
-        $"{error.Field}: {error.Detail}.")
-    {
-        MessageIncludesRemedy = true,
-    };
-
     /// <summary>Finds combinations of pools and advertisements that are valid but rarely intended.</summary>
-    private static IEnumerable<Finding> CheckAdvertisements(DryRun dryRun)
+    private static IEnumerable<Diagnostic> CheckAdvertisements(DryRun dryRun)
     {
         var snapshot = dryRun.Snapshot;
         var configuration = dryRun.Configuration;
@@ -58,22 +48,24 @@ internal static class ConfigurationFindings
             .ToList();
         return rules.SelectMany(entry => FindMissingPools(entry.Kind, entry.Rule, existingPools))
             .Concat(rulesWithoutNodes.Select(entry => Finding.Create(
-                FindingLevel.Notice, FindingReason.NoNodeSelected, $"{entry.Kind}/{entry.Rule.Name}", null)))
+                DiagnosticSeverity.Warning, FindingReason.NoNodeSelected, new ObjectId(entry.Kind, entry.Rule.Name),
+                null)))
             .Concat(unannouncedPools.Select(pool => Finding.Create(
-                FindingLevel.Notice, $"IPAddressPool/{pool.Name}",
+                DiagnosticSeverity.Warning, new ObjectId("IPAddressPool", pool.Name.Value),
                 ValidationReasons.Catalog[ValidationReason.UnannouncedPool],
                 null)));
     }
 
-    private static IEnumerable<Finding> FindMissingPools(
+    private static IEnumerable<Diagnostic> FindMissingPools(
         string kind, AdvertisementRule rule, List<(PoolName Name, LabelSet Labels)> pools) =>
         from name in rule.Pools
         where !pools.Exists(pool => pool.Name == name)
         select Finding.Create(
-            FindingLevel.Notice, $"{kind}/{rule.Name}", ValidationReasons.Catalog[ValidationReason.UnknownReference],
+            DiagnosticSeverity.Warning, new ObjectId(kind, rule.Name),
+            ValidationReasons.Catalog[ValidationReason.UnknownReference],
             $"spec.ipAddressPools lists \"{name}\", but no such IPAddressPool exists");
 
-    private static Finding? CheckPoolExhaustion(DryRun dryRun, string pool)
+    private static Diagnostic? CheckPoolExhaustion(DryRun dryRun, string pool)
     {
         if (dryRun.FindPoolUsage(pool) is not { WaitingCount: 0 } usage)
             return null;
@@ -84,7 +76,8 @@ internal static class ConfigurationFindings
             family = IpFamily.IPv6;
         else
             return null;
-        return Finding.Create(FindingLevel.Notice, FindingReason.PoolExhausted, $"IPAddressPool/{pool}",
+        return Finding.Create(
+            DiagnosticSeverity.Warning, FindingReason.PoolExhausted, new ObjectId("IPAddressPool", pool),
             $"The pool has no free {family} addresses, so the next Service that needs one will stay pending");
     }
 }

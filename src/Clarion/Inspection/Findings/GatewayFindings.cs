@@ -13,9 +13,10 @@ namespace Clarion.Inspection.Findings;
 /// <summary>Finds problems with the Gateway components and with all objects that they serve.</summary>
 internal static class GatewayFindings
 {
-    private static readonly string[] Workloads = ["Deployment/gateway-controller", "DaemonSet/gateway-proxy"];
+    private static readonly ObjectId[] Workloads =
+        [new ObjectId("Deployment", "gateway-controller"), new ObjectId("DaemonSet", "gateway-proxy")];
 
-    public static IEnumerable<Finding> Find(GatewayView view)
+    public static IEnumerable<Diagnostic> Find(GatewayView view)
     {
         var hasIngressClass = new IngressClassSelector(view.AllIngresses.Classes).Managed.Count > 0;
         if (view.Gateways.Count == 0 && !hasIngressClass)
@@ -30,7 +31,7 @@ internal static class GatewayFindings
         ];
     }
 
-    private static IEnumerable<Finding> FindInGatewayApi(GatewayView view) =>
+    private static IEnumerable<Diagnostic> FindInGatewayApi(GatewayView view) =>
     [
         .. view.Translation.Classes.SelectMany(entry => FromDiagnostics(
             view, view.Translation.GetDiagnostics("GatewayClass", entry.Metadata.Key))),
@@ -40,30 +41,30 @@ internal static class GatewayFindings
         .. view.Objects.BackendTlsPolicies.SelectMany(policy => FindForBackendPolicy(view, policy)),
     ];
 
-    public static IEnumerable<Finding> CheckPods(GatewayView view) =>
+    public static IEnumerable<Diagnostic> CheckPods(GatewayView view) =>
         from subject in Workloads
-        let pods = view.Pods?.Where(pod => subject.EndsWith($"/{pod.Component}", StringComparison.Ordinal)).ToList()
+        let pods = view.Pods?.Where(pod => pod.Component == subject.Name).ToList()
         where pods?.Exists(pod => pod.IsReady) == false
-        select Finding.Create(FindingLevel.Problem, FindingReason.GatewayPodsNotReady, subject,
+        select Finding.Create(DiagnosticSeverity.Error, FindingReason.GatewayPodsNotReady, subject,
             pods.Count == 0
                 ? "The workload has no pods"
                 : $"No pod is Ready ({string.Join("; ", pods.Select(pod => $"{pod.Name}: {pod.NotReadyReason}"))})");
 
     /// <summary>Names each proxy that is not Ready. <see cref="CheckPods"/> does so if none is Ready.</summary>
-    private static IEnumerable<Finding> FindUnreadyProxies(GatewayView view)
+    private static IEnumerable<Diagnostic> FindUnreadyProxies(GatewayView view)
     {
         var proxies = view.Pods?.Where(pod => pod.Component == "gateway-proxy").ToList() ?? [];
         if (!proxies.Exists(pod => pod.IsReady))
             return [];
         return from pod in proxies
                where !pod.IsReady && pod.Object.Metadata.DeletionTimestamp is null
-               select Finding.Create(FindingLevel.Notice, FindingReason.GatewayPodsNotReady,
-                   $"Pod/{pod.Object.Metadata.Key}",
+               select Finding.Create(DiagnosticSeverity.Warning, FindingReason.GatewayPodsNotReady,
+                   pod.Object.Metadata.Key.ToObjectId("Pod"),
                    $"The proxy on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})");
     }
 
     /// <summary>Reports if dead endpoint removal looks for the proxies in the wrong namespace.</summary>
-    public static IEnumerable<Finding> CheckDeadEndpointRemoval(ClusterSnapshot snapshot, GatewayView view)
+    public static IEnumerable<Diagnostic> CheckDeadEndpointRemoval(ClusterSnapshot snapshot, GatewayView view)
     {
         if (view.Pods is not [{ Object.Metadata.Namespace: var proxyNamespace }, ..])
             return [];
@@ -72,7 +73,8 @@ internal static class GatewayFindings
             .Where(watchedNamespace => watchedNamespace != proxyNamespace)
             .Distinct()
             .Select(watchedNamespace => Finding.Create(
-                FindingLevel.Problem, FindingReason.GatewayNamespaceMismatch, "Deployment/controller",
+                DiagnosticSeverity.Error, FindingReason.GatewayNamespaceMismatch,
+                new ObjectId("Deployment", "controller"),
                 $"The controller looks for the proxies in namespace {watchedNamespace}, but they run in "
                     + $"{proxyNamespace}"));
     }
@@ -81,22 +83,22 @@ internal static class GatewayFindings
     /// Derives a Gateway's findings from the status of the Gateway, its listeners and its ListenerSets. The CLI does
     /// not read Secrets, so only the status written by the gateway controller includes certificate errors.
     /// </summary>
-    public static IEnumerable<Finding> FindForGateway(GatewayView view, Api.Gateways.Gateway gateway)
+    public static IEnumerable<Diagnostic> FindForGateway(GatewayView view, Api.Gateways.Gateway gateway)
     {
-        var subject = $"Gateway/{gateway.Metadata.Key}";
+        var subject = gateway.Metadata.Key.ToObjectId("Gateway");
         var isOutdated = gateway.Status.Conditions?.Any(condition =>
             condition.Type == "Programmed" && condition.ObservedGeneration == gateway.Metadata.Generation) != true;
         return
         [
             .. isOutdated
-                ? [Finding.Create(FindingLevel.Problem, FindingReason.GatewayNotReconciled, subject, null)]
-                : (Finding[])[],
+                ? [Finding.Create(DiagnosticSeverity.Error, FindingReason.GatewayNotReconciled, subject, null)]
+                : (Diagnostic[])[],
             // The CRD's default status has the reason Pending, which GatewayNotReconciled already reports.
             .. FromStatus(subject, gateway.Status.Conditions, gateway.Status.Listeners)
-                .Where(finding => !isOutdated || finding.Reason.Code != "Pending"),
+                .Where(finding => !isOutdated || finding.Code != "Pending"),
             .. view.Objects.ListenerSets.Where(set => set.GetParentKey() == gateway.Metadata.Key)
                 .SelectMany(set => FromStatus(
-                    $"ListenerSet/{set.Metadata.Key}", set.Status.Conditions, set.Status.Listeners)),
+                    set.Metadata.Key.ToObjectId("ListenerSet"), set.Status.Conditions, set.Status.Listeners)),
         ];
     }
 
@@ -105,22 +107,22 @@ internal static class GatewayFindings
         gateway.Status.Conditions?.Any(condition => condition.Reason == nameof(RoutingReason.ProxyStale)) == true;
 
     /// <summary>Finds the stale proxies that affect a route through its Gateways.</summary>
-    public static IEnumerable<Finding> FindStaleProxies(GatewayView view, IRoute route) =>
+    public static IEnumerable<Diagnostic> FindStaleProxies(GatewayView view, IRoute route) =>
         from gateway in route.ParentRefs.Select(parent => view.FindParent(route, parent))
             .OfType<Api.Gateways.Gateway>().Distinct()
         from condition in gateway.Status.Conditions ?? []
         where condition.Reason == nameof(RoutingReason.ProxyStale)
-        select FromCondition($"Gateway/{gateway.Metadata.Key}", condition);
+        select FromCondition(gateway.Metadata.Key.ToObjectId("Gateway"), condition);
 
-    public static IEnumerable<Finding> FindForRoute(GatewayView view, string kind, IRoute route)
+    public static IEnumerable<Diagnostic> FindForRoute(GatewayView view, string kind, IRoute route)
     {
-        var subject = $"{kind}/{route.Metadata.Key}";
+        var subject = route.Metadata.Key.ToObjectId(kind);
         return
         [
             .. from parent in route.ParentRefs
                where parent.Kind is null or "Gateway" && view.FindParent(route, parent) is null
                select Finding.Create(
-                   FindingLevel.Problem, FindingReason.ParentNotFound, subject,
+                   DiagnosticSeverity.Error, FindingReason.ParentNotFound, subject,
                    $"Parent Gateway \"{parent.Name}\" not found"),
             .. FromDiagnostics(view, view.Translation.GetDiagnostics(kind, route.Metadata.Key).Where(IsReported)),
             .. GetProblemConditions(GetRecordedConditions(view, kind, route))
@@ -133,11 +135,12 @@ internal static class GatewayFindings
             && (route is StreamRoute || diagnostic.Related.Kind != Kinds.TrafficPolicy.Kind);
     }
 
-    /// <param name="subject">A route or Ingress, as KIND/NAMESPACE/NAME.</param>
-    public static IEnumerable<Finding> FindBackendsWithoutEndpoints(GatewayView view, string subject) =>
-        from name in view.Backends[subject].SelectMany(rule => rule).Select(backend => backend.Name).Distinct()
+    /// <param name="subject">A route or an Ingress.</param>
+    public static IEnumerable<Diagnostic> FindBackendsWithoutEndpoints(GatewayView view, ObjectId subject) =>
+        from name in view.Backends[subject.ToString()].SelectMany(rule => rule)
+            .Select(backend => backend.Name).Distinct()
         where name is not null && view.IsListed("EndpointSlice") && view.Translation.Snapshot.Endpoints[name].Count == 0
-        select Finding.Create(FindingLevel.Problem, FindingReason.BackendUnavailable, subject,
+        select Finding.Create(DiagnosticSeverity.Error, FindingReason.BackendUnavailable, subject,
             $"Backend Service {name} has no ready endpoints");
 
     /// <summary>Returns the conditions that indicate a problem, without repeating a message.</summary>
@@ -163,22 +166,22 @@ internal static class GatewayFindings
     }
 
     /// <summary>Reads the policy's status, because the CLI does not read the CA certificates.</summary>
-    private static IEnumerable<Finding> FindForBackendPolicy(GatewayView view, BackendTlsPolicy policy)
+    private static IEnumerable<Diagnostic> FindForBackendPolicy(GatewayView view, BackendTlsPolicy policy)
     {
         var statuses = (policy.Status.Ancestors ?? [])
             .Where(status => status.ControllerName == ControllerNames.Gateway).ToList();
         if (statuses.Count == 0 && view.IsListed("Service"))
             return FromDiagnostics(view, MissingPolicyTargets.Find(policy, view.Objects));
         return statuses.SelectMany(status => GetProblemConditions(status.Conditions))
-            .Select(condition => FromCondition($"BackendTLSPolicy/{policy.Metadata.Key}", condition));
+            .Select(condition => FromCondition(policy.Metadata.Key.ToObjectId("BackendTLSPolicy"), condition));
     }
 
     /// <summary>
     /// Converts the conditions of a Gateway or ListenerSet and of its listeners. A listener that is not programmed
     /// for the same reason as its parent is skipped.
     /// </summary>
-    private static IEnumerable<Finding> FromStatus(
-        string subject, IReadOnlyList<Condition>? conditions, IReadOnlyList<ListenerStatus>? listeners)
+    private static IEnumerable<Diagnostic> FromStatus(
+        ObjectId subject, IReadOnlyList<Condition>? conditions, IReadOnlyList<ListenerStatus>? listeners)
     {
         var parentProblems = GetProblemConditions(conditions).ToList();
         return parentProblems.Select(condition => FromCondition(subject, condition)).Concat(
@@ -190,14 +193,14 @@ internal static class GatewayFindings
                 subject, condition with { Message = $"Listener {listener.Name}: {condition.Message}" }));
     }
 
-    public static Finding FromCondition(string subject, Condition condition)
+    public static Diagnostic FromCondition(ObjectId subject, Condition condition)
     {
         // A newer controller may report a reason that this version of the CLI does not know.
         if (!Enum.TryParse<RoutingReason>(condition.Reason, out var reason) || !Enum.IsDefined(reason))
         {
             var generic = FindingReasons.Catalog[FindingReason.UnknownCondition];
             return Finding.Create(
-                FindingLevel.Problem, subject, generic with { Code = condition.Reason ?? generic.Code },
+                DiagnosticSeverity.Error, subject, generic with { Code = condition.Reason ?? generic.Code },
                 condition.Message);
         }
 
@@ -205,22 +208,21 @@ internal static class GatewayFindings
     }
 
     /// <summary>Converts the message of a condition or an Event, which ends with its own fix.</summary>
-    public static Finding FromRecordedText(string subject, RoutingReason reason, string message) =>
-        new(FindingLevel.Problem, subject, RoutingReasons.Catalog[reason], PolicyRedactor.RedactUrls(message))
+    public static Diagnostic FromRecordedText(ObjectId subject, RoutingReason reason, string message) =>
+        Diagnostic.FromReportedText(RoutingReasons.Catalog[reason], PolicyRedactor.RedactUrls(message)) with
         {
-            MessageIncludesRemedy = message.Length > 0,
+            Subject = subject,
         };
 
     /// <summary>
     /// Converts the diagnostics of the CLI's translation that do not result from a failed list request. In a cluster,
     /// every setting that does not work as configured is a problem, unless it is acknowledged.
     /// </summary>
-    public static IEnumerable<Finding> FromDiagnostics(GatewayView view, IEnumerable<Diagnostic> diagnostics) => (
+    public static IEnumerable<Diagnostic> FromDiagnostics(GatewayView view, IEnumerable<Diagnostic> diagnostics) => (
         from original in diagnostics
         where view.CanConfirm(original.Code)
         let diagnostic = PolicyRedactor.Redact(original)
         let isAcknowledged = diagnostic.Code == nameof(RoutingReason.SettingAcknowledged)
-        select new Finding(
-            isAcknowledged ? FindingLevel.Notice : FindingLevel.Problem, diagnostic.Subject.ToString(),
-            diagnostic.Reason with { Remedy = diagnostic.Fix }, diagnostic.Message)).Distinct();
+        let severity = isAcknowledged ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error
+        select diagnostic with { Severity = severity }).Distinct();
 }

@@ -10,18 +10,18 @@ namespace Clarion.Inspection.Findings;
 /// <summary>Finds problems with IngressClasses and Ingresses.</summary>
 internal static class IngressFindings
 {
-    public static IEnumerable<Finding> Find(GatewayView view) =>
+    public static IEnumerable<Diagnostic> Find(GatewayView view) =>
     [
         .. new IngressClassSelector(view.AllIngresses.Classes).Managed.SelectMany(item => FindForClass(view, item)),
         .. view.Ingresses.SelectMany(result => FindForIngress(view, result)),
     ];
 
     /// <summary>Returns the findings of one of Clarion's classes.</summary>
-    public static IEnumerable<Finding> FindForClass(GatewayView view, IngressClass ingressClass)
+    public static IEnumerable<Diagnostic> FindForClass(GatewayView view, IngressClass ingressClass)
     {
-        var subject = $"IngressClass/{ingressClass.Metadata.Name}";
+        var subject = new ObjectId("IngressClass", ingressClass.Metadata.Name);
         if (!view.Translation.Ingresses.Classes.TryGetValue(ingressClass.Metadata.Name, out var result))
-            return [Finding.Create(FindingLevel.Problem, FindingReason.IngressDisabled, subject, null)];
+            return [Finding.Create(DiagnosticSeverity.Error, FindingReason.IngressDisabled, subject, null)];
         var findings = GatewayFindings.FromDiagnostics(view, result.Problems).ToList();
         var isExplained = result.Problems.Any(problem => problem.Code == nameof(RoutingReason.AddressNotAssigned));
         if (result.Addresses.Count == 0 && !isExplained && view.IsListed("Service"))
@@ -38,9 +38,9 @@ internal static class IngressFindings
         return findings;
     }
 
-    public static IEnumerable<Finding> FindForIngress(GatewayView view, IngressResult result)
+    public static IEnumerable<Diagnostic> FindForIngress(GatewayView view, IngressResult result)
     {
-        var subject = $"{IngressNames.Kind}/{result.Ingress.Metadata.Key}";
+        var subject = result.Ingress.Metadata.Key.ToObjectId(IngressNames.Kind);
         return
         [
             .. GatewayFindings.FromDiagnostics(view, result.Problems),
@@ -54,18 +54,18 @@ internal static class IngressFindings
         code is nameof(RoutingReason.SettingIgnored) or nameof(RoutingReason.SettingAcknowledged);
 
     /// <summary>Returns the findings that count against the state of an Ingress.</summary>
-    public static IEnumerable<Finding> FindUnacknowledged(GatewayView view, IngressResult result) =>
+    public static IEnumerable<Diagnostic> FindUnacknowledged(GatewayView view, IngressResult result) =>
         FindForIngress(view, result)
-            .Where(finding => finding.Reason.Code != nameof(RoutingReason.SettingAcknowledged));
+            .Where(finding => finding.Code != nameof(RoutingReason.SettingAcknowledged));
 
     /// <summary>
     /// Only the gateway controller knows the budgets. Its Event outlasts the problem, so the finding is a notice.
     /// </summary>
-    private static IEnumerable<Finding> FindBudgetEvent(GatewayView view, string subject, ObjectMeta metadata) =>
+    private static IEnumerable<Diagnostic> FindBudgetEvent(GatewayView view, ObjectId subject, ObjectMeta metadata) =>
         view.FindEvents(metadata).Where(item => item.Reason == nameof(RoutingReason.BudgetExceeded)).Take(1).Select(
             item => GatewayFindings.FromRecordedText(
                     subject, RoutingReason.BudgetExceeded, $"A recent Event reports: {item.Message}") with
                 {
-                    Level = FindingLevel.Notice,
+                    Severity = DiagnosticSeverity.Warning,
                 });
 }

@@ -12,17 +12,22 @@ internal static class InstallationFindings
     /// </summary>
     private static readonly TimeSpan MaxLeaseAge = TimeSpan.FromSeconds(20);
 
-    public static IEnumerable<Finding> Find(DryRun dryRun)
+    public static IEnumerable<Diagnostic> Find(DryRun dryRun)
     {
         var snapshot = dryRun.Snapshot;
         if (snapshot.Pools.Error?.Reason == ApiErrorReason.KindNotServed)
-            yield return Finding.Create(FindingLevel.Problem, FindingReason.CrdsMissing, "metallb.io", null);
+        {
+            yield return Finding.Create(
+                DiagnosticSeverity.Error, FindingReason.CrdsMissing, new ObjectId("", "metallb.io"), null);
+        }
+
         if (!snapshot.ClarionPods.IsLoaded)
             yield break;
         if (dryRun.Pods.Count == 0)
         {
             yield return Finding.Create(
-                FindingLevel.Problem, FindingReason.NotInstalled, $"Namespace/{snapshot.Namespace}", null);
+                DiagnosticSeverity.Error, FindingReason.NotInstalled, new ObjectId("Namespace", snapshot.Namespace),
+                null);
             yield break;
         }
 
@@ -31,19 +36,21 @@ internal static class InstallationFindings
         if (ComponentPod.GetVersions(dryRun.Pods) is { Count: > 1 } versions)
         {
             yield return Finding.Create(
-                FindingLevel.Notice, FindingReason.VersionMismatch, $"Namespace/{snapshot.Namespace}",
+                DiagnosticSeverity.Warning, FindingReason.VersionMismatch,
+                new ObjectId("Namespace", snapshot.Namespace),
                 $"Clarion's pods run different versions: {string.Join(" and ", versions)}");
         }
     }
 
-    private static IEnumerable<Finding> CheckController(DryRun dryRun)
+    private static IEnumerable<Diagnostic> CheckController(DryRun dryRun)
     {
         var controllers = dryRun.Pods.Where(pod => !pod.IsSpeaker).ToList();
         if (!controllers.Any(pod => pod.IsReady))
         {
             var reasons = controllers.Select(pod => $"{pod.Name}: {pod.NotReadyReason}").ToList();
             var cause = reasons.Count == 0 ? "the Deployment has no pods" : string.Join("; ", reasons);
-            yield return Finding.Create(FindingLevel.Problem, FindingReason.ControllerNotReady, "Deployment/controller",
+            yield return Finding.Create(
+                DiagnosticSeverity.Error, FindingReason.ControllerNotReady, new ObjectId("Deployment", "controller"),
                 $"No controller is Ready ({cause}), so Services get no addresses");
             yield break;
         }
@@ -53,29 +60,41 @@ internal static class InstallationFindings
         if (now - renewTime > MaxLeaseAge)
         {
             yield return Finding.Create(
-                FindingLevel.Problem, FindingReason.ControllerLeaseExpired, $"Lease/{LeaseNames.Controller}",
+                DiagnosticSeverity.Error, FindingReason.ControllerLeaseExpired,
+                new ObjectId("Lease", LeaseNames.Controller),
                 $"The controller's Lease was last renewed {Cell.FromAge(renewTime, now).Text} ago, so Services get no "
                     + "addresses");
         }
     }
 
     /// <summary>Reports Cilium's pools, unless Clarion handles only its own class, which Cilium ignores.</summary>
-    private static IEnumerable<Finding> CheckCilium(DryRun dryRun) =>
+    private static IEnumerable<Diagnostic> CheckCilium(DryRun dryRun) =>
         from pool in dryRun.Snapshot.CiliumPools.Items
         where dryRun.LoadBalancerClass.Length == 0
         select Finding.Create(
-            FindingLevel.Notice, FindingReason.CiliumPoolExists, $"CiliumLoadBalancerIPPool/{pool.Metadata.Name}",
+            DiagnosticSeverity.Warning, FindingReason.CiliumPoolExists,
+            new ObjectId("CiliumLoadBalancerIPPool", pool.Metadata.Name),
             $"Cilium has the IP pool \"{pool.Metadata.Name}\", so Cilium and Clarion may both assign IPs to Services "
                 + "without a class");
 
-    private static IEnumerable<Finding> CheckSpeakers(DryRun dryRun)
+    private static IEnumerable<Diagnostic> CheckSpeakers(DryRun dryRun)
     {
         if (!dryRun.Pods.Any(pod => pod.IsSpeaker))
-            return [Finding.Create(FindingLevel.Problem, FindingReason.NoSpeakers, "DaemonSet/speaker", null)];
+        {
+            var subject = new ObjectId("DaemonSet", "speaker");
+            return [Finding.Create(DiagnosticSeverity.Error, FindingReason.NoSpeakers, subject, null)];
+        }
+
         return from pod in dryRun.Pods
                where pod is { IsSpeaker: true, IsReady: false }
                where pod.Node is not { } node || dryRun.FindSpeaker(node) is not { IsReady: true }
-               select Finding.Create(FindingLevel.Problem, FindingReason.SpeakerDown, $"Pod/{pod.Name}",
-                   $"The speaker on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})");
+               let finding = Finding.Create(
+                   DiagnosticSeverity.Error, FindingReason.SpeakerDown, new ObjectId("Pod", pod.Name),
+                   $"The speaker on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
+               select finding with
+               {
+                   Cause = $"The speaker is not Ready ({pod.NotReadyReason})",
+                   Related = pod.Node is null ? default : new ObjectId("Node", pod.Node),
+               };
     }
 }

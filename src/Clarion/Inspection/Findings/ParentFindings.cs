@@ -13,7 +13,7 @@ namespace Clarion.Inspection.Findings;
 internal static class ParentFindings
 {
     /// <summary>Returns the findings for one parentRef. A parent that Clarion does not manage has none.</summary>
-    public static IEnumerable<Finding> Find(GatewayView view, string kind, IRoute route, ParentReference parent)
+    public static IEnumerable<Diagnostic> Find(GatewayView view, string kind, IRoute route, ParentReference parent)
     {
         if (view.FindParent(route, parent) is not { } gateway || !view.Gateways.Contains(gateway))
             return [];
@@ -51,7 +51,7 @@ internal static class ParentFindings
         return FindPolicyDenials(view, gateway, path).Concat(foreignDenials).Concat(listenerFindings).Distinct();
     }
 
-    private static string GetSubject(PolicyTarget target) => $"{target.Kind}/{target.Key}";
+    private static ObjectId GetSubject(PolicyTarget target) => target.Key.ToObjectId(target.Kind);
 
     /// <summary>A stale proxy still serves traffic, and an unresolved authorization server fails closed.</summary>
     private static bool StopsTraffic(Listener listener, Condition condition) => condition switch
@@ -91,7 +91,8 @@ internal static class ParentFindings
     /// Returns the findings about the TrafficPolicies that make a target on the route's path fail closed. The Gateway's
     /// status stands in for them if the user cannot read the policies.
     /// </summary>
-    private static List<Finding> FindPolicyDenials(GatewayView view, Api.Gateways.Gateway gateway, PolicyTarget[] path)
+    private static List<Diagnostic> FindPolicyDenials(
+        GatewayView view, Api.Gateways.Gateway gateway, PolicyTarget[] path)
     {
         var findings = TrafficPolicyFindings.FindDenials(view, path).ToList();
         if (findings.Count > 0)
@@ -105,7 +106,7 @@ internal static class ParentFindings
     /// The object's conditions, which are used if the CLI found no policies. They do not identify a blocked listener.
     /// </param>
     /// <param name="listenerFields">The fields of the object's listeners that serve the route.</param>
-    private static IEnumerable<Finding> FindForeignDenials(
+    private static IEnumerable<Diagnostic> FindForeignDenials(
         GatewayView view, PolicyTarget target, IReadOnlyList<Condition>? recorded, List<string> listenerFields)
     {
         if (!view.Translation.ForeignPolicies.TryGetValue(target, out var report))
@@ -115,7 +116,7 @@ internal static class ParentFindings
             && (diagnostic.Field.Length == 0 || listenerFields.Contains(diagnostic.Field))));
     }
 
-    private static IEnumerable<Finding> FindRecorded(
+    private static IEnumerable<Diagnostic> FindRecorded(
         PolicyTarget target, IReadOnlyList<Condition>? conditions, RoutingReason reason) =>
         from condition in conditions ?? []
         where condition.Reason == reason.ToString()

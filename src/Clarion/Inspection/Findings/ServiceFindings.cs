@@ -1,5 +1,4 @@
 using Clarion.Health.Addresses;
-using Clarion.Ipam.Reasons;
 
 namespace Clarion.Inspection.Findings;
 
@@ -7,10 +6,10 @@ namespace Clarion.Inspection.Findings;
 internal static class ServiceFindings
 {
     /// <summary>Returns the findings about a Service, root cause first.</summary>
-    public static IEnumerable<Finding> Find(ServiceView service)
+    public static IEnumerable<Diagnostic> Find(ServiceView service)
     {
         // The IPs of a dual-stack Service often have the same finding.
-        var findings = service.Health.Findings.Select(Finding.FromHealth).Distinct();
+        var findings = service.Health.Findings.Select(finding => finding.Diagnostic).Distinct();
         return CheckAssignedAddresses(service) is { } finding ? findings.Prepend(finding) : findings;
     }
 
@@ -18,27 +17,23 @@ internal static class ServiceFindings
     /// Returns a finding if a Service has other IPs than it requests or than the allocator would assign. This is a
     /// prediction and not part of the verdict, because the current IPs may work.
     /// </summary>
-    public static Finding? CheckAssignedAddresses(ServiceView service)
+    public static Diagnostic? CheckAssignedAddresses(ServiceView service)
     {
         if (!service.HasAddress || service.Outcome is not { } outcome)
             return null;
-        var isDifferenceExplained = service.Health.Findings.Any(finding => finding.Reason.Code
+        var isDifferenceExplained = service.Health.Findings.Any(finding => finding.Code
             is nameof(AddressHealthReason.StatusWriterConflict) or nameof(AddressHealthReason.DuplicateAllocation));
         if (isDifferenceExplained && !service.IsStatusCurrent)
             return null;
 
-        var subject = $"Service/{service.Name}";
         if (service.IsPending)
-        {
-            var reason = AllocationReasons.Catalog[outcome.Reason];
-            var finding = Finding.Create(FindingLevel.Problem, subject, reason, outcome.Detail);
-            return finding with { MessageIncludesRemedy = outcome.HasSpecificFix };
-        }
+            return outcome.GetFailure();
 
         if (service.IsStatusCurrent)
             return null;
-        return Finding.Create(FindingLevel.Problem, FindingReason.StatusOutdated, subject,
+        var outdated = Finding.Create(DiagnosticSeverity.Error, FindingReason.StatusOutdated, service.Name.ToObjectId(),
             $"The Service's status shows {string.Join(", ", service.Request.AssignedAddresses)}, but should show "
                 + $"{outcome.Addresses} from pool \"{outcome.Pool}\"");
+        return outdated with { Cause = $"The status does not show the IPs from pool \"{outcome.Pool}\"" };
     }
 }

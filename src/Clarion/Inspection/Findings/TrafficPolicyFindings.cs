@@ -10,22 +10,22 @@ namespace Clarion.Inspection.Findings;
 /// <summary>Finds TrafficPolicies that are invalid, have no target or apply only in part.</summary>
 internal static class TrafficPolicyFindings
 {
-    public static IEnumerable<Finding> Find(GatewayView view) =>
+    public static IEnumerable<Diagnostic> Find(GatewayView view) =>
         view.Objects.TrafficPolicies.OrderBy(policy => policy.Metadata.Key)
             .SelectMany(policy => FindForPolicy(view, policy));
 
-    public static IEnumerable<Finding> FindForPolicy(GatewayView view, TrafficPolicy policy) =>
+    public static IEnumerable<Diagnostic> FindForPolicy(GatewayView view, TrafficPolicy policy) =>
         CreateFindings(policy, GetTargets(view, policy));
 
     /// <summary>Returns the findings that the policies of an object have for that object.</summary>
-    public static IEnumerable<Finding> FindForTarget(GatewayView view, string kind, ObjectKey key) =>
+    public static IEnumerable<Diagnostic> FindForTarget(GatewayView view, string kind, ObjectKey key) =>
         view.Objects.TrafficPolicies.OrderBy(policy => policy.Metadata.Key).SelectMany(policy => CreateFindings(
             policy,
             GetTargets(view, policy).Where(target => target.AncestorRef.Kind == kind
                 && new ObjectKey(target.AncestorRef.Namespace ?? "", target.AncestorRef.Name) == key)));
 
     /// <summary>Returns the findings of the policies because of which one of the targets fails closed.</summary>
-    public static IEnumerable<Finding> FindDenials(GatewayView view, IReadOnlyList<PolicyTarget> targets) =>
+    public static IEnumerable<Diagnostic> FindDenials(GatewayView view, IReadOnlyList<PolicyTarget> targets) =>
         from policy in view.Objects.TrafficPolicies.OrderBy(policy => policy.Metadata.Key)
         from status in GetTargets(view, policy)
         let reference = status.AncestorRef
@@ -35,7 +35,7 @@ internal static class TrafficPolicyFindings
             && targets.Contains(scope)
         from condition in status.Conditions
         where condition is { Type: "Accepted", Status: "False" }
-        select GatewayFindings.FromCondition($"TrafficPolicy/{policy.Metadata.Key}", condition);
+        select GatewayFindings.FromCondition(policy.Metadata.Key.ToObjectId("TrafficPolicy"), condition);
 
     /// <summary>
     /// Returns the result for each target. A current status takes precedence over the CLI's translation, because the
@@ -72,10 +72,10 @@ internal static class TrafficPolicyFindings
     }
 
     /// <summary>Accepted repeats the message of ResolvedRefs and adds the effect, so only it is reported.</summary>
-    private static IEnumerable<Finding> CreateFindings(
+    private static IEnumerable<Diagnostic> CreateFindings(
         TrafficPolicy policy, IEnumerable<PolicyAncestorStatus> targets) => targets
         .SelectMany(target => GatewayFindings.GetProblemConditions(target.Conditions))
         .Where(condition => condition.Type != "ResolvedRefs")
-        .Select(condition => GatewayFindings.FromCondition($"TrafficPolicy/{policy.Metadata.Key}", condition))
+        .Select(condition => GatewayFindings.FromCondition(policy.Metadata.Key.ToObjectId("TrafficPolicy"), condition))
         .Distinct();
 }

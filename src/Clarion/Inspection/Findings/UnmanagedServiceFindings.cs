@@ -11,25 +11,26 @@ namespace Clarion.Inspection.Findings;
 /// </summary>
 internal static class UnmanagedServiceFindings
 {
-    public static IEnumerable<Finding> Find(DryRun dryRun, GatewayView view) =>
+    public static IEnumerable<Diagnostic> Find(DryRun dryRun, GatewayView view) =>
     [
         .. view.Gateways.SelectMany(gateway => FindForGateway(dryRun, view, gateway)),
         .. view.Translation.Ingresses.Classes.Values.SelectMany(result => FindForClass(dryRun, view, result)),
     ];
 
-    public static IEnumerable<Finding> FindForGateway(DryRun dryRun, GatewayView view, Api.Gateways.Gateway gateway) =>
+    public static IEnumerable<Diagnostic> FindForGateway(
+        DryRun dryRun, GatewayView view, Api.Gateways.Gateway gateway) =>
         view.Translation.ServiceSettings.TryGetValue(gateway.Metadata.Key, out var settings)
-            ? FindForOwner(dryRun, gateway, $"Gateway/{gateway.Metadata.Key}", settings.LoadBalancerClass)
+            ? FindForOwner(dryRun, gateway, gateway.Metadata.Key.ToObjectId("Gateway"), settings.LoadBalancerClass)
             : [];
 
-    public static IEnumerable<Finding> FindForClass(DryRun dryRun, GatewayView view, IngressClassResult result) =>
+    public static IEnumerable<Diagnostic> FindForClass(DryRun dryRun, GatewayView view, IngressClassResult result) =>
         FindForOwner(
-            dryRun, result.Service.StandIn, $"IngressClass/{result.Service.Class.Metadata.Name}",
+            dryRun, result.Service.StandIn, new ObjectId("IngressClass", result.Service.Class.Metadata.Name),
             view.Translation.DefaultLoadBalancerClass);
 
     /// <param name="requestedClass">The class that a new Service of the owner would get, or null for none.</param>
-    private static IEnumerable<Finding> FindForOwner(
-        DryRun dryRun, Api.Gateways.Gateway owner, string subject, string? requestedClass)
+    private static IEnumerable<Diagnostic> FindForOwner(
+        DryRun dryRun, Api.Gateways.Gateway owner, ObjectId subject, string? requestedClass)
     {
         // Clarion's class is known only from the arguments of its pods.
         if (dryRun.Pods.Count == 0)
@@ -41,7 +42,7 @@ internal static class UnmanagedServiceFindings
                let serviceClass = service.Spec.LoadBalancerClass
                let isRequested = requestedClass is not null && serviceClass == requestedClass
                select Finding.Create(
-                   isRequested ? FindingLevel.Notice : FindingLevel.Problem,
+                   isRequested ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error,
                    FindingReason.ServiceClassMismatch,
                    subject,
                    $"Clarion no longer announces the IP of Service {service.Metadata.Key}, because the Service has "

@@ -100,10 +100,10 @@ internal sealed class FlowConditionReconciler(
     private static Condition CreateCondition(FlowHealth flows) => new()
     {
         Type = ConditionTypes.StableFlows,
-        Status = flows.Cause?.Impact switch
+        Status = flows.Cause?.Effect switch
         {
             null => ConditionTypes.True,
-            Impact.Unknown => Unknown,
+            DiagnosticEffect.Unknown => Unknown,
             _ => "False",
         },
         Reason = flows.Reason.Code,

@@ -15,6 +15,10 @@ internal sealed record HealthConditions(Condition? Healthy, Condition? Announced
 {
     public static HealthConditions None { get; } = new(null, null);
 
+    /// <summary>
+    /// Whether the Service is Down. A condition has no field for the state, so this decodes the prefix that
+    /// <see cref="Create"/> writes. The prefix is a documented format, unlike the text after it.
+    /// </summary>
     public bool IsDown => Announced is not null
         || Healthy?.Message?.StartsWith($"{HealthState.Down}:", StringComparison.Ordinal) == true;
 
@@ -25,17 +29,18 @@ internal sealed record HealthConditions(Condition? Healthy, Condition? Announced
     /// <summary>Creates the conditions for a verdict other than Healthy.</summary>
     public static HealthConditions Create(ServiceHealth verdict)
     {
-        var cause = verdict.Findings[0];
+        var cause = verdict.Findings[0].Diagnostic;
+        var text = DiagnosticText.Format(cause, DiagnosticPrefix.Field);
         var healthy = new Condition
         {
             Type = ConditionTypes.Healthy,
             Status = verdict.State == HealthState.Unknown ? "Unknown" : "False",
-            Reason = cause.Reason.Code,
-            Message = $"{verdict.State}: {cause.Text}",
+            Reason = cause.Code,
+            Message = $"{verdict.State}: {text}",
         };
         var isUnannounced = verdict.State == HealthState.Down && !verdict.Addresses.Any(address => address.IsAnnounced);
         return new HealthConditions(
-            healthy, isUnannounced ? healthy with { Type = ConditionTypes.Announced, Message = cause.Text } : null);
+            healthy, isUnannounced ? healthy with { Type = ConditionTypes.Announced, Message = text } : null);
     }
 
     private static Condition? Find(Service service, string type) =>

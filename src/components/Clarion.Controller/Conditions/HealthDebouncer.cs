@@ -44,7 +44,7 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
         foreach (var verdict in unhealthy)
         {
             var candidate = previousCandidates.GetValueOrDefault(verdict.Name) ?? new Candidate();
-            candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Reason.Code, verdict.Findings[0].Node), now);
+            candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Code, verdict.Findings[0].Node), now);
             candidates[verdict.Name] = candidate;
 
             var current = published.GetValueOrDefault(verdict.Name);
@@ -78,7 +78,7 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
     {
         if (verdict.State == HealthState.Down)
             return gracePeriod;
-        var isTransient = verdict.Findings.All(finding => finding.Impact < Impact.Degraded || finding.IsTransient);
+        var isTransient = verdict.Findings.All(finding => !finding.Diagnostic.IsError || finding.IsTransient);
         return gracePeriod * (isTransient ? TransientFactor : DegradedFactor);
     }
 

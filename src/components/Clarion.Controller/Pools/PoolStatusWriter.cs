@@ -4,13 +4,11 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Controller.Allocation;
-using Clarion.Controller.Reporting;
 using Clarion.Controller.StatusUpdates;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Pools;
 using Clarion.Model.Tracking;
-using Clarion.Model.Validation;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller.Pools;
@@ -135,17 +133,17 @@ internal sealed class PoolStatusWriter(
 
     private static Condition CreateValidCondition(PoolName pool, Configuration configuration)
     {
-        var source = new ConfigurationSource("IPAddressPool", pool.Value);
-        var error = configuration.Errors.FirstOrDefault(error => error.Source == source);
-        var warning = configuration.Warnings.FirstOrDefault(warning => warning.Source == source);
+        var source = new ObjectId("IPAddressPool", pool.Value);
+        var error = configuration.Errors.FirstOrDefault(error => error.Subject == source);
+        var warning = configuration.Warnings.FirstOrDefault(warning => warning.Subject == source);
         if (error is not null)
         {
             return new Condition
             {
                 Type = "Valid",
                 Status = "False",
-                Reason = ValidationReasons.Catalog[error.Reason].Code,
-                Message = ValidationMessages.Format(error),
+                Reason = error.Code,
+                Message = DiagnosticText.Format(error, DiagnosticPrefix.Field),
             };
         }
 
@@ -154,7 +152,7 @@ internal sealed class PoolStatusWriter(
             Type = "Valid",
             Status = "True",
             Reason = "Accepted",
-            Message = warning is null ? "The pool is valid." : ValidationMessages.Format(warning),
+            Message = warning is null ? "The pool is valid." : DiagnosticText.Format(warning, DiagnosticPrefix.Field),
         };
     }
 

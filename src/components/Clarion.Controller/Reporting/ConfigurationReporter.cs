@@ -1,7 +1,6 @@
 using Clarion.Inputs;
 using Clarion.Kubernetes.Events;
 using Clarion.Model.Tracking;
-using Clarion.Model.Validation;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller.Reporting;
@@ -12,7 +11,7 @@ namespace Clarion.Controller.Reporting;
 internal sealed class ConfigurationReporter(
     ConfigurationInformers informers, EventRecorder events, ILogger logger)
 {
-    private ImmutableHashSet<ValidationError> reported = [];
+    private ImmutableHashSet<Diagnostic> reported = [];
 
     /// <summary>Reports the errors and warnings that the previous configuration did not have.</summary>
     public void Report(Configuration configuration)
@@ -32,10 +31,11 @@ internal sealed class ConfigurationReporter(
         reported = [.. configuration.Errors, .. configuration.Warnings];
     }
 
-    private void RecordEvent(ValidationError error, string eventReason)
+    private void RecordEvent(Diagnostic error, string eventReason)
     {
-        if (informers.Find(error.Source) is not { } involvedObject)
+        if (informers.Find(error.Subject) is not { } involvedObject)
             return;
-        events.Record(involvedObject, EventSeverity.Warning, eventReason, ValidationMessages.FormatWithCode(error));
+        var message = $"{DiagnosticText.Format(error, DiagnosticPrefix.Field)} ({error.Code})";
+        events.Record(involvedObject, EventSeverity.Warning, eventReason, message);
     }
 }

@@ -118,7 +118,10 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
         if (write.Outcome is not { Reason: AllocationReason.Allocated, ForeignRequestMismatch: { } mismatch })
             return;
         if (DesiredServiceStatus.FindAllocatedCondition(write.Service)?.Message != write.Desired.Condition?.Message)
-            RecordEvent(write.Service, EventSeverity.Warning, "ForeignRequestNotApplied", mismatch);
+        {
+            RecordEvent(
+                write.Service, EventSeverity.Warning, "ForeignRequestNotApplied", DiagnosticText.Format(mismatch));
+        }
     }
 
     private void WarnAboutDeprecatedAnnotations(Service service)

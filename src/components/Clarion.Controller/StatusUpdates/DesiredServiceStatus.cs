@@ -59,16 +59,14 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
     /// </summary>
     public static string Describe(in AllocationOutcome outcome)
     {
-        if (outcome.Reason == AllocationReason.Allocated)
+        if (outcome.GetFailure() is not { } failure)
         {
-            var mismatchNote = outcome.ForeignRequestMismatch is { } mismatch ? $" {mismatch}" : "";
-            return $"Assigned {outcome.Addresses} from pool \"{outcome.Pool}\".{mismatchNote}";
+            var note = outcome.ForeignRequestMismatch is { } mismatch ? $" {DiagnosticText.Format(mismatch)}" : "";
+            return $"Assigned {outcome.Addresses} from pool \"{outcome.Pool}\".{note}";
         }
 
-        var text = AllocationReasons.Catalog[outcome.Reason];
         var retainedNote = outcome.Addresses.Count == 0 ? "" : $" The Service keeps {outcome.Addresses} for now.";
-        var remedy = outcome.HasSpecificFix ? "" : $" {text.Remedy}";
-        return $"{text.FormatMessage(outcome.Detail)}{retainedNote}{remedy}";
+        return $"{DiagnosticText.FormatProblem(failure, DiagnosticPrefix.Field)}{retainedNote} {failure.Fix}";
     }
 
     /// <summary>Returns whether the Service already has this status.</summary>

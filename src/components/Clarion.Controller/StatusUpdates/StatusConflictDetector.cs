@@ -64,7 +64,7 @@ internal sealed class StatusConflictDetector(Service initial)
     {
         var isRepeated = now - lastOverwriteAt < RepeatWindow;
         if (isRepeated || StatusWriters.IsOtherController(manager))
-            message = StatusWriters.Describe(manager);
+            message = DiagnosticText.Format(StatusWriters.Describe(manager));
         confirmedIngress = null;
         lastOverwriteAt = now;
         EndsAt = null;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Admission;
 using Clarion.Api.Meta;
-using Clarion.Controller.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Admission;
 using Clarion.Model.Services;
@@ -35,27 +34,24 @@ internal sealed class AdmissionReviewer(
             request.Uid, status is null, status, [.. verdict.Warnings.Select(FormatWarning)]);
     }
 
-    private static string FormatWarning(ValidationError warning)
+    private static string FormatWarning(Diagnostic warning)
     {
         // Omit the fix for AddressesInUse. It explains how to allow the change, which is already allowed if this is
         // only a warning.
-        if (warning.Reason == ValidationReason.AddressesInUse)
-            return $"{warning.Source} {ValidationMessages.FormatDetail(warning)} ({warning.Reason})";
-        return $"{warning.Source} {ValidationMessages.FormatWithCode(warning)}";
+        return warning.Code == nameof(ValidationReason.AddressesInUse)
+            ? $"{DiagnosticText.FormatProblem(warning, DiagnosticPrefix.SubjectAndField)} ({warning.Code})"
+            : $"{warning} ({warning.Code})";
     }
 
-    /// <summary>
-    /// Formats one error per line. Errors with the same reason share one fix, which follows the last of them.
-    /// </summary>
-    private static string FormatErrors(IEnumerable<ValidationError> errors)
+    /// <summary>Formats one error per line. A fix that several errors share follows the last of them.</summary>
+    private static string FormatErrors(IEnumerable<Diagnostic> errors)
     {
         var lines = new List<string>();
-        foreach (var group in errors.GroupBy(error => error.Reason))
+        foreach (var group in errors.GroupBy(error => (error.Code, error.Fix)))
         {
             foreach (var error in group.SkipLast(1))
-                lines.Add($"{error.Source} {ValidationMessages.FormatDetail(error)}");
-            var last = group.Last();
-            lines.Add($"{last.Source} {ValidationMessages.FormatWithCode(last)}");
+                lines.Add(DiagnosticText.FormatProblem(error, DiagnosticPrefix.SubjectAndField));
+            lines.Add($"{group.Last()} ({group.Key.Code})");
         }
 
         return string.Join('\n', lines);

@@ -4,7 +4,6 @@ using Clarion.Api.MetalLb;
 using Clarion.Kubernetes.Client;
 using Clarion.Model.Admission;
 using Clarion.Model.Tracking;
-using Clarion.Model.Validation;
 
 namespace Clarion.Controller.Webhook;
 
@@ -28,14 +27,15 @@ internal sealed class RejectionVerifier(KubernetesClient client, string ownNames
     public async Task<ConfigurationInput?> ReloadAsync(
         ConfigurationInput cached,
         ProposedWrite write,
-        ImmutableArray<ValidationError> errors,
+        ImmutableArray<Diagnostic> errors,
         CancellationToken cancellationToken)
     {
         if (errors.IsEmpty || !TryAcquirePermit(Instant.Now(time)))
             return null;
         // The most common error is an overlap with one pool, which a single GET confirms regardless of the number of
         // pools.
-        if (errors is [{ OverlappedPool: { } name } overlap] && overlap.Source == write.Source
+        if (errors is [{ Related: { Kind: "IPAddressPool", Name: var name } } overlap]
+            && overlap.Subject == write.Source
             && cached.Pools.FirstOrDefault(pool => pool.Metadata.Name == name) is { } overlappedPool
             && await IsCurrentAsync(overlappedPool, cancellationToken))
             return null;

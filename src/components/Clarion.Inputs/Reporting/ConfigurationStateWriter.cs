@@ -128,7 +128,7 @@ public sealed class ConfigurationStateWriter(
     private ConfigurationStateStatus CreateStatus(Configuration configuration)
     {
         var isValid = configuration.Errors.IsEmpty;
-        var summary = string.Join("; ", configuration.Errors);
+        var summary = DiagnosticText.Format(configuration.Errors, DiagnosticPrefix.SubjectAndField);
         summary = summary.Length <= MaxSummaryLength ? summary : summary[..MaxSummaryLength];
         return new ConfigurationStateStatus()
         {

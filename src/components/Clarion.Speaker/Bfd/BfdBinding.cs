@@ -78,7 +78,7 @@ internal sealed class BfdBinding(BfdThread thread)
         if (peer is { BfdProfile: { } profile, Bfd: null })
         {
             yield return new SessionProblem(BgpProblemKind.BfdNotUp,
-                $"BFD is not running, because BFDProfile \"{profile}\" is missing or invalid; create or correct it");
+                $"BFD is not running, because BFDProfile \"{profile}\" is missing or invalid", "Create or correct it.");
         }
 
         if (handle is null)
@@ -86,7 +86,7 @@ internal sealed class BfdBinding(BfdThread thread)
         if (handle.State != BfdState.Up && now - lastUpOrStart >= StartupGracePeriod)
         {
             yield return new SessionProblem(BgpProblemKind.BfdNotUp,
-                $"BFD is configured and has not come up, so failover takes the full hold time; {GetFix(handle)}");
+                "BFD is configured and has not come up, so failover takes the full hold time", GetFix(handle));
         }
 
         // The configuration check covers the peers that are known in advance not to support echo mode.
@@ -95,8 +95,8 @@ internal sealed class BfdBinding(BfdThread thread)
         if (isEchoDropped && !isKnownInAdvance)
         {
             yield return new SessionProblem(BgpProblemKind.SettingWithoutEffect,
-                $"echoMode has no effect, because {handle.Target.Peer} is not a directly connected IPv4 peer; use a "
-                    + "BFDProfile without echoMode");
+                $"echoMode has no effect, because {handle.Target.Peer} is not a directly connected IPv4 peer",
+                "Use a BFDProfile without echoMode.");
         }
     }
 
@@ -111,10 +111,10 @@ internal sealed class BfdBinding(BfdThread thread)
     {
         var port = session.Target.ReceiveEndpoint.Port;
         if (session.SocketFailure is { } failure)
-            return $"make UDP port {port} of {session.Target.Local} available to the speaker ({failure})";
+            return $"Make UDP port {port} of {session.Target.Local} available to the speaker ({failure}).";
         var mode = session.Target.IsMultihop ? "multihop" : "single-hop";
         var passiveHint = session.Target.Settings.IsPassive ? " without passive mode" : "";
-        return $"enable {mode} BFD{passiveHint} for this neighbor on the router, and allow UDP port {port} in both "
-            + "directions";
+        return $"Enable {mode} BFD{passiveHint} for this neighbor on the router, and allow UDP port {port} in both "
+            + "directions.";
     }
 }

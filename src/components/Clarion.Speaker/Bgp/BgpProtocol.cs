@@ -1,12 +1,10 @@
 using System.Diagnostics.Metrics;
-using Clarion.Api.Reports;
 using Clarion.Api.Views;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Model.Services;
-using Clarion.Model.Validation;
 using Clarion.Placement.Bgp;
 using Clarion.Placement.Cluster;
 using Clarion.Speaker.Bfd;
@@ -102,7 +100,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     public ImmutableArray<PeerStatus> Statuses => [.. sessions.Statuses.Select(AddRoutingLoop)];
 
     /// <summary>See <see cref="PeerSessionManager.ValidationErrors"/>.</summary>
-    public IEnumerable<ValidationError> ValidationErrors => sessions.ValidationErrors;
+    public IEnumerable<Diagnostic> ValidationErrors => sessions.ValidationErrors;
 
     /// <summary>The most recently planned routes of this node.</summary>
     public NodeRoutes Routes => Volatile.Read(ref routes);
@@ -136,7 +134,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
 
     private PeerStatus AddRoutingLoop(PeerStatus peer) =>
         peer.State == PeerState.Established && loopDetector?.Warning is { } warning
-            ? peer with { Problems = peer.Problems.Add(new SessionProblem(BgpProblemKind.RoutingLoop, warning)) }
+            ? peer with { Problems = peer.Problems.Add(warning) }
             : peer;
 
     private async Task RunAsync(CancellationToken cancellationToken)

@@ -65,8 +65,13 @@ internal sealed class BgpSectionBuilder(Func<IEnumerable<PeerStatus>> getStatuse
         };
     }
 
-    private static BgpSessionProblem CreateProblem(SessionProblem problem) =>
-        new() { Kind = problem.Kind.ToString(), Detail = problem.Detail, Family = problem.Family?.ToString() };
+    private static BgpSessionProblem CreateProblem(SessionProblem problem) => new()
+    {
+        Kind = problem.Kind.ToString(),
+        Detail = problem.Diagnostic.Detail ?? "",
+        Fix = problem.Diagnostic.Fix,
+        Family = problem.Family?.ToString(),
+    };
 
     private static GroupedRoutes GroupRoutes(IReadOnlyList<KeyValuePair<Prefix, RouteAttributes>> routes, int limit)
     {

@@ -36,7 +36,7 @@ internal static class BgpViewBuilder
         LastError = peer.LastError,
         NextHops = peer.NextHops.OrderBy(nextHop => nextHop.Key)
             .ToDictionary(nextHop => nextHop.Key.ToString(), nextHop => nextHop.Value.ToString()),
-        Warning = peer.Impairments.FirstOrDefault()?.Detail,
+        Warning = peer.Impairments.FirstOrDefault()?.ToString(),
     };
 
     private static BgpEndView ToEndView(IpAddress? address, Asn asn, uint routerId) => new()

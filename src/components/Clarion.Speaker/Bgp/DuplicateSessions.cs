@@ -16,8 +16,9 @@ internal static class DuplicateSessions
         if (otherName is null)
             return session;
         var problem = new SessionProblem(BgpProblemKind.DuplicateSession,
-            $"BGPPeer \"{otherName}\" also connects from {session.Endpoints?.Local} to {session.Endpoints?.Peer}, and "
-                + "a router accepts only one such session; remove one of the two BGPPeers");
+            $"BGPPeer \"{otherName}\" also connects from {session.Endpoints?.Local} to {session.Endpoints?.Peer}, "
+                + "and a router accepts only one such session",
+            "Remove one of the two BGPPeers.");
         return session with
         {
             Problems = [problem, .. session.Problems.Where(other => other.Kind != BgpProblemKind.CompetingDaemon)],

@@ -14,8 +14,8 @@ namespace Clarion.Speaker.Bgp;
 /// </remarks>
 internal sealed class OtherDaemonGuard : IDisposable
 {
-    private const string Options = "give the BGPPeer a sourceAddress or source-interface that the other daemon does "
-        + "not use, or let that daemon advertise the load balancer IPs (docs/guides/bgp-other-daemons.md)";
+    private const string Options = "Give the BGPPeer a sourceAddress or source-interface that the other daemon does "
+        + "not use, or let that daemon advertise the load balancer IPs (docs/guides/bgp-other-daemons.md).";
 
     /// <summary>The number of connections that are reported. A single one may be a manual test of the port.</summary>
     private const int ConnectionsBeforeWarning = 2;
@@ -48,18 +48,20 @@ internal sealed class OtherDaemonGuard : IDisposable
     public SessionProblem? HoldBackProblem => heldBack is var (target, source)
         ? new SessionProblem(BgpProblemKind.OtherDaemon,
             $"another BGP daemon on this node has a session with {target.Address} from {source}, which a second "
-                + $"session would evict; {Options}")
+                + "session would evict",
+            Options)
         : null;
 
     /// <summary>Returns the problems of an established session.</summary>
     public IEnumerable<SessionProblem> GetSessionProblems()
     {
         if (connectionCount >= ConnectionsBeforeWarning)
-            yield return new SessionProblem(BgpProblemKind.CompetingDaemon, competitionDetail);
+            yield return new SessionProblem(BgpProblemKind.CompetingDaemon, competitionDetail, Options);
         if ((socketTableFailure ?? counterFailure) is { } failure)
         {
-            yield return new SessionProblem(
-                BgpProblemKind.OtherDaemonsNotChecked, $"other BGP daemons on this node are not detected: {failure}");
+            yield return new SessionProblem(BgpProblemKind.OtherDaemonsNotChecked,
+                $"other BGP daemons on this node are not detected: {failure}",
+                socketTableFailure is null ? "Add the NET_RAW capability." : "Check for such daemons manually.");
         }
     }
 
@@ -83,7 +85,7 @@ internal sealed class OtherDaemonGuard : IDisposable
     {
         OnClosed();
         competitionDetail = $"another process on this node keeps connecting to {target.Address} from {local}, and the "
-            + $"router accepts no second session from that address; {Options}";
+            + "router accepts no second session from that address";
         try
         {
             counter = new SynAckCounter(target, local);
@@ -91,7 +93,7 @@ internal sealed class OtherDaemonGuard : IDisposable
         }
         catch (SocketException exception)
         {
-            counterFailure = $"cannot open a raw TCP socket ({exception.Message}); add the NET_RAW capability";
+            counterFailure = $"cannot open a raw TCP socket ({exception.Message})";
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     private (IReadOnlyDictionary<Prefix, RoutePolicy> Routes, bool AreComplete)? appliedRoutes;
     private bool mayPeerRetainRoutes;
     private SessionAddresses? addresses;
-    private string? returnPathWarning;
+    private SessionProblem? returnPathWarning;
     private Instant nextReturnPathCheck;
 
     /// <summary>The listener for incoming connections, or null if the speaker does not listen.</summary>
@@ -155,7 +155,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         }
         else if (returnPathWarning is not null || now >= nextReturnPathCheck)
         {
-            returnPathWarning = ReturnPathCheck.GetWarning(addresses!.Local);
+            returnPathWarning = ReturnPathCheck.FindProblem(addresses!.Local);
             nextReturnPathCheck = now + ReturnPathCheckInterval;
         }
     }
@@ -253,7 +253,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             BfdStatistics = bfdBinding.Statistics,
             Endpoints = isUp ? (addresses!.Local, addresses.Peer) : connector!.LastAttempt,
             NextHops = isUp ? addresses!.NextHops : ImmutableDictionary<IpFamily, IpAddress>.Empty,
-            LastError = holdBack?.Detail ?? connector!.DiscoveryError
+            LastError = holdBack?.ToString() ?? connector!.DiscoveryError
                 ?? droppedSegments.Diagnose(isUp, machine.LastCloseReason?.Detail),
             Problems = [.. GetProblems(machine, holdBack, now).OrderBy(problem => problem.Kind)],
         };
@@ -271,12 +271,12 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             .. bfdBinding.GetProblems(Desired.Peer, now),
         ];
         if (returnPathWarning is not null)
-            problems.Add(new SessionProblem(BgpProblemKind.ReversePathFilter, returnPathWarning, IpFamily.IPv4));
+            problems.Add(returnPathWarning);
         if (Desired.Peer.HasGracefulRestart && session.GracefulRestartTime is null)
         {
             problems.Add(new SessionProblem(BgpProblemKind.GracefulRestartNotNegotiated,
-                "enableGracefulRestart has no effect, because the peer did not negotiate graceful restart; enable it "
-                    + "on the router"));
+                "enableGracefulRestart has no effect, because the peer did not negotiate graceful restart",
+                "Enable it on the router."));
         }
 
         return problems;

@@ -29,6 +29,7 @@ internal sealed class PeerSessionManager(
     private ImmutableDictionary<PeerConnectionKey, PeerSession> sessions =
         ImmutableDictionary<PeerConnectionKey, PeerSession>.Empty;
     private ImmutableArray<PeerStatus> missingPasswordStatuses = [];
+    private ImmutableArray<Diagnostic> passwordErrors = [];
     private ImmutableArray<PeerStatus> unresolvedStatuses = [];
     private uint? routerId;
 
@@ -41,10 +42,7 @@ internal sealed class PeerSessionManager(
     ];
 
     /// <summary>The errors in the password Secrets that peers refer to. Any thread may read them.</summary>
-    public IEnumerable<ValidationError> ValidationErrors =>
-        missingPasswordStatuses.Select(status => new ValidationError(
-        new ConfigurationSource("BGPPeer", status.Peer), "spec.passwordSecret", ValidationReason.UnknownReference,
-        status.LastError!));
+    public IEnumerable<Diagnostic> ValidationErrors => passwordErrors;
 
     /// <summary>
     /// The reason why the speaker is stopping, which determines whether peers receive a NOTIFICATION.
@@ -145,12 +143,18 @@ internal sealed class PeerSessionManager(
     private void ReportMissingPasswords(ImmutableArray<PeerDefinition> peers)
     {
         var previous = missingPasswordStatuses;
+        var missing = (
+            from peer in peers
+            let error = DescribeMissingPassword(peer)
+            where error is not null
+            select (Peer: peer, Error: error)).ToList();
+        passwordErrors = [.. missing.Select(entry => entry.Error)];
         missingPasswordStatuses =
         [
-            .. from peer in peers
-               let error = DescribeMissingPassword(peer.PasswordSecret!)
-               where error is not null
-               select PeerStatus.Create(peer, PeerState.Idle) with { LastError = error },
+            .. missing.Select(entry => PeerStatus.Create(entry.Peer, PeerState.Idle) with
+            {
+                LastError = DiagnosticText.FormatContinuation(entry.Error),
+            }),
         ];
         foreach (var status in missingPasswordStatuses.Where(
             status => !previous.Any(entry => entry.Peer == status.Peer)))
@@ -158,17 +162,27 @@ internal sealed class PeerSessionManager(
     }
 
     /// <summary>Returns why a Secret yields no password, or null if the Secret has not been read yet.</summary>
-    private string? DescribeMissingPassword(string name)
+    private Diagnostic? DescribeMissingPassword(PeerDefinition peer)
     {
+        Diagnostic CreateError(string detail, string fix) => ValidationReason.UnknownReference.ToError(
+            new ObjectId("BGPPeer", peer.Name), "spec.passwordSecret", detail, fix);
+
+        var name = peer.PasswordSecret!;
         var key = new Api.Meta.ObjectKey(options.Namespace, name);
         var error = informers.PeerPasswords.FindReadError(key);
         if (error?.Reason == ApiErrorReason.Forbidden)
-            return $"no permission to read Secret \"{name}\"; add it to the Helm value speaker.passwordSecrets";
+        {
+            return CreateError(
+                $"no permission to read Secret \"{name}\"",
+                "Add it to the Helm value speaker.passwordSecrets.");
+        }
+
         var isUnread = error is null && !informers.PeerPasswords.Store.TryGet(key, out _);
         if (isUnread && ClusterInformers.IsValidSecretName(name))
             return null;
-        return $"no valid password in Secret \"{name}\"; create a {Secret.BasicAuth} Secret with a \"password\" key "
-            + "of 1 to 80 bytes";
+        return CreateError(
+            $"no valid password in Secret \"{name}\"",
+            $"Create a {Secret.BasicAuth} Secret with a \"password\" key of 1 to 80 bytes.");
     }
 
     private void ReportUnresolvedPeers(NodeRoutes routes)
@@ -178,8 +192,8 @@ internal sealed class PeerSessionManager(
         [
             .. routes.UnresolvedPeers.Select(entry => PeerStatus.Create(entry.Peer, PeerState.Idle) with
             {
-                LastError = entry.Error,
-                Problems = [new SessionProblem(BgpProblemKind.NodeAnnotation, entry.Error)],
+                LastError = DiagnosticText.FormatContinuation(entry.Error),
+                Problems = [new SessionProblem(BgpProblemKind.NodeAnnotation, entry.Error.Detail, entry.Error.Fix)],
             }),
         ];
         foreach (var status in unresolvedStatuses.Where(

@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Linux.Routes;
 
 namespace Clarion.Speaker.Bgp;
@@ -28,7 +29,7 @@ internal sealed class RoutingLoopDetector
     public Instant NextPoll { get; private set; } = Instant.Zero;
 
     /// <summary>A warning with a suggested fix, or null if packets do not keep looping.</summary>
-    public string? Warning { get; private set; }
+    public SessionProblem? Warning { get; private set; }
 
     public void Poll(Instant now)
     {
@@ -42,8 +43,10 @@ internal sealed class RoutingLoopDetector
         Warning = null;
         if (intervalsWithLoops >= RequiredIntervals)
         {
-            Warning = "packets looped between this node and a router until their TTL expired, probably because they "
-                + "are addressed to ports that no Service uses; start the speakers with --drop-unserved";
+            Warning = new SessionProblem(BgpProblemKind.RoutingLoop,
+                "packets looped between this node and a router until their TTL expired, probably because they are "
+                    + "addressed to ports that no Service uses",
+                "Start the speakers with --drop-unserved.");
         }
 
         previousCount = totalCount;

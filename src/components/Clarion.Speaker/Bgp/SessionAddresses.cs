@@ -87,8 +87,8 @@ internal sealed class SessionAddresses(
         if (attributeCache.Values.Any(attributes => !attributes.FitsInMessage))
         {
             Problems = Problems.Add(new SessionProblem(BgpProblemKind.AttributesTooLarge,
-                "routes whose communities do not fit in a 4,096-byte UPDATE message are not advertised; use fewer "
-                    + "communities"));
+                "routes whose communities do not fit in a 4,096-byte UPDATE message are not advertised",
+                "Use fewer communities."));
         }
 
         return result;
@@ -116,19 +116,21 @@ internal sealed class SessionAddresses(
 
     private SessionProblem? CheckNextHop(IpFamily family, PeerDefinition peer, LocalAddresses addresses)
     {
-        SessionProblem Create(BgpProblemKind kind, string detail) => new(kind, detail, family);
+        SessionProblem Create(BgpProblemKind kind, string detail, string fix) =>
+            new(kind, detail, fix) { Family = family };
 
         if (!parameters.Families.Contains(family))
         {
             return Create(BgpProblemKind.FamilyNotNegotiated,
-                $"the peer does not accept {family} routes; activate {family} unicast for this node on the router");
+                $"the peer does not accept {family} routes", $"Activate {family} unicast for this node on the router.");
         }
 
         if (!NextHops.TryGetValue(family, out var nextHop))
         {
             return Create(BgpProblemKind.NoNextHop,
                 $"{family} routes are not advertised because the interface facing the peer has no {family} address "
-                    + $"that is neither deprecated, temporary nor floating; add one, or set {Annotations.NextHop}");
+                    + "that is neither deprecated, temporary nor floating",
+                $"Add one, or set {Annotations.NextHop}.");
         }
 
         var isSingleHop = !parameters.IsInternal && !peer.IsMultihop && !peerAddress.IsLinkLocal
@@ -136,22 +138,24 @@ internal sealed class SessionAddresses(
         if (isSingleHop && nextHop != localAddress && !addresses.IsOnLink(nextHop, localAddress))
         {
             return Create(BgpProblemKind.UnsuitableNextHop,
-                $"next hop {nextHop} is not on the link to the peer, which a directly connected eBGP router requires; "
-                    + "use an address of that link, or enable multihop on both sides");
+                $"next hop {nextHop} is not on the link to the peer, which a directly connected eBGP router requires",
+                "Use an address of that link, or enable multihop on both sides.");
         }
 
         if (peer is { NextHop: null, SourceAddress: null } && addresses.IsUnstable(nextHop))
         {
             return Create(BgpProblemKind.UnsuitableNextHop,
                 $"next hop {nextHop} is deprecated, temporary or floating, but its interface has no other {family} "
-                    + "address; add a permanent address");
+                    + "address",
+                "Add a permanent address.");
         }
 
         if (peer.NextHop?.Interface is { } name && addresses.SelectOnInterface(name, family, null) is null)
         {
             return Create(BgpProblemKind.SettingWithoutEffect,
                 $"the next hop override has no effect on {family} routes, because interface {name} has no suitable "
-                    + $"{family} address; add one");
+                    + $"{family} address",
+                "Add one.");
         }
 
         return null;

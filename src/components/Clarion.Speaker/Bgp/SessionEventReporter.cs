@@ -48,8 +48,7 @@ internal sealed class SessionEventReporter(Informer<BgpPeer> peers, EventRecorde
                 if (reportedProblems.Contains((session.Peer, problem)))
                     continue;
                 events.Record(GetInvolvedObject(session), EventSeverity.Warning, SpeakerEventReasons.SessionImpaired,
-                    $"BGP session between node \"{options.Node}\" and {session.Address} is established, but "
-                        + problem.Detail);
+                    $"BGP session between node \"{options.Node}\" and {session.Address} is established, but {problem}");
             }
         }
 

@@ -26,6 +26,6 @@ internal static class SessionLog
         else if (current.LastError is { } error && error != previous.LastError)
             Log.NoSession(logger, current.Peer, current.Address, error);
         foreach (var problem in current.Impairments.Except(previous.Impairments))
-            Log.SessionImpaired(logger, current.Peer, current.Address, problem.Detail);
+            Log.SessionImpaired(logger, current.Peer, current.Address, problem.ToString());
     }
 }

@@ -75,6 +75,9 @@ public readonly record struct ObjectKey(string Namespace, string Name) : ICompar
         return byNamespace != 0 ? byNamespace : string.CompareOrdinal(Name, other.Name);
     }
 
+    /// <summary>Returns the identifier of the object of a kind that has this key.</summary>
+    public ObjectId ToObjectId(string kind) => new(kind, Namespace, Name);
+
     /// <summary>Returns NAMESPACE/NAME, or NAME for a cluster-scoped object.</summary>
     public override string ToString() => Namespace.Length == 0 ? Name : $"{Namespace}/{Name}";
 }

@@ -59,8 +59,11 @@ public sealed record BgpSessionProblem
     /// <summary>The kind of the problem, such as OtherDaemon or BfdNotUp.</summary>
     public string Kind { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The offending value and the fix.</summary>
+    /// <summary>The problem, with the offending value.</summary>
     public string Detail { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The action that fixes the problem.</summary>
+    public string? Fix { get; init; }
 
     /// <summary>The address family of the affected routes. It is absent if all routes are affected.</summary>
     public string? Family { get; init; }

@@ -33,7 +33,7 @@ public static class NodeEvaluator
         }
 
         var isIncomplete = steps.Exists(step => step.Status == StepStatus.Inconclusive)
-            || health.ClusterFindings.Any(finding => finding.Impact == Impact.Unknown);
+            || health.ClusterFindings.Any(finding => finding.Effect == DiagnosticEffect.Unknown);
         if (isIncomplete)
             return new CheckResult(steps, CheckOutcome.Inconclusive, "Not every node could be verified.");
         return new CheckResult(
@@ -47,8 +47,8 @@ public static class NodeEvaluator
     /// Returns whether a finding fails the check. The verdict treats blocked traffic as a notice until layer 2 mode is
     /// configured, but the test after an installation must find it before any advertisement exists.
     /// </summary>
-    private static bool IsProblem(HealthFinding finding) => finding.Impact >= Impact.Degraded
-        || finding.Reason.Code is nameof(MembershipHealthReason.IcmpBlocked)
+    private static bool IsProblem(HealthFinding finding) => finding.Diagnostic.IsError
+        || finding.Code is nameof(MembershipHealthReason.IcmpBlocked)
             or nameof(MembershipHealthReason.GossipBlocked)
             or nameof(MembershipHealthReason.NodeNetworkUnreachable)
             or nameof(MembershipHealthReason.GossipKeyMismatch)
@@ -146,5 +146,5 @@ public static class NodeEvaluator
     }
 
     private static string FormatCodes(List<HealthFinding> findings) =>
-        string.Join(", ", findings.Select(finding => finding.Reason.Code).Distinct());
+        string.Join(", ", findings.Select(finding => finding.Code).Distinct());
 }

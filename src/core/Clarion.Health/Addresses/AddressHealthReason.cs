@@ -18,8 +18,8 @@ public static class AddressHealthReasons
     /// <summary>Creates a finding with this reason.</summary>
     /// <param name="detail">One sentence that names the object and the offending value.</param>
     internal static HealthFinding ToFinding(
-        this AddressHealthReason reason, Impact impact, CauseRank rank, string detail) =>
-        HealthFinding.Create(impact, rank, Catalog[reason], detail);
+        this AddressHealthReason reason, DiagnosticEffect effect, CauseRank rank, string detail) =>
+        HealthFinding.Create(effect, rank, Catalog[reason], detail);
 
     private static (string Sentence, string Remedy) Describe(AddressHealthReason reason) => reason switch
     {

@@ -57,7 +57,8 @@ internal sealed class AddressRules : HealthRules
                 continue;
             }
 
-            var finding = AddressHealthReason.DuplicateAllocation.ToFinding(Impact.Degraded, CauseRank.Allocation,
+            var finding = AddressHealthReason.DuplicateAllocation.ToFinding(
+                DiagnosticEffect.Degraded, CauseRank.Allocation,
                 $"{address.Address} is already allocated to the older Service {holder.Name}");
             yield return finding with { Service = request.Name };
         }
@@ -73,10 +74,10 @@ internal sealed class AddressRules : HealthRules
             from address in service.Request.AssignedAddresses
             from host in reserved[address].Take(1)
             select AddressHealthReason.AddressReservedInSubnet.ToFinding(
-                GetReservedImpact(address), CauseRank.Allocation, $"Load balancer IP {host}") with
+                GetReservedEffect(address), CauseRank.Allocation, $"Load balancer IP {host}") with
             {
                 Service = service.Name,
-                Subject = $"Service/{service.Name}",
+                Subject = service.Name.ToObjectId(),
                 Affects = facts => facts.Address == address,
             };
     }
@@ -93,11 +94,11 @@ internal sealed class AddressRules : HealthRules
             from address in service.Request.AssignedAddresses
             from node in nodesByGateway[address].Take(1)
             where !IsOverwrittenByOtherController(service)
-            select AddressHealthReason.AddressIsGateway.ToFinding(Impact.Notice, CauseRank.Allocation,
+            select AddressHealthReason.AddressIsGateway.ToFinding(DiagnosticEffect.None, CauseRank.Allocation,
                 $"Load balancer IP {address} is the gateway of a route on node \"{node}\"") with
             {
                 Service = service.Name,
-                Subject = $"Service/{service.Name}",
+                Subject = service.Name.ToObjectId(),
                 Affects = facts => facts.Address == address,
             };
     }
@@ -106,8 +107,8 @@ internal sealed class AddressRules : HealthRules
     /// Returns only a notice for an IPv4 network address, which most clients can reach. A network address is always
     /// even, and a broadcast address is always odd.
     /// </summary>
-    private static Impact GetReservedImpact(IpAddress address) =>
-        address.Family == IpFamily.IPv4 && address.Value % 2 == 0 ? Impact.Notice : Impact.Degraded;
+    private static DiagnosticEffect GetReservedEffect(IpAddress address) =>
+        address.Family == IpFamily.IPv4 && address.Value % 2 == 0 ? DiagnosticEffect.None : DiagnosticEffect.Degraded;
 
     /// <summary>
     /// Reports another controller that writes the status. The field manager identifies that controller only until
@@ -117,14 +118,23 @@ internal sealed class AddressRules : HealthRules
     {
         var condition = service.Resource.Status.Conditions?.FirstOrDefault(
             item => item is { Type: ConditionTypes.StatusConflict, Status: ConditionTypes.True });
-        var message = IsOverwrittenByOtherController(service)
-            ? StatusWriters.Describe(service.Resource.Metadata.IngressManager)
-            : condition?.Message;
-        if (message is null)
+        Diagnostic diagnostic;
+        if (IsOverwrittenByOtherController(service))
+        {
+            diagnostic = StatusWriters.Describe(service.Resource.Metadata.IngressManager);
+        }
+        else if (condition?.Message is { } message)
+        {
+            diagnostic = Diagnostic.FromReportedText(
+                AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict], message);
+        }
+        else
+        {
             return null;
-        var reason = AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict];
-        var impact = HasLostRecordedAddresses(service.Request) ? Impact.Down : Impact.Degraded;
-        return new HealthFinding(impact, CauseRank.Allocation, reason, message) { Fix = "" };
+        }
+
+        var effect = HasLostRecordedAddresses(service.Request) ? DiagnosticEffect.Down : DiagnosticEffect.Degraded;
+        return new HealthFinding(diagnostic, CauseRank.Allocation) { Effect = effect };
     }
 
     /// <summary>Reports a dual-stack Service that has only one IP. The second must come from the same pool.</summary>
@@ -143,7 +153,7 @@ internal sealed class AddressRules : HealthRules
             return null;
 
         var quantifier = poolHasFamily ? "no free" : "no";
-        return AddressHealthReason.FamilyMissing.ToFinding(Impact.Notice, CauseRank.Allocation,
+        return AddressHealthReason.FamilyMissing.ToFinding(DiagnosticEffect.None, CauseRank.Allocation,
             $"The Service has no {family} address because pool \"{pool.Name}\" has {quantifier} {family} addresses");
     }
 }

@@ -10,19 +10,23 @@ public static class StatusWriters
     public static bool IsOtherController(string? manager) =>
         manager is not null && !HasPrefix(manager, "clarion") && !HasPrefix(manager, "kubectl");
 
-    /// <summary>Returns a sentence that names the other writer, followed by the fix.</summary>
+    /// <summary>Returns the error that names the other writer.</summary>
     /// <param name="manager">The field manager of the other writer, or null if it is unknown.</param>
-    public static string Describe(string? manager)
+    public static Diagnostic Describe(string? manager)
     {
-        const string Problem = "overwrites the load balancer IPs in the Service's status.";
-        var generalFix = AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict].Remedy;
-        if (manager is null)
-            return $"Another controller {Problem} {generalFix}";
-        if (HasPrefix(manager, "k3s"))
-            return $"K3s ServiceLB (field manager \"{manager}\") {Problem} Start K3s with --disable=servicelb.";
-        if (HasPrefix(manager, "rke2"))
-            return $"RKE2 ServiceLB (field manager \"{manager}\") {Problem} Remove the RKE2 option enable-servicelb.";
-        return $"Another controller (field manager \"{manager}\") {Problem} {generalFix}";
+        var (writer, fix) = manager switch
+        {
+            null => ("Another controller", null),
+            _ when HasPrefix(manager, "k3s") => ("K3s ServiceLB", "Start K3s with --disable=servicelb."),
+            _ when HasPrefix(manager, "rke2") => ("RKE2 ServiceLB", "Remove the RKE2 option enable-servicelb."),
+            _ => ("Another controller", (string?)null),
+        };
+        var managerNote = manager is null ? "" : $" (field manager \"{manager}\")";
+        var detail = $"{writer}{managerNote} overwrites the load balancer IPs in the Service's status.";
+        return new Diagnostic(AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict], detail)
+        {
+            Fix = fix,
+        };
     }
 
     private static bool HasPrefix(string manager, string prefix) =>

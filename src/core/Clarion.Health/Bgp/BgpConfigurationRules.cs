@@ -25,15 +25,15 @@ internal sealed class BgpConfigurationRules : HealthRules
         return
         [
             .. from peer in configuration.Peers
-               from detail in CheckPeer(peer, sessions, cluster)
-               select CreateNotice("BGPPeer", peer.Name, detail),
+               from problem in CheckPeer(peer, sessions, cluster)
+               select CreateNotice("BGPPeer", peer.Name, problem),
             .. from profile in configuration.BfdProfiles
-               from detail in CheckProfile(profile, configuration.Peers)
-               select CreateNotice("BFDProfile", profile, detail),
+               from problem in CheckProfile(profile, configuration.Peers)
+               select CreateNotice("BFDProfile", profile, problem),
             .. from rule in rules
-               from detail in CheckPeers(rule, sessions, cluster).Concat(CheckScope(rule, cluster))
+               from problem in CheckPeers(rule, sessions, cluster).Concat(CheckScope(rule, cluster))
                    .Concat(CheckOverrides(rule, rules, configuration.Pools))
-               select CreateNotice("BGPAdvertisement", rule.Name, detail),
+               select CreateNotice("BGPAdvertisement", rule.Name, problem),
         ];
     }
 
@@ -47,48 +47,52 @@ internal sealed class BgpConfigurationRules : HealthRules
         var peers = cluster.Configuration.Peers.RemoveAll(peer => !rules.Exists(rule => rule.SelectsPeer(peer.Name)));
         if (!peers.IsEmpty && peers.All(peer => peer.NodeSources.PeerAddress is null && !peer.CarriesFamily(family)))
         {
-            yield return BgpHealthReason.FamilyNotAdvertised.ToFinding(Impact.Notice, CauseRank.Configuration,
+            yield return BgpHealthReason.FamilyNotAdvertised.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
                 $"{address.Address} is announced only on layer 2, because no peer of BGPAdvertisement {rules[0].Name} "
                 + $"carries {family} routes");
         }
     }
 
-    private static HealthFinding CreateNotice(string kind, string name, string detail) =>
-        BgpHealthReason.BgpSettingIgnored.ToFinding(
-            Impact.Notice, CauseRank.Configuration, $"{kind} {name} {detail}") with
-        {
-            Subject = $"{kind}/{name}",
-            Fix = "",
-        };
+    private static HealthFinding CreateNotice(string kind, string name, (string Predicate, string Fix) problem)
+    {
+        var finding = BgpHealthReason.BgpSettingIgnored.ToFinding(
+            DiagnosticEffect.Ignored, CauseRank.Configuration, $"{kind} {name} {problem.Predicate}");
+        return finding.WithFix(problem.Fix) with { Subject = new ObjectId(kind, name) };
+    }
 
-    private static IEnumerable<string> CheckPeer(PeerDefinition peer, List<Session> sessions, ObservedCluster cluster)
+    private static IEnumerable<(string Predicate, string Fix)> CheckPeer(
+        PeerDefinition peer, List<Session> sessions, ObservedCluster cluster)
     {
         var nodes = sessions.Where(session => session.Peer.Name == peer.Name).Select(session => session.Node).ToList();
         if (nodes.Count == 0 && !cluster.Nodes.IsEmpty)
-            yield return "selects no node; correct spec.nodeSelectors or the node labels";
+            yield return ("selects no node", "Correct spec.nodeSelectors or the node labels.");
         if (!cluster.Configuration.BgpRules.Any(rule => rule.SelectsPeer(peer.Name)))
-            yield return "receives no routes; create a BGPAdvertisement, or add the peer to spec.peers of one";
+            yield return ("receives no routes", "Create a BGPAdvertisement, or add the peer to spec.peers of one.");
         if (peer.NodeSources.NextHop is { } name && nodes.Count > 0
             && !nodes.Exists(node => node.Annotations.ContainsKey(name)))
-            yield return $"reads its next hop from the annotation {name}, which none of its nodes has; add it";
+            yield return ($"reads its next hop from the annotation {name}, which none of its nodes has", "Add it.");
     }
 
-    private static IEnumerable<string> CheckProfile(string name, ImmutableArray<PeerDefinition> peers)
+    private static IEnumerable<(string Predicate, string Fix)> CheckProfile(
+        string name, ImmutableArray<PeerDefinition> peers)
     {
         var users = peers.RemoveAll(peer => peer.BfdProfile != name);
         // A spare profile is harmless if every peer already has one.
         if (users.IsEmpty && peers.FirstOrDefault(peer => peer.BfdProfile is null) is { } unprotected)
-            yield return $"is used by no peer; to enable BFD, set spec.bfdProfile of BGPPeer {unprotected.Name}";
+            yield return ("is used by no peer", $"To enable BFD, set spec.bfdProfile of BGPPeer {unprotected.Name}.");
         if (users is [{ Bfd: { } bfd }, ..] && bfd.MinimumTtl != new BfdParameters().MinimumTtl
             && users.All(peer => !peer.IsMultihop && peer.IsInternalSession == false))
-            yield return $"sets minimumTtl {bfd.MinimumTtl}, which applies only to multihop peers; remove the field";
+            yield return (
+                $"sets minimumTtl {bfd.MinimumTtl}, which applies only to multihop peers",
+                "Remove the field.");
     }
 
-    private static IEnumerable<string> CheckPeers(BgpRule rule, List<Session> allSessions, ObservedCluster cluster)
+    private static IEnumerable<(string Predicate, string Fix)> CheckPeers(
+        BgpRule rule, List<Session> allSessions, ObservedCluster cluster)
     {
         var unknownNames = rule.Peers.RemoveAll(cluster.PeersByName.ContainsKey);
         foreach (var name in unknownNames)
-            yield return $"lists \"{name}\" in spec.peers, but no such valid BGPPeer exists; correct the name";
+            yield return ($"lists \"{name}\" in spec.peers, but no such valid BGPPeer exists", "Correct the name.");
         var peers = allSessions
             .Where(session => rule.SelectsPeer(session.Peer.Name) && rule.SelectsNode(session.Node.Labels))
             .Select(session => session.Peer).ToList();
@@ -96,34 +100,39 @@ internal sealed class BgpConfigurationRules : HealthRules
         {
             // An advertisement that selects no node has its own finding.
             if (unknownNames.IsEmpty && cluster.State.Nodes.Values.Any(node => rule.SelectsNode(node.Labels)))
-                yield return "reaches no peer; create a BGPPeer that selects the same nodes";
+                yield return ("reaches no peer", "Create a BGPPeer that selects the same nodes.");
             yield break;
         }
 
         if (rule.LocalPref != 0 && peers.TrueForAll(peer => peer.IsInternalSession == false))
         {
-            yield return $"sets localPref {rule.LocalPref}, which is not sent because all of its peers use eBGP; use "
-                + $"asPathPrepend or {Annotations.Med} instead";
+            yield return (
+                $"sets localPref {rule.LocalPref}, which is not sent because all of its peers use eBGP",
+                $"Use asPathPrepend or {Annotations.Med} instead.");
         }
 
         if (rule.AsPathPrepend != 0 && peers.TrueForAll(peer => peer.IsInternalSession == true))
         {
-            yield return $"sets asPathPrepend {rule.AsPathPrepend}, which is not sent because all of its peers use "
-                + "iBGP; use localPref instead";
+            yield return (
+                $"sets asPathPrepend {rule.AsPathPrepend}, which is not sent because all of its peers use iBGP",
+                "Use localPref instead.");
         }
     }
 
-    private static IEnumerable<string> CheckScope(BgpRule rule, ObservedCluster cluster)
+    private static IEnumerable<(string Predicate, string Fix)> CheckScope(
+        BgpRule rule, ObservedCluster cluster)
     {
         var pools = cluster.Configuration.Pools.RemoveAll(pool => !rule.SelectsPool(pool.Name, pool.Labels));
         if (pools.IsEmpty && !rule.PoolSelectors.IsEmpty && cluster.Configuration.FrozenPools.IsEmpty)
-            yield return "selects no pool; correct spec.ipAddressPoolSelectors or the pool labels";
+            yield return ("selects no pool", "Correct spec.ipAddressPoolSelectors or the pool labels.");
         foreach (var family in Enum.GetValues<IpFamily>())
         {
             var length = rule.GetAggregationLength(family);
             var isAggregated = length < new IpAddress(family, 0).BitCount;
             if (isAggregated && !pools.IsEmpty && !pools.Any(pool => pool.Ranges.Any(range => range.Family == family)))
-                yield return $"aggregates {family} routes to /{length}, but has no {family} pool; remove the length";
+                yield return (
+                    $"aggregates {family} routes to /{length}, but has no {family} pool",
+                    "Remove the length.");
         }
 
         if (!rule.IsWeighted)
@@ -132,8 +141,9 @@ internal sealed class BgpConfigurationRules : HealthRules
             && service.Eligibility.BgpRules.Any(other => other.Name == rule.Name)).ToList();
         if (services.Count > 0 && !services.Exists(service => service.IsLocal))
         {
-            yield return $"has the annotation {Annotations.Weighted}, but none of its Services can be weighted; set "
-                + "externalTrafficPolicy: Local on them";
+            yield return (
+                $"has the annotation {Annotations.Weighted}, but none of its Services can be weighted",
+                "Set externalTrafficPolicy: Local on them.");
         }
     }
 
@@ -141,15 +151,17 @@ internal sealed class BgpConfigurationRules : HealthRules
     /// Finds attributes that never reach a peer, because another advertisement covers all of the same routes and the
     /// merge keeps its more preferred value.
     /// </summary>
-    private static IEnumerable<string> CheckOverrides(
+    private static IEnumerable<(string Predicate, string Fix)> CheckOverrides(
         BgpRule rule, ImmutableArray<BgpRule> rules, ImmutableArray<AddressPool> pools)
     {
         foreach (var other in rules.Where(other => other.Name != rule.Name && Covers(other, rule, pools)))
         {
             if (FindOverriddenAttribute(rule, other) is { } attribute)
             {
-                yield return $"sets {attribute}, but BGPAdvertisement {other.Name} advertises the same routes and its "
-                    + "value takes precedence; give the two different pools, peers or selectors";
+                yield return (
+                    $"sets {attribute}, but BGPAdvertisement {other.Name} advertises the same routes and its value "
+                        + "takes precedence",
+                    "Give the two different pools, peers or selectors.");
             }
         }
     }

@@ -24,11 +24,11 @@ internal sealed class BgpLayoutRules : HealthRules
             from pool in pools
             let overlapped = subnets.FindAll(subnet => Overlaps(pool, subnet))
             where overlapped.Count > 0
-            select BgpHealthReason.BgpPoolOnLink.ToFinding(Impact.Notice, CauseRank.Configuration,
+            select BgpHealthReason.BgpPoolOnLink.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
                 $"Pool {pool.Name} overlaps the node subnet {NameList.Format(overlapped)} but is advertised only over "
                 + "BGP, so clients in that subnet cannot connect") with
             {
-                Subject = $"IPAddressPool/{pool.Name}",
+                Subject = new ObjectId("IPAddressPool", pool.Name.Value),
                 Affects = address =>
                     pool.Contains(address.Address) && overlapped.Exists(subnet => subnet.Contains(address.Address)),
             };
@@ -54,7 +54,7 @@ internal sealed class BgpLayoutRules : HealthRules
         if (cluster.Input.FrrConfigurationsError is { } error)
         {
             yield return BgpHealthReason.FrrConfigurationIgnored.ToFinding(
-                Impact.NotChecked, CauseRank.Configuration, $"FRRConfigurations were not checked: {error}");
+                DiagnosticEffect.NotChecked, CauseRank.Configuration, $"FRRConfigurations were not checked: {error}");
         }
 
         // MetalLB generates one object per node from the BGPPeers and BGPAdvertisements, which Clarion reads itself.
@@ -63,9 +63,9 @@ internal sealed class BgpLayoutRules : HealthRules
             item => !generatedNames.Contains(item.Metadata.Name)))
         {
             yield return BgpHealthReason.FrrConfigurationIgnored.ToFinding(
-                Impact.Notice, CauseRank.Configuration, Describe(item)) with
+                DiagnosticEffect.None, CauseRank.Configuration, Describe(item)) with
             {
-                Subject = $"FRRConfiguration/{item.Metadata.Key}",
+                Subject = item.Metadata.Key.ToObjectId("FRRConfiguration"),
             };
         }
     }

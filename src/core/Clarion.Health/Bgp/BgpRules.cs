@@ -1,6 +1,7 @@
 using Clarion.Api.Reports;
 using Clarion.Health.Facts;
 using Clarion.Health.General;
+using Clarion.Health.Layer2;
 using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Health.Bgp;
@@ -35,37 +36,15 @@ internal sealed class BgpRules : HealthRules
     private static HealthFinding CreateFinding(
         string peer, BgpSessionProblem problem, List<NodeName> nodes, ObservedCluster cluster)
     {
-        var (reason, impact) = Classify(problem.Kind);
-        var message = $"BGPPeer {peer} on {NameList.FormatNodes(nodes)}: {problem.Detail}";
-        return reason.ToFinding(impact, CauseRank.Session, message) with
+        var detail = $"BGPPeer {peer} on {NameList.FormatNodes(nodes)}: {problem.Detail}";
+        return new HealthFinding(BgpProblems.Describe(problem.Kind, detail, problem.Fix), CauseRank.Session)
         {
-            Subject = $"BGPPeer/{peer}",
+            Subject = new ObjectId("BGPPeer", peer),
             Node = nodes is [var node] ? node : null,
-            Fix = "",
             Affects = address => address.UsesBgp && AppliesTo(problem, address.Address.Family)
                 && nodes.Exists(name => AnnouncementRules.ShouldAdvertise(address, name, peer, cluster)),
         };
     }
-
-    private static (BgpHealthReason Reason, Impact Impact) Classify(string kind) => kind switch
-    {
-        nameof(BgpProblemKind.NodeAnnotation) => (BgpHealthReason.BgpNodeAnnotationInvalid, Impact.Degraded),
-        nameof(BgpProblemKind.OtherDaemon) or nameof(BgpProblemKind.CompetingDaemon) =>
-            (BgpHealthReason.BgpDaemonConflict, Impact.Degraded),
-        nameof(BgpProblemKind.DuplicateSession) => (BgpHealthReason.DuplicateBgpSession, Impact.Degraded),
-        nameof(BgpProblemKind.FamilyNotNegotiated) => (BgpHealthReason.FamilyNotAdvertised, Impact.Degraded),
-        nameof(BgpProblemKind.NoNextHop) or nameof(BgpProblemKind.UnsuitableNextHop) =>
-            (BgpHealthReason.NextHopUnusable, Impact.Degraded),
-        nameof(BgpProblemKind.AttributesTooLarge) or nameof(BgpProblemKind.ReversePathFilter) =>
-            (BgpHealthReason.SessionImpaired, Impact.Degraded),
-        nameof(BgpProblemKind.BfdNotUp) => (BgpHealthReason.BfdNotUp, Impact.Degraded),
-        nameof(BgpProblemKind.GracefulRestartNotNegotiated) =>
-            (BgpHealthReason.GracefulRestartNotNegotiated, Impact.Degraded),
-        nameof(BgpProblemKind.SettingWithoutEffect) => (BgpHealthReason.BgpSettingIgnored, Impact.Notice),
-        nameof(BgpProblemKind.OtherDaemonsNotChecked) => (BgpHealthReason.SessionImpaired, Impact.NotChecked),
-        // This includes RoutingLoop and the kinds that a newer speaker reports.
-        _ => (BgpHealthReason.SessionImpaired, Impact.Notice),
-    };
 
     /// <summary>
     /// Finds nodes that advertise routes of a family but do not forward it. The IPs are not Down, because eBPF data
@@ -77,8 +56,7 @@ internal sealed class BgpRules : HealthRules
         from setting in entry.Report.Host.Problems
         where setting.Reason == problem.ToString() && ReceivesRoutedTraffic(entry.Report, setting.Interface, family)
         let node = entry.Node.Name
-        select HealthFinding.Create(
-            Impact.Degraded, CauseRank.Node, HostProblems.Catalog[problem], $"Node {node}: {setting.Detail}") with
+        select NetworkRules.DescribeSetting(DiagnosticEffect.Degraded, node, problem, setting.Detail) with
         {
             Node = node,
             Affects = address => address.Address.Family == family && address.BgpNodes.Contains(node)
@@ -106,10 +84,10 @@ internal sealed class BgpRules : HealthRules
         where nextHop is { IsLoopback: false, IsLinkLocal: false }
         group entry.Node.Name by (session.Peer, session.Address, NextHop: nextHop) into nodes
         where nodes.Count() > 1
-        select BgpHealthReason.NextHopShared.ToFinding(Impact.Degraded, CauseRank.Session,
+        select BgpHealthReason.NextHopShared.ToFinding(DiagnosticEffect.Degraded, CauseRank.Session,
             $"Nodes {NameList.Format(nodes)} all send next hop {nodes.Key.NextHop} to BGPPeer {nodes.Key.Peer}") with
         {
-            Subject = $"BGPPeer/{nodes.Key.Peer}",
+            Subject = new ObjectId("BGPPeer", nodes.Key.Peer),
             Affects = address => address.Routes.Any(route => route.Attributes.NextHop == $"{nodes.Key.NextHop}"),
         };
 }

@@ -8,13 +8,14 @@ namespace Clarion.Health.Flows;
 public sealed record FlowHealth(FlowPlan Plan, HealthFinding? Cause)
 {
     /// <summary>The catalog entry of the cause, or that of <see cref="FlowReason.Stable"/>.</summary>
-    public ReasonText Reason => Cause?.Reason ?? FlowReasons.Catalog[FlowReason.Stable];
+    public ReasonText Reason => Cause?.Diagnostic.Reason ?? FlowReasons.Catalog[FlowReason.Stable];
 
     /// <summary>The cause with its fix, or a sentence that lists the carriers.</summary>
-    public string Message => Cause?.Text ?? Plan.Detail;
+    public string Message => Cause is null ? Plan.Detail : DiagnosticText.Format(Cause.Diagnostic);
 
     /// <param name="findings">All findings of the Service, root cause first.</param>
     internal static FlowHealth? Create(FlowPlan? plan, IEnumerable<HealthFinding> findings) => plan is null
         ? null
-        : new FlowHealth(plan, findings.FirstOrDefault(finding => FlowReasons.Catalog.All.Contains(finding.Reason)));
+        : new FlowHealth(
+            plan, findings.FirstOrDefault(finding => FlowReasons.Catalog.All.Contains(finding.Diagnostic.Reason)));
 }

@@ -17,7 +17,7 @@ internal sealed class FlowHealthRules : HealthRules
             .Select(node => node.Node.Name).ToList();
         if (nodes.Count > 0)
         {
-            yield return Create(FlowReason.PathNotVerified, Impact.NotChecked,
+            yield return Create(FlowReason.PathNotVerified, DiagnosticEffect.NotChecked,
                 $"Some forwarding paths of {NameList.FormatNodes(nodes)} were not probed, because a speaker at the "
                 + "other end runs an earlier version or is restarting");
         }
@@ -45,10 +45,11 @@ internal sealed class FlowHealthRules : HealthRules
         {
             if (ClientInterfaces.FindUnlisted(address) is not var (node, interfaceName))
                 yield break;
-            var finding = Create(FlowReason.UnlistedInterface, Impact.Degraded,
+            var finding = Create(FlowReason.UnlistedInterface, DiagnosticEffect.Degraded,
                 $"Clients of {address.Address} reach node {node} on interface {interfaceName}, which the flow rules "
                 + "ignore");
-            yield return finding with { Node = node, Service = service.Name };
+            var cause = $"Clients arrive on interface {interfaceName}, which the flow rules ignore";
+            yield return finding.WithCause(cause, node) with { Node = node, Service = service.Name };
         }
     }
 
@@ -61,8 +62,8 @@ internal sealed class FlowHealthRules : HealthRules
                 && !problems.Any(problem => flows.NodesWithoutSpeaker.Contains(problem.Node!.Value));
             var detail = (plan with { Problems = [.. problems] }).Detail;
             var finding = isUnconfirmed
-                ? Create(FlowReason.PathNotVerified, Impact.Unknown, detail)
-                : Create(problems.Key, Impact.Degraded, detail);
+                ? Create(FlowReason.PathNotVerified, DiagnosticEffect.Unknown, detail)
+                : Create(problems.Key, DiagnosticEffect.Degraded, detail);
             yield return finding with { Node = problems.First().Node };
         }
     }
@@ -83,7 +84,8 @@ internal sealed class FlowHealthRules : HealthRules
                 1 => " 1 more pair of nodes is affected.",
                 _ => $" {otherCount} more pairs of nodes are affected.",
             };
-            yield return finding with { Message = finding.Message + suffix, Node = first.From };
+            var diagnostic = finding.Diagnostic with { Detail = finding.Diagnostic.Message + suffix };
+            yield return finding with { Diagnostic = diagnostic, Node = first.From };
         }
     }
 
@@ -117,23 +119,21 @@ internal sealed class FlowHealthRules : HealthRules
         return failure.State switch
         {
             PathState.Blocked => Create(
-                FlowReason.PathBlocked, Impact.Degraded, $"Packets forwarded {route} do not arrive") with
-            {
-                Fix = path.Port is null
+                FlowReason.PathBlocked, DiagnosticEffect.Degraded, $"Packets forwarded {route} do not arrive")
+                .WithFix(path.Port is null
                     ? "Allow packets with foreign source addresses between the nodes, including probes to UDP port 9."
-                    : $"Allow UDP port {path.Port} between the nodes.",
-            },
-            PathState.LargePacketsBlocked => Create(FlowReason.PathDropsLargePackets, Impact.Degraded,
+                    : $"Allow UDP port {path.Port} between the nodes."),
+            PathState.LargePacketsBlocked => Create(FlowReason.PathDropsLargePackets, DiagnosticEffect.Degraded,
                 $"Packets of {path.Bytes} bytes forwarded {route} do not arrive, although small packets do"),
-            PathState.FragmentsBlocked => Create(FlowReason.PathDropsFragments, Impact.Degraded,
+            PathState.FragmentsBlocked => Create(FlowReason.PathDropsFragments, DiagnosticEffect.Degraded,
                 $"Datagrams of {path.Bytes} bytes forwarded {route} must be fragmented, and do not arrive"),
-            PathState.DontFragmentSet => Create(FlowReason.PathSetsDontFragment, Impact.Degraded,
+            PathState.DontFragmentSet => Create(FlowReason.PathSetsDontFragment, DiagnosticEffect.Degraded,
                 $"Datagrams forwarded {pair} would be lost above the MTU of {path.Bytes} bytes, because the kernel "
                 + "sets their Don't Fragment flag"),
-            PathState.RepliesBlocked => Create(FlowReason.ReturnPathBlocked, Impact.Degraded,
+            PathState.RepliesBlocked => Create(FlowReason.ReturnPathBlocked, DiagnosticEffect.Degraded,
                 $"Packets that node {failure.To} sends from a load balancer IP do not reach node {failure.From}, so "
                 + "its replies to clients would be lost"),
-            _ => Create(FlowReason.NoProbeResponse, Impact.Degraded,
+            _ => Create(FlowReason.NoProbeResponse, DiagnosticEffect.Degraded,
                 $"Path probes {pair} on UDP port {path.Port} are not acknowledged"),
         };
     }
@@ -145,13 +145,13 @@ internal sealed class FlowHealthRules : HealthRules
             .ToList();
         if (unconfirmed.Count > 0)
         {
-            yield return Create(FlowReason.PathNotVerified, Impact.Unknown,
+            yield return Create(FlowReason.PathNotVerified, DiagnosticEffect.Unknown,
                 $"No current report confirms the flow rules and paths of {NameList.FormatNodes(unconfirmed)}");
         }
     }
 
-    private static HealthFinding Create(FlowReason reason, Impact impact, string detail) =>
-        HealthFinding.Create(impact, CauseRank.Forwarding, FlowReasons.Catalog[reason], detail);
+    private static HealthFinding Create(FlowReason reason, DiagnosticEffect effect, string detail) =>
+        HealthFinding.Create(effect, CauseRank.Forwarding, FlowReasons.Catalog[reason], detail);
 
     private sealed record FailedPath(NodeName From, NodeName To, PathState State, StableFlowsPath Report);
 }

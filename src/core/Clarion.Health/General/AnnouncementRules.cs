@@ -22,11 +22,11 @@ internal sealed class AnnouncementRules : HealthRules
         where session.State == BgpSessionReport.Down && session.Problems.Count == 0
         group entry.Node.Name by (session.Peer, session.Error) into sessions
         let nodes = sessions.ToList()
-        select HealthReason.SessionDown.ToFinding(Impact.Degraded, CauseRank.Session,
+        select HealthReason.SessionDown.ToFinding(DiagnosticEffect.Degraded, CauseRank.Session,
             $"The BGP session with BGPPeer {sessions.Key.Peer} on {NameList.FormatNodes(nodes)} is down: "
             + sessions.Key.Error) with
         {
-            Subject = $"BGPPeer/{sessions.Key.Peer}",
+            Subject = new ObjectId("BGPPeer", sessions.Key.Peer),
             Node = nodes is [var node] ? node : null,
             Affects = address => nodes.Exists(name => ShouldAdvertise(address, name, sessions.Key.Peer, cluster)),
         };
@@ -44,16 +44,18 @@ internal sealed class AnnouncementRules : HealthRules
             findings.Add(bgpFinding);
 
         // The failure of one protocol does not make the IP Down while the other protocol works or may work.
-        if (isAnnounced || findings.Exists(finding => finding.Impact == Impact.Unknown))
+        if (isAnnounced || findings.Exists(finding => finding.Effect == DiagnosticEffect.Unknown))
         {
-            findings = findings.ConvertAll(
-                finding => finding.Impact == Impact.Down ? finding with { Impact = Impact.Degraded } : finding);
+            findings = findings.ConvertAll(finding => finding.Effect == DiagnosticEffect.Down
+                ? finding with { Effect = DiagnosticEffect.Degraded }
+                : finding);
         }
 
         if (address.Layer2Nodes.Length > 1 && !Layer2Rules.IsSpread(address))
         {
-            findings.Add(HealthReason.SplitBrain.ToFinding(Impact.Degraded, CauseRank.Announcement,
-                $"Nodes {NameList.Format(address.Layer2Nodes)} all reply for {address.Address}"));
+            findings.Add(HealthReason.SplitBrain.ToFinding(DiagnosticEffect.Degraded, CauseRank.Announcement,
+                $"Nodes {NameList.Format(address.Layer2Nodes)} all reply for {address.Address}")
+                .WithCause($"Nodes {NameList.Format(address.Layer2Nodes)} all reply for the same IPs"));
         }
 
         return findings;
@@ -65,7 +67,7 @@ internal sealed class AnnouncementRules : HealthRules
         let reason = service.Eligibility.FindObstacle()!.Value
         where reason != PlacementReason.NoEndpoints && !AddressRules.IsOverwrittenByOtherController(service)
         let rank = reason == PlacementReason.NoSpeaker ? CauseRank.Node : CauseRank.Configuration
-        select HealthFinding.Create(Impact.Down, rank, PlacementReasons.Catalog[reason], null) with
+        select HealthFinding.Create(DiagnosticEffect.Down, rank, PlacementReasons.Catalog[reason], null) with
         {
             Service = service.Name,
         };
@@ -78,9 +80,10 @@ internal sealed class AnnouncementRules : HealthRules
             // Layer2Rules names the cause if the report contains one.
             if (owner.Entry.Conflicts.Any(conflict => !conflict.IsNode) || owner.Entry.UnusableInterfaces.Count > 0)
                 return null;
-            var finding = HealthReason.AnnouncementMissing.ToFinding(Impact.Down, CauseRank.Announcement,
+            var finding = HealthReason.AnnouncementMissing.ToFinding(DiagnosticEffect.Down, CauseRank.Announcement,
                 $"Node {owner.Node.Name} owns {address.Address}, but does not reply for it on any interface");
-            return finding with { Node = owner.Node.Name };
+            var cause = "The owner of the IP does not reply for it on any interface";
+            return finding.WithCause(cause, owner.Node.Name) with { Node = owner.Node.Name };
         }
 
         var eligible = address.Services.SelectMany(service => service.Eligibility.Layer2Nodes).ToList();
@@ -94,9 +97,10 @@ internal sealed class AnnouncementRules : HealthRules
             .FirstOrDefault(node => cluster.Lag.MayHideTakeover(node, address.Address));
         if (lagging is not null)
             return SpeakerRules.CreateTakeoverUnreported(address, lagging);
-        return HealthReason.AnnouncementMissing.ToFinding(Impact.Down, CauseRank.Announcement,
-            $"No node replies to {(address.Address.Family == IpFamily.IPv4 ? "ARP" : "NDP")} requests for "
-            + address.Address);
+        var silence = $"No node replies to {(address.Address.Family == IpFamily.IPv4 ? "ARP" : "NDP")} requests";
+        return HealthReason.AnnouncementMissing
+            .ToFinding(DiagnosticEffect.Down, CauseRank.Announcement, $"{silence} for {address.Address}")
+            .WithCause(silence);
     }
 
     /// <summary>Checks an IP for which no route was sent. Returns null if no route is expected.</summary>
@@ -109,9 +113,10 @@ internal sealed class AnnouncementRules : HealthRules
             // An IP that is announced on layer 2 needs no peer for its family.
             if (address.Owners.Count > 0 || address.Services.Any(service => service.Eligibility.Layer2Nodes.Any()))
                 return null;
-            return HealthFinding.Create(Impact.Down, CauseRank.Configuration,
-                PlacementReasons.Catalog[PlacementReason.NoPeer],
-                $"No eligible node has a BGPPeer that carries {address.Address.Family} routes for {address.Address}");
+            var cause = $"No eligible node has a BGPPeer that carries {address.Address.Family} routes";
+            var finding = HealthFinding.Create(DiagnosticEffect.Down, CauseRank.Configuration,
+                PlacementReasons.Catalog[PlacementReason.NoPeer], $"{cause} for {address.Address}");
+            return finding.WithCause(cause);
         }
 
         var unobserved = cluster.UnobservedNodes.FirstOrDefault(HasPeer)
@@ -131,7 +136,7 @@ internal sealed class AnnouncementRules : HealthRules
 
         if (FindInState(BgpSessionReport.Connecting) is { } connecting)
         {
-            return HealthReason.RouteNotSent.ToFinding(Impact.Unknown, CauseRank.Session,
+            return HealthReason.RouteNotSent.ToFinding(DiagnosticEffect.Unknown, CauseRank.Session,
                 $"No route for {address.Address} has been sent yet, because the session with BGPPeer "
                 + $"{connecting.Peer} is still connecting");
         }
@@ -139,16 +144,19 @@ internal sealed class AnnouncementRules : HealthRules
         var established = FindInState(BgpSessionReport.Established);
         if (established is null && FindInState(BgpSessionReport.Down) is { } down)
         {
-            return HealthReason.SessionDown.ToFinding(Impact.Down, CauseRank.Session,
-                $"No node can advertise {address.Address}, because the session with BGPPeer {down.Peer} is down: "
-                + down.Error);
+            var because = $"because the session with BGPPeer {down.Peer} is down: {down.Error}";
+            var finding = HealthReason.SessionDown.ToFinding(
+                DiagnosticEffect.Down, CauseRank.Session, $"No node can advertise {address.Address}, {because}");
+            return finding.WithCause($"No node can advertise the IPs, {because}");
         }
 
         bool PreventsRoutes(BgpSessionProblem problem) => Bgp.BgpRules.PreventsRoutes(problem, address.Address.Family);
         var impaired = FindSession(address, cluster, session => session.Problems.Any(PreventsRoutes)).Session;
-        var warning = impaired?.Problems.First(PreventsRoutes).Detail;
-        return HealthReason.RouteNotSent.ToFinding(Impact.Down, CauseRank.Announcement,
-            $"No node has sent a route for {address.Address} to a BGP peer{(warning is null ? "" : $": {warning}")}");
+        var problem = impaired?.Problems.First(PreventsRoutes);
+        var suffix = problem is null ? "" : $": {problem.Detail}";
+        var notSent = HealthReason.RouteNotSent.ToFinding(DiagnosticEffect.Down, CauseRank.Announcement,
+            $"No node has sent a route for {address.Address} to a BGP peer{suffix}");
+        return notSent.WithCause($"No node has sent a route to a BGP peer{suffix}").WithFix(problem?.Fix);
     }
 
     /// <summary>Returns the first matching session that should carry the IP, or a pair of nulls.</summary>

@@ -16,11 +16,12 @@ internal sealed class DeadEndpointRules : HealthRules
         // A node without a speaker, such as a control plane node, is not monitored, so it is never reported dead.
         if (cluster.NodesByName.GetValueOrDefault(new NodeName(node))?.Pod is null)
             yield break;
-        var finding = HealthReason.DeadEndpointRemovalNotRedundant.ToFinding(Impact.Degraded, CauseRank.Configuration,
+        var finding = HealthReason.DeadEndpointRemovalNotRedundant.ToFinding(
+            DiagnosticEffect.Degraded, CauseRank.Configuration,
             $"Dead endpoint removal has no effect if node {node} fails, because no controller runs on another node");
         yield return finding with
         {
-            Subject = "Deployment/controller",
+            Subject = new ObjectId("Deployment", "controller"),
             IsTransient = true,
             Affects = address => address.Services.Any(
                 service => service.GetEndpoints(address.Address.Family).Any(endpoint => endpoint.NodeName == node)),

@@ -28,7 +28,7 @@ internal sealed class EndpointRules : HealthRules
         var ready = usable.FindAll(IsReady);
         if (ready.Count == 0)
         {
-            var finding = HealthReason.EndpointsTerminating.ToFinding(Impact.Degraded, CauseRank.Endpoints,
+            var finding = HealthReason.EndpointsTerminating.ToFinding(DiagnosticEffect.Degraded, CauseRank.Endpoints,
                 $"All endpoints of Service {service.Name} are terminating");
             yield return finding with { IsTransient = true };
         }
@@ -41,16 +41,13 @@ internal sealed class EndpointRules : HealthRules
 
     private static HealthFinding DescribeNoEndpoints(ObservedService service, IpFamily family)
     {
-        var finding = HealthFinding.Create(Impact.Down, CauseRank.Endpoints,
+        var finding = HealthFinding.Create(DiagnosticEffect.Down, CauseRank.Endpoints,
             PlacementReasons.Catalog[PlacementReason.NoEndpoints],
             $"Service {service.Name} has no ready {family} endpoints");
         if (service.Resource.Spec.Selector is { Count: > 0 })
             return finding;
-        return finding with
-        {
-            Fix = $"Add a selector, or create an {family} EndpointSlice with the label "
-                + $"{EndpointSlice.ServiceNameLabel}={service.Name.Name}.",
-        };
+        return finding.WithFix($"Add a selector, or create an {family} EndpointSlice with the label "
+            + $"{EndpointSlice.ServiceNameLabel}={service.Name.Name}.");
     }
 
     /// <summary>Reports the endpoints that kube-proxy still selects although their node is dead or cut off.</summary>
@@ -71,11 +68,12 @@ internal sealed class EndpointRules : HealthRules
         var isCertain = nodes.TrueForAll(node => cluster.NodesByName[node].IsKernelDead);
         var state = nodes.Exists(node => cluster.NodesByName[node].IsCutOff) ? "unreachable" : "dead";
         var finding = HealthReason.EndpointsOnDeadNode.ToFinding(
-            areAllDead && isCertain ? Impact.Down : Impact.Degraded,
+            areAllDead && isCertain ? DiagnosticEffect.Down : DiagnosticEffect.Degraded,
             CauseRank.Endpoints,
             $"Service {service.Name} has {dead.Count} of its {endpoints.Count} ready endpoints on {state} "
             + NameList.FormatNodes(nodes));
-        return finding with { Node = nodes[0], IsTransient = true };
+        var cause = $"Ready endpoints are on {state} {NameList.FormatNodes(nodes)}";
+        return finding.WithCause(cause) with { Node = nodes[0], IsTransient = true };
     }
 
     /// <summary>Reports the nodes that receive traffic for a Service with the Local policy but must drop it.</summary>
@@ -91,11 +89,13 @@ internal sealed class EndpointRules : HealthRules
         if (dropping.Count == 0)
             return null;
         var finding = HealthReason.AnnouncedWithoutLocalEndpoint.ToFinding(
-            dropping.Count == receivers.Count ? Impact.Down : Impact.Degraded,
+            dropping.Count == receivers.Count ? DiagnosticEffect.Down : DiagnosticEffect.Degraded,
             CauseRank.Forwarding,
             $"Traffic for {address.Address} arrives at {NameList.FormatNodes(dropping)}, where Service {service.Name} "
             + "with externalTrafficPolicy Local has no ready endpoint");
-        return finding with { Node = dropping[0] };
+        var cause = $"Traffic arrives at {NameList.FormatNodes(dropping)}, where a Service with externalTrafficPolicy "
+            + "Local has no ready endpoint";
+        return finding.WithCause(cause) with { Node = dropping[0] };
     }
 
     private static bool IsReady(Endpoint endpoint) => endpoint.Conditions?.Ready != false;

@@ -19,9 +19,8 @@ internal sealed class ServiceRules : HealthRules
             yield return DescribeWarning(warning);
         if (request.ForeignRequest?.DescribeMismatch(request, request.AssignedAddresses) is { } mismatch)
         {
-            var finding = HealthReason.ForeignRequestNotApplied.ToFinding(
-                Impact.Notice, CauseRank.Configuration, mismatch.TrimEnd('.'));
-            yield return finding with { Fix = "" };
+            var reason = HealthReasons.Catalog[HealthReason.ForeignRequestNotApplied];
+            yield return DescribeWarning(mismatch with { Reason = reason });
         }
 
         var metadata = service.Resource.Metadata;
@@ -29,7 +28,7 @@ internal sealed class ServiceRules : HealthRules
             yield return DescribeWarning(ineffective);
         foreach (var name in Annotations.GetUnknownServiceAnnotations(metadata))
         {
-            yield return HealthFinding.Create(Impact.Notice, CauseRank.Configuration,
+            yield return HealthFinding.Create(DiagnosticEffect.None, CauseRank.Configuration,
                 ValidationReasons.Catalog[ValidationReason.UnknownAnnotation],
                 $"Unknown annotation \"{name}\" has no effect");
         }
@@ -41,35 +40,32 @@ internal sealed class ServiceRules : HealthRules
         }
     }
 
-    private static HealthFinding DescribeWarning(ValidationError warning)
-    {
-        var finding = HealthFinding.Create(Impact.Notice, CauseRank.Configuration,
-            ValidationReasons.Catalog[warning.Reason], $"{warning.Field}: {warning.Detail}");
-        return warning.HasSpecificFix ? finding with { Fix = "" } : finding;
-    }
+    private static HealthFinding DescribeWarning(Diagnostic warning) => new(warning, CauseRank.Configuration);
 
     /// <summary>Repeats the allocator's or the controller's explanation of a missing IP, if there is one.</summary>
     private static HealthFinding DescribeMissingAddress(ObservedService service, ObservedCluster cluster)
     {
         if (cluster.Input.AllocationFailures.TryGetValue(service.Name, out var cause))
-        {
-            var explained = HealthFinding.Create(Impact.Down, CauseRank.Allocation, cause.Reason, cause.Detail);
-            return cause.HasSpecificFix ? explained with { Fix = "" } : explained;
-        }
+            return new HealthFinding(cause, CauseRank.Allocation) { Effect = DiagnosticEffect.Down };
 
+        var reason = PlacementReasons.Catalog[PlacementReason.NoAddress];
         var failure = service.Resource.Status.Conditions?.FirstOrDefault(
             condition => condition is { Type: ConditionTypes.AddressAllocated, Status: "False" })?.Message;
-        var finding = HealthFinding.Create(Impact.Down, CauseRank.Allocation,
-            PlacementReasons.Catalog[PlacementReason.NoAddress],
-            failure ?? $"Service {service.Name} has no load balancer IP");
-        return finding with { Fix = failure is null ? "Wait a few seconds, and then check the controller log." : "" };
+        var diagnostic = failure is not null
+            ? Diagnostic.FromReportedText(reason, failure)
+            : new Diagnostic(reason, $"Service {service.Name} has no load balancer IP")
+            {
+                Cause = "No load balancer IP is assigned",
+                Fix = "Wait a few seconds, and then check the controller log.",
+            };
+        return new HealthFinding(diagnostic, CauseRank.Allocation) { Effect = DiagnosticEffect.Down };
     }
 
     private static HealthFinding DescribeForeignAnnotation(string name, string product)
     {
-        var finding = HealthReason.ForeignAnnotation.ToFinding(Impact.Notice, CauseRank.Configuration,
+        var finding = HealthReason.ForeignAnnotation.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
             $"Annotation \"{name}\" configures {product} and has no effect in Clarion");
-        return FindEquivalent(name) is { } equivalent ? finding with { Fix = $"Use {equivalent} instead." } : finding;
+        return FindEquivalent(name) is { } equivalent ? finding.WithFix($"Use {equivalent} instead.") : finding;
     }
 
     private static string? FindEquivalent(string name) => name switch

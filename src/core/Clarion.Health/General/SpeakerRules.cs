@@ -15,25 +15,25 @@ internal sealed class SpeakerRules : HealthRules
         var cause = cluster.Input.ReportsError is { } error
             ? $"the speakers' reports cannot be read: {error}"
             : $"on node {node.Name} {DescribeState(node.State)}";
-        return HealthReason.HealthDataMissing.ToFinding(
-            Impact.Unknown, CauseRank.Node, $"The announcement of {address.Address} is unknown, because {cause}");
+        return HealthReason.HealthDataMissing.ToFinding(DiagnosticEffect.Unknown, CauseRank.Node,
+            $"The announcement of {address.Address} is unknown, because {cause}");
     }
 
     /// <summary>Creates the finding for an IP that a node may have taken over since its last report.</summary>
     public static HealthFinding CreateTakeoverUnreported(AddressFacts address, ObservedNode node)
     {
-        var finding = HealthReason.HealthDataMissing.ToFinding(Impact.Unknown, CauseRank.Node,
+        var finding = HealthReason.HealthDataMissing.ToFinding(DiagnosticEffect.Unknown, CauseRank.Node,
             $"The announcement of {address.Address} is unknown, because a speaker has failed or stopped and the "
             + $"SpeakerReport of node {node.Name} does not show that yet");
-        return finding with { Fix = $"If this persists, check the connection from {node.Name} to the API server." };
+        return finding.WithFix($"If this persists, check the connection from {node.Name} to the API server.");
     }
 
     /// <summary>Creates the finding for an IP when <see cref="HealthInput.ObjectsError"/> is set.</summary>
     public static HealthFinding CreateObjectsUnreadable(AddressFacts address)
     {
-        var finding = HealthReason.HealthDataMissing.ToFinding(Impact.Unknown, CauseRank.Configuration,
+        var finding = HealthReason.HealthDataMissing.ToFinding(DiagnosticEffect.Unknown, CauseRank.Configuration,
             $"The health of {address.Address} is unknown, because some Kubernetes objects cannot be read");
-        return finding with { Fix = "Grant the permissions in docs/concepts/health.md." };
+        return finding.WithFix("Grant the permissions in docs/concepts/health.md.");
     }
 
     private static IEnumerable<HealthFinding> CheckNode(ObservedNode node)
@@ -41,15 +41,16 @@ internal sealed class SpeakerRules : HealthRules
         if (node.State == ReportState.NodeDead)
         {
             var finding = HealthReason.NodeDead.ToFinding(
-                Impact.Notice, CauseRank.Node, $"The other speakers report that node {node.Name} is dead");
-            yield return finding with { Node = node.Name };
+                DiagnosticEffect.None, CauseRank.Node, $"The other speakers report that node {node.Name} is dead");
+            yield return finding.WithCause("The other speakers report that the node is dead") with { Node = node.Name };
         }
 
         if (node.State == ReportState.Stale)
         {
-            var finding = HealthReason.SpeakerReportStale.ToFinding(Impact.Degraded, CauseRank.Node,
+            var finding = HealthReason.SpeakerReportStale.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
                 $"The speaker on node {node.Name} cannot write its SpeakerReport to the API server");
-            yield return finding with { Node = node.Name };
+            var cause = "The speaker cannot write its SpeakerReport to the API server";
+            yield return finding.WithCause(cause) with { Node = node.Name };
         }
 
         // The report of a speaker that is not ready still explains why it is not. A speaker that has lost its link
@@ -59,16 +60,21 @@ internal sealed class SpeakerRules : HealthRules
         if (isRunning && node.LastReport?.Speaker is { } speaker
             && speaker.Pod == node.Pod?.Metadata.Name && speaker.NotReadyReason is { } reason)
         {
-            var finding = HealthReason.SpeakerWaiting.ToFinding(Impact.Degraded, CauseRank.Node,
+            var finding = HealthReason.SpeakerWaiting.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
                 $"The speaker on node {node.Name} cannot announce addresses: {reason}");
-            yield return finding with { Node = node.Name };
+            var cause = $"The speaker cannot announce addresses: {reason}";
+            yield return finding.WithCause(cause) with { Node = node.Name };
         }
 
         if (node.Report?.Speaker.IsKubeProxyUnhealthy == true)
         {
-            var finding = HealthReason.KubeProxyUnhealthy.ToFinding(Impact.Degraded, CauseRank.Forwarding,
+            var finding = HealthReason.KubeProxyUnhealthy.ToFinding(DiagnosticEffect.Degraded, CauseRank.Forwarding,
                 $"The health check of kube-proxy fails on node {node.Name}, so its rules may be out of date");
-            yield return finding with { Node = node.Name, Affects = address => address.IsAnnouncedBy(node.Name) };
+            yield return finding.WithCause("The health check of kube-proxy fails, so its rules may be out of date") with
+            {
+                Node = node.Name,
+                Affects = address => address.IsAnnouncedBy(node.Name),
+            };
         }
     }
 
@@ -81,12 +87,14 @@ internal sealed class SpeakerRules : HealthRules
         var nodes = cluster.Reporting.ToLookup(entry => entry.Report.Speaker.KubeProxy, entry => entry.Node.Name);
         if (nodes[SpeakerSection.KubeProxyStopped].ToList() is not [var first, ..] stopped)
             yield break;
-        var impact = nodes.Contains(SpeakerSection.KubeProxyRunning) ? Impact.Degraded : Impact.Notice;
-        var finding = HealthReason.KubeProxyStopped.ToFinding(impact, CauseRank.Forwarding,
+        var effect = nodes.Contains(SpeakerSection.KubeProxyRunning)
+            ? DiagnosticEffect.Degraded
+            : DiagnosticEffect.None;
+        var finding = HealthReason.KubeProxyStopped.ToFinding(effect, CauseRank.Forwarding,
             $"kube-proxy no longer responds on {NameList.FormatNodes(stopped)}, so its rules are not updated");
         yield return finding with
         {
-            Subject = $"Node/{first}",
+            Subject = new ObjectId("Node", first.Value),
             Node = stopped.Count == 1 ? first : null,
             Affects = address => stopped.Exists(address.IsAnnouncedBy),
         };
@@ -109,7 +117,7 @@ internal sealed class SpeakerRules : HealthRules
         && (report.Layer2.OmittedAddresses > 0 || report.Bgp.Sessions.Any(session => session.OmittedPrefixes > 0));
 
     private static HealthFinding CreateNotChecked(string detail) =>
-        HealthReason.HealthDataMissing.ToFinding(Impact.NotChecked, CauseRank.Node, detail);
+        HealthReason.HealthDataMissing.ToFinding(DiagnosticEffect.NotChecked, CauseRank.Node, detail);
 
     private static string DescribeState(ReportState state) => state switch
     {

@@ -20,8 +20,8 @@ public static class Layer2HealthReasons
     /// <summary>Creates a finding with this reason.</summary>
     /// <param name="detail">One sentence that names the object and the offending value.</param>
     internal static HealthFinding ToFinding(
-        this Layer2HealthReason reason, Impact impact, CauseRank rank, string detail) =>
-        HealthFinding.Create(impact, rank, Catalog[reason], detail);
+        this Layer2HealthReason reason, DiagnosticEffect effect, CauseRank rank, string detail) =>
+        HealthFinding.Create(effect, rank, Catalog[reason], detail);
 
     private static (string Sentence, string Remedy) Describe(Layer2HealthReason reason) => reason switch
     {

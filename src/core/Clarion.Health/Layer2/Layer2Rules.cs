@@ -12,17 +12,17 @@ internal sealed class Layer2Rules : HealthRules
         // Routed clients still reach an IP that is also advertised over BGP.
         var isAnnounced = !address.BgpNodes.IsEmpty
             || address.Owners.Any(owner => owner.Entry.Interfaces.Count > 0 && !IsBlockedOnSubnet(address, owner));
-        var silenceImpact = isAnnounced ? Impact.Degraded : Impact.Down;
+        var silenceEffect = isAnnounced ? DiagnosticEffect.Degraded : DiagnosticEffect.Down;
         foreach (var owner in address.Owners)
         {
             foreach (var conflict in owner.Entry.Conflicts)
             {
                 if (!conflict.IsNode || !IsSpread(address))
-                    yield return DescribeConflict(address, conflict, silenceImpact) with { Node = owner.Node.Name };
+                    yield return DescribeConflict(address, conflict, silenceEffect) with { Node = owner.Node.Name };
             }
 
             if (owner.Entry.UnusableInterfaces.Count > 0)
-                yield return DescribeUnusableInterfaces(address, owner, silenceImpact);
+                yield return DescribeUnusableInterfaces(address, owner, silenceEffect);
         }
     }
 
@@ -43,29 +43,38 @@ internal sealed class Layer2Rules : HealthRules
             && !owner.Entry.Interfaces.Any(IsOnLink);
     }
 
-    private static HealthFinding DescribeConflict(AddressFacts address, Layer2Conflict conflict, Impact silenceImpact)
+    private static HealthFinding DescribeConflict(
+        AddressFacts address, Layer2Conflict conflict, DiagnosticEffect silenceEffect)
     {
-        var usage = $"({conflict.Mac} on {conflict.Interface}) is using {address.Address}";
-        if (conflict.IsNode)
+        HealthFinding Create(
+            Layer2HealthReason reason, DiagnosticEffect effect, CauseRank rank, string user, string result)
         {
-            return Layer2HealthReason.UnexpectedResponder.ToFinding(
-                Impact.Notice, CauseRank.Announcement, $"Another cluster node {usage}");
+            var start = $"{user} ({conflict.Mac} on {conflict.Interface}) is using";
+            return reason.ToFinding(effect, rank, $"{start} {address.Address}{result}")
+                .WithCause($"{start} the load balancer IP{result}");
         }
 
-        return conflict.IsDefended
-            ? Layer2HealthReason.AddressConflict.ToFinding(Impact.Degraded, CauseRank.Allocation,
-                $"A host outside the cluster {usage}, so traffic may reach that host")
-            : Layer2HealthReason.AddressConflict.ToFinding(silenceImpact, CauseRank.Allocation,
-                $"A host outside the cluster {usage}, so the address is not announced");
+        if (conflict.IsNode)
+        {
+            return Create(Layer2HealthReason.UnexpectedResponder, DiagnosticEffect.None, CauseRank.Announcement,
+                "Another cluster node", "");
+        }
+
+        var (effect, consequence) = conflict.IsDefended
+            ? (DiagnosticEffect.Degraded, ", so traffic may reach that host")
+            : (silenceEffect, ", so the address is not announced");
+        return Create(Layer2HealthReason.AddressConflict, effect, CauseRank.Allocation,
+            "A host outside the cluster", consequence);
     }
 
     private static HealthFinding DescribeUnusableInterfaces(
-        AddressFacts address, Layer2Owner owner, Impact silenceImpact)
+        AddressFacts address, Layer2Owner owner, DiagnosticEffect silenceEffect)
     {
         var names = NameList.Format(owner.Entry.UnusableInterfaces.Select(entry => $"{entry.Name} ({entry.Reason})"));
-        var impact = owner.Entry.Interfaces.Count == 0 ? silenceImpact : Impact.Notice;
+        var effect = owner.Entry.Interfaces.Count == 0 ? silenceEffect : DiagnosticEffect.None;
         var finding = Layer2HealthReason.InterfaceUnusable.ToFinding(
-            impact, CauseRank.Node, $"Node {owner.Node.Name} cannot announce {address.Address} on {names}");
-        return finding with { Node = owner.Node.Name };
+            effect, CauseRank.Node, $"Node {owner.Node.Name} cannot announce {address.Address} on {names}");
+        var cause = $"The IPs cannot be announced on {names}";
+        return finding.WithCause(cause, owner.Node.Name) with { Node = owner.Node.Name };
     }
 }

@@ -38,24 +38,27 @@ internal sealed class NetworkRules : HealthRules
     private static HealthFinding DescribeNodeProblem(
         NodeName node, HostProblem problem, string detail, ObservedCluster cluster)
     {
-        var finding = DescribeSetting(Impact.Notice, node, problem, detail) with { Node = node };
+        var finding = DescribeSetting(DiagnosticEffect.None, node, problem, detail) with { Node = node };
         if (problem != HostProblem.StrictArpDisabled || cluster.Nodes.Length == 1)
             return finding;
 
         // The node attracts traffic for IPs that it does not own, and nothing moves that traffic when the node fails.
         return finding with
         {
-            Impact = Impact.Degraded,
+            Effect = DiagnosticEffect.Degraded,
             Affects = address => address.UsesLayer2 && address.Address.Family == IpFamily.IPv4,
         };
     }
 
-    private static HealthFinding DescribeSetting(Impact impact, NodeName node, HostProblem problem, string detail) =>
-        HealthFinding.Create(impact, CauseRank.Node, HostProblems.Catalog[problem], $"Node {node}: {detail}");
+    /// <summary>Describes a wrong setting. The same setting and value on several nodes is one cause.</summary>
+    internal static HealthFinding DescribeSetting(
+        DiagnosticEffect effect, NodeName node, HostProblem problem, string detail) =>
+        HealthFinding.Create(effect, CauseRank.Node, HostProblems.Catalog[problem], $"Node {node}: {detail}")
+            .WithCause(detail, node);
 
     /// <summary>Routed clients still reach an IP that is also advertised over BGP.</summary>
-    private static Impact GetOutageImpact(AddressFacts address) =>
-        address.BgpNodes.IsEmpty ? Impact.Down : Impact.Degraded;
+    private static DiagnosticEffect GetOutageEffect(AddressFacts address) =>
+        address.BgpNodes.IsEmpty ? DiagnosticEffect.Down : DiagnosticEffect.Degraded;
 
     private static ImmutableArray<string> GetListedInterfaces(
         AddressFacts address, NodeName node, ObservedCluster cluster) => L2Rule.GetInterfaces(
@@ -73,8 +76,10 @@ internal sealed class NetworkRules : HealthRules
             let item = entry.Node.Network.Interfaces.FirstOrDefault(item => item.Name == name)
             where item?.IsUsable != true
             select $"{name} on node {entry.Node.Name} ({item?.UnusableReason ?? nameof(InterfaceVerdict.Missing)})";
-        yield return Layer2HealthReason.InterfaceUnusable.ToFinding(GetOutageImpact(address), CauseRank.Configuration,
-            $"No eligible node can announce {address.Address} on a listed interface: {NameList.Format(states)}");
+        var list = NameList.Format(states);
+        var finding = Layer2HealthReason.InterfaceUnusable.ToFinding(GetOutageEffect(address), CauseRank.Configuration,
+            $"No eligible node can announce {address.Address} on a listed interface: {list}");
+        yield return finding.WithCause($"No eligible node can announce on a listed interface: {list}");
     }
 
     private static IEnumerable<HealthFinding> CheckOwner(
@@ -107,29 +112,39 @@ internal sealed class NetworkRules : HealthRules
         if (owner.Network.Interfaces.FirstOrDefault(item => item.IsDown && item.IsOnLink(ip)) is { } down)
         {
             return Layer2HealthReason.SubnetInterfaceDown.ToFinding(
-                hasAddresslessInterface ? Impact.Degraded : GetOutageImpact(address), CauseRank.Node,
-                $"Node {owner.Name} announces {ip}, but its interface {down.Name} in that subnet has no carrier");
+                hasAddresslessInterface ? DiagnosticEffect.Degraded : GetOutageEffect(address), CauseRank.Node,
+                $"Node {owner.Name} announces {ip}, but its interface {down.Name} in that subnet has no carrier")
+                .WithCause($"Interface {down.Name} in the subnet of the announced IPs has no carrier", owner.Name);
         }
 
         if (cluster.NodesBySubnet.FirstOrDefault(nodes => nodes.Key.Contains(ip)) is not { } subnet)
         {
             if (owner.Network.LostSubnets.Where(item => item.Contains(ip)).ToList() is [var lost, ..])
             {
-                return Layer2HealthReason.SubnetAddressLost.ToFinding(Impact.Degraded, CauseRank.Node,
-                    $"Node {owner.Name} announces {ip}, but has lost its address in subnet {lost}");
+                return Layer2HealthReason.SubnetAddressLost.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
+                    $"Node {owner.Name} announces {ip}, but has lost its address in subnet {lost}")
+                    .WithCause($"The announcing node has lost its address in subnet {lost}", owner.Name);
             }
 
-            return Layer2HealthReason.NoNodeOnSubnet.ToFinding(Impact.Notice, CauseRank.Configuration,
-                $"No node has an interface in a subnet that contains {ip}");
+            return Layer2HealthReason.NoNodeOnSubnet.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
+                $"No node has an interface in a subnet that contains {ip}")
+                .WithCause($"No node has an interface in the subnet of {DescribePool(ip, cluster)}");
         }
 
         // Listing an interface without an address states that it is on the IP's network.
-        var impact = hasAddresslessInterface && !listed.IsEmpty ? Impact.Notice : Impact.Degraded;
+        var effect = hasAddresslessInterface && !listed.IsEmpty ? DiagnosticEffect.None : DiagnosticEffect.Degraded;
         var interfaces = listed.IsEmpty ? "no interface" : $"no listed interface ({NameList.Format(listed)})";
-        return Layer2HealthReason.OwnerNotOnSubnet.ToFinding(impact, CauseRank.Node,
-            $"Node {owner.Name} announces {ip}, but has {interfaces} in subnet {subnet.Key}, which is configured on "
-            + NameList.FormatNodes([.. subnet.Distinct()]));
+        var problem = $"has {interfaces} in subnet {subnet.Key}, which is configured on "
+            + NameList.FormatNodes([.. subnet.Distinct()]);
+        return Layer2HealthReason.OwnerNotOnSubnet
+            .ToFinding(effect, CauseRank.Node, $"Node {owner.Name} announces {ip}, but {problem}")
+            .WithCause($"The announcing node {problem}", owner.Name);
     }
+
+    private static string DescribePool(IpAddress ip, ObservedCluster cluster) =>
+        cluster.Configuration.Pools.FirstOrDefault(pool => pool.Contains(ip)) is { } found
+            ? $"pool \"{found.Name}\""
+            : $"{ip}";
 
     /// <summary>
     /// Reports the settings of the interfaces that receive an IP's traffic. The IP is never Down for this reason,
@@ -154,8 +169,8 @@ internal sealed class NetworkRules : HealthRules
             // Strict filtering on a secondary interface matters only if the router sends the traffic there.
             var mayBeUnused = problem == HostProblem.ReversePathStrict
                 && !interfaces.TrueForAll(item => HasStrictFilter(owner, item));
-            var impact = hasOnlyLocalClients || mayBeUnused ? Impact.Notice : Impact.Degraded;
-            yield return DescribeSetting(impact, owner.Name, problem, setting.Detail);
+            var effect = hasOnlyLocalClients || mayBeUnused ? DiagnosticEffect.None : DiagnosticEffect.Degraded;
+            yield return DescribeSetting(effect, owner.Name, problem, setting.Detail);
         }
     }
 

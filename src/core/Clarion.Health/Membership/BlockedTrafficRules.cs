@@ -21,29 +21,29 @@ internal sealed class BlockedTrafficRules : HealthRules
 
         // Only layer 2 failover and dead endpoint removal depend on the speakers' failure detection.
         var removesDeadEndpoints = cluster.Input.DeadEndpointRemovers.Count > 0;
-        var impact = cluster.Configuration.L2Rules.IsEmpty && !removesDeadEndpoints ? Impact.Notice : Impact.Degraded;
+        var effect = cluster.Configuration.L2Rules.IsEmpty && !removesDeadEndpoints
+            ? DiagnosticEffect.None
+            : DiagnosticEffect.Degraded;
         return paths.OrderBy(group => group.Key).Select(group =>
-            CreateFinding(group.Key, impact, [.. group], cluster) with
+            CreateFinding(group.Key, effect, [.. group], cluster) with
             {
                 Node = FindNode(group.Key, group),
-                Subject = $"Node/{GetNode(group.Key, group.First())}",
+                Subject = new ObjectId("Node", $"{GetNode(group.Key, group.First())}"),
                 Affects = address => removesDeadEndpoints || address.UsesLayer2,
             });
     }
 
     private static HealthFinding CreateFinding(
-        MembershipHealthReason reason, Impact impact, List<FailedPath> paths, ObservedCluster cluster)
+        MembershipHealthReason reason, DiagnosticEffect effect, List<FailedPath> paths, ObservedCluster cluster)
     {
-        var finding = reason.ToFinding(impact, CauseRank.Membership, Describe(reason, paths));
+        var finding = reason.ToFinding(effect, CauseRank.Membership, Describe(reason, paths));
         if (reason != MembershipHealthReason.GossipBlocked || FindSilentSender(paths, cluster) is not { } sender)
             return finding;
         var detail = $"Gossip on UDP port {paths[0].Port} does not arrive from {sender} to "
             + $"{NameList.Format(paths.Select(path => path.Observer.Value))}, so either the port is blocked or the "
             + $"speaker on {sender} is unresponsive";
-        return reason.ToFinding(impact, CauseRank.Membership, detail) with
-        {
-            Fix = $"Allow the port in the firewall or, if it is open, restart the speaker on node {sender}.",
-        };
+        return reason.ToFinding(effect, CauseRank.Membership, detail)
+            .WithFix($"Allow the port in the firewall or, if it is open, restart the speaker on node {sender}.");
     }
 
     /// <summary>

@@ -22,8 +22,8 @@ public static class MembershipHealthReasons
     /// <summary>Creates a finding with this reason.</summary>
     /// <param name="detail">One sentence that names the object and the offending value.</param>
     internal static HealthFinding ToFinding(
-        this MembershipHealthReason reason, Impact impact, CauseRank rank, string detail) =>
-        HealthFinding.Create(impact, rank, Catalog[reason], detail);
+        this MembershipHealthReason reason, DiagnosticEffect effect, CauseRank rank, string detail) =>
+        HealthFinding.Create(effect, rank, Catalog[reason], detail);
 
     private static (string Sentence, string Remedy) Describe(MembershipHealthReason reason) => reason switch
     {

@@ -34,8 +34,11 @@ internal sealed class MembershipRules : HealthRules
 
             var detail = $"Node {node.Name} reaches neither {NameList.FormatNodes(peers)} nor a gateway, so IPs fail "
                 + "over only when Kubernetes marks a node NotReady";
-            yield return MembershipHealthReason.NodeIsolated.ToFinding(Impact.Degraded, CauseRank.Membership, detail)
-                with { Node = node.Name, Affects = address => address.UsesLayer2 };
+            var finding = MembershipHealthReason.NodeIsolated.ToFinding(
+                DiagnosticEffect.Degraded, CauseRank.Membership, detail);
+            var cause = "The node reaches neither another node nor a gateway, so IPs fail over only when Kubernetes "
+                + "marks a node NotReady";
+            yield return finding.WithCause(cause) with { Node = node.Name, Affects = address => address.UsesLayer2 };
         }
     }
 
@@ -46,16 +49,26 @@ internal sealed class MembershipRules : HealthRules
         {
             var detail = $"No gateway replies to {NameList.FormatNodes(withoutTiebreaker)} and the API server runs on "
                 + "one of the two nodes, so no IP fails over if that node fails";
-            yield return MembershipHealthReason.NoTiebreaker.ToFinding(Impact.Degraded, CauseRank.Membership, detail)
-                with { Subject = $"Node/{first}", Affects = address => address.UsesLayer2 };
+            var finding = MembershipHealthReason.NoTiebreaker.ToFinding(
+                DiagnosticEffect.Degraded, CauseRank.Membership, detail);
+            yield return finding with
+            {
+                Subject = new ObjectId("Node", first.Value),
+                Affects = address => address.UsesLayer2,
+            };
         }
 
         if (nodes[nameof(Tiebreaker.ApiServer)].ToList() is [var firstSlow, ..] withoutGateway)
         {
             var detail = $"No gateway replies to {NameList.FormatNodes(withoutGateway)}, so in this two-node cluster "
                 + "IPs fail over only when Kubernetes marks a node NotReady";
-            yield return MembershipHealthReason.NoTiebreaker.ToFinding(Impact.Notice, CauseRank.Membership, detail)
-                with { Subject = $"Node/{firstSlow}", Affects = address => address.UsesLayer2 };
+            var finding = MembershipHealthReason.NoTiebreaker.ToFinding(
+                DiagnosticEffect.None, CauseRank.Membership, detail);
+            yield return finding with
+            {
+                Subject = new ObjectId("Node", firstSlow.Value),
+                Affects = address => address.UsesLayer2,
+            };
         }
     }
 
@@ -78,7 +91,7 @@ internal sealed class MembershipRules : HealthRules
             var detail = $"Interface {interfaceName} of node {node} has a carrier but has lost contact with "
                 + $"{NameList.FormatNodes([.. suspect.Distinct()])}, so clients may not reach the IPs on it";
             var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
-                Impact.Degraded, CauseRank.Membership, detail);
+                DiagnosticEffect.Degraded, CauseRank.Membership, detail);
             yield return finding with
             {
                 Node = node,

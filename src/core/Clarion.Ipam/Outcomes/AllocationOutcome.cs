@@ -20,10 +20,10 @@ public readonly record struct AllocationOutcome(
     public AddressLoss? LastLoss { get; init; }
 
     /// <summary>
-    /// Gets the sentences that explain why the Service has other addresses than an annotation of Cilium or kube-vip
+    /// Gets the warning that explains why the Service has other addresses than an annotation of Cilium or kube-vip
     /// requests, or null.
     /// </summary>
-    public string? ForeignRequestMismatch { get; init; }
+    public Diagnostic? ForeignRequestMismatch { get; init; }
 
     /// <summary>Gets the record to store in the Service's annotation.</summary>
     public AddressRecord Record { get; init; }
@@ -33,8 +33,19 @@ public readonly record struct AllocationOutcome(
     /// </summary>
     public bool KeepsIngress { get; init; }
 
-    /// <summary>Gets whether <see cref="Detail"/> has a specific fix, which replaces the catalog's remedy.</summary>
-    public bool HasSpecificFix => Reason == AllocationReason.InvalidRequest;
+    /// <summary>Gets the error in the request if the reason is <see cref="AllocationReason.InvalidRequest"/>.</summary>
+    public Diagnostic? RequestError { get; init; }
+
+    /// <summary>Returns why the request is not satisfied, or null if it is.</summary>
+    public Diagnostic? GetFailure() => Reason == AllocationReason.Allocated
+        ? null
+        : new Diagnostic(AllocationReasons.Catalog[Reason], RequestError?.Detail ?? Detail)
+        {
+            Subject = Service.ToObjectId(),
+            Field = RequestError?.Field ?? "",
+            Fix = RequestError?.Fix,
+            Effect = Addresses.Count == 0 ? DiagnosticEffect.Down : DiagnosticEffect.Rejected,
+        };
 }
 
 /// <summary>Records an address that a Service lost and the reason.</summary>

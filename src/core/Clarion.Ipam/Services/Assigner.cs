@@ -165,7 +165,8 @@ internal sealed class Assigner(
     {
         if (service.Request.Error is { } error)
         {
-            publisher.Publish(service, AllocationReason.InvalidRequest, $"{error.Field}: {error.Detail}");
+            publisher.Publish(
+                service, AllocationReason.InvalidRequest, DiagnosticText.FormatProblem(error, DiagnosticPrefix.Field));
         }
         else if (state == AssignmentState.Extendable)
         {

@@ -17,6 +17,7 @@ internal sealed class OutcomePublisher(PoolTable pools, MissingPoolTracker missi
         var outcome = new AllocationOutcome(service.Name, service.Addresses, pool, reason, detail)
         {
             LastLoss = service.LastLoss,
+            RequestError = reason == AllocationReason.InvalidRequest ? service.Request.Error : null,
             ForeignRequestMismatch = DescribeMismatch(service),
             Record = CreateRecord(service),
             KeepsIngress = !missingPools.HasSeenPool && service.LastLoss is null,
@@ -27,7 +28,7 @@ internal sealed class OutcomePublisher(PoolTable pools, MissingPoolTracker missi
         Outbox.Add(outcome);
     }
 
-    private static string? DescribeMismatch(ServiceState service)
+    private static Diagnostic? DescribeMismatch(ServiceState service)
     {
         if (service.DeclaredRequest.ForeignRequest is not { } foreign || service.Addresses.Count == 0)
             return null;

@@ -61,7 +61,7 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
     private static string? FindRequestError(ServiceRequest request)
     {
         if (request.Error is { } error)
-            return $"{error.Field}: {error.Detail}";
+            return DiagnosticText.FormatProblem(error, DiagnosticPrefix.Field);
         if (request.Families.IsEmpty)
             return "The Service has no ClusterIP";
         if (request.FamilyPolicy == FamilyPolicy.RequireDualStack && request.Families.Length < 2)

@@ -49,7 +49,7 @@ internal sealed class LegacyMetalLbSource : IMigrationSource
         report.Output.AddRange(result.Objects);
         report.Notes.AddRange(result.Objects.SelectMany(output => output.Comments));
         foreach (var error in result.Errors)
-            report.Lose(error.Field, $"The entry is omitted: {error.Detail}.", "Correct it.", LossImpact.Invalid);
+            report.Lose(error.Field, $"The entry is omitted: {error.Detail}.", error.Fix, LossImpact.Invalid);
         if (report.Output.Count == 0)
             return report;
         if (isConfigMap)

@@ -40,29 +40,34 @@ public static class AdmissionValidator
         var errorsByIsRejecting = after.Errors
             .Concat(after.Warnings)
             .Concat(FindInUseErrors(write, before, after, services))
-            .Where(error => error.Source == write.Source || !existingErrors.Contains(error))
+            .Where(error => error.Subject == write.Source || !existingErrors.Contains(error))
             .OrderBy(existingErrors.Contains)
             .Take(MaxErrors)
             .ToLookup(error => !existingErrors.Contains(error) && RejectsWrite(write, error, before, after));
-        return new AdmissionResult(Errors: [.. errorsByIsRejecting[true]], Warnings: [.. errorsByIsRejecting[false]]);
+        var errors = errorsByIsRejecting[true].Select(
+            error => error with { Severity = DiagnosticSeverity.Error, Effect = DiagnosticEffect.Rejected });
+        var warnings = errorsByIsRejecting[false].Select(error => error with { Severity = DiagnosticSeverity.Warning });
+        return new AdmissionResult([.. errors], [.. warnings]);
     }
 
     private static bool RejectsWrite(
-        ProposedWrite write, ValidationError error, Configuration before, Configuration after) =>
-        error.Reason switch
+        ProposedWrite write, Diagnostic error, Configuration before, Configuration after) =>
+        error.Code switch
         {
-            ValidationReason.ProfileInUse => true,
+            nameof(ValidationReason.ProfileInUse) => true,
             // Deleting and re-creating a pool is how users rename or split it.
             _ when write.After is null => false,
             // Objects may be applied in any order.
-            ValidationReason.UnknownReference => false,
-            ValidationReason.AddressesInUse =>
+            nameof(ValidationReason.UnknownReference) => false,
+            nameof(ValidationReason.AddressesInUse) =>
                 write.Metadata.Annotations?.GetValueOrDefault(Annotations.AllowShrinking) != "true",
             // A new pool may duplicate an older one for a rename, but a write must not put another pool on standby.
-            ValidationReason.IdenticalPool => error.Source != write.Source && IsCausedByWrite(write, error, before),
+            nameof(ValidationReason.IdenticalPool) =>
+                error.Subject != write.Source && IsCausedByWrite(write, error, before),
             // The tracker only warns about a duplicate peer. Reject it here, because one of the two peers would be
             // ignored.
-            ValidationReason.Duplicate when error.Source.Kind == "BGPPeer" => IsCausedByWrite(write, error, before),
+            nameof(ValidationReason.Duplicate) when error.Subject.Kind == "BGPPeer" =>
+                IsCausedByWrite(write, error, before),
             _ => after.Errors.Contains(error) && IsCausedByWrite(write, error, before),
         };
 
@@ -70,11 +75,11 @@ public static class AdmissionValidator
     /// Returns whether an error is on the written object or is new. An error on another object is not new if that
     /// object already had an error with the same reason, even if the details differ.
     /// </summary>
-    private static bool IsCausedByWrite(ProposedWrite write, ValidationError error, Configuration before) =>
-        error.Source == write.Source || !before.Errors.Concat(before.Warnings)
-            .Any(existing => existing.Source == error.Source && existing.Reason == error.Reason);
+    private static bool IsCausedByWrite(ProposedWrite write, Diagnostic error, Configuration before) =>
+        error.Subject == write.Source || !before.Errors.Concat(before.Warnings)
+            .Any(existing => existing.Subject == error.Subject && existing.Code == error.Code);
 
-    private static IEnumerable<ValidationError> FindInUseErrors(
+    private static IEnumerable<Diagnostic> FindInUseErrors(
         ProposedWrite write, Configuration before, Configuration after, IEnumerable<Service> services) => write switch
         {
             { Before: IPAddressPool } => Dependents.CheckPool(write.Source, before, after, services),
@@ -82,9 +87,10 @@ public static class AdmissionValidator
             _ => [],
         };
 
-    private static ValidationError CreateWrongNamespaceError(ProposedWrite write, string ownNamespace) => new(
-        write.Source, "metadata.namespace", ValidationReason.NamespaceNotWatched,
-        $"the object has no effect in namespace \"{write.Metadata.Namespace}\"; create it in \"{ownNamespace}\"");
+    private static Diagnostic CreateWrongNamespaceError(ProposedWrite write, string ownNamespace) =>
+        ValidationReason.NamespaceNotWatched.ToError(write.Source, "metadata.namespace",
+            $"the object has no effect in namespace \"{write.Metadata.Namespace}\"",
+            $"Create it in \"{ownNamespace}\".");
 
     /// <param name="version">The version that replaces the written object, or null to remove the object.</param>
     private static ConfigurationInput ReplaceObject(ConfigurationInput input, ProposedWrite write, ApiObject? version)
@@ -123,13 +129,13 @@ public sealed record ProposedWrite(string Kind, ApiObject? Before, ApiObject? Af
 
     public ObjectMeta Metadata => Subject.Metadata;
 
-    public ConfigurationSource Source => new(Kind, Metadata.Name);
+    public ObjectId Source => new(Kind, Metadata.Name);
 }
 
 /// <summary>The result of validating a <see cref="ProposedWrite"/>.</summary>
 /// <param name="Errors">The errors that reject the write. Empty if the write is allowed.</param>
 /// <param name="Warnings">The warnings to return to the client, whether or not the write is allowed.</param>
-public sealed record AdmissionResult(ImmutableArray<ValidationError> Errors, ImmutableArray<ValidationError> Warnings)
+public sealed record AdmissionResult(ImmutableArray<Diagnostic> Errors, ImmutableArray<Diagnostic> Warnings)
 {
     public static readonly AdmissionResult Allowed = new([], []);
 }

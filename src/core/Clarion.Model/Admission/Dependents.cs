@@ -11,8 +11,8 @@ internal static class Dependents
     private const int MaxListedNames = 3;
 
     /// <summary>Returns an error if a pool change leaves assigned load balancer IPs outside of every pool.</summary>
-    public static IEnumerable<ValidationError> CheckPool(
-        ConfigurationSource pool, Configuration before, Configuration after, IEnumerable<Service> services)
+    public static IEnumerable<Diagnostic> CheckPool(
+        ObjectId pool, Configuration before, Configuration after, IEnumerable<Service> services)
     {
         IEnumerable<IpRange> GetRanges(Configuration configuration) =>
             configuration.Pools.FirstOrDefault(candidate => candidate.Name.Value == pool.Name)?.Ranges ?? [];
@@ -36,11 +36,11 @@ internal static class Dependents
             return [];
 
         var detail = $"the change removes the load balancer IP of {FormatNames(dependents)}";
-        return [new ValidationError(pool, "spec.addresses", ValidationReason.AddressesInUse, detail)];
+        return [ValidationReason.AddressesInUse.ToError(pool, "spec.addresses", detail)];
     }
 
     /// <summary>Returns an error if a BGPPeer still references the BFDProfile that is being deleted.</summary>
-    public static IEnumerable<ValidationError> CheckBfdProfile(ConfigurationSource profile, Configuration after)
+    public static IEnumerable<Diagnostic> CheckBfdProfile(ObjectId profile, Configuration after)
     {
         var dependents = after.Peers.Where(peer => peer.BfdProfile == profile.Name)
             .Select(peer => $"BGPPeer \"{peer.Name}\"").ToList();
@@ -48,7 +48,7 @@ internal static class Dependents
             return [];
 
         var detail = $"BFDProfile \"{profile.Name}\" is used by {FormatNames(dependents)}";
-        return [new ValidationError(profile, "metadata.name", ValidationReason.ProfileInUse, detail)];
+        return [ValidationReason.ProfileInUse.ToError(profile, "metadata.name", detail)];
     }
 
     private static bool Contains(IpRange[] ranges, IpAddress address)

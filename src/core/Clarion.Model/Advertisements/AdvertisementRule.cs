@@ -56,7 +56,7 @@ internal sealed record AdvertisementScope(
     /// Validates the fields and returns a copy of the rule with these fields set. A reference to a missing pool is not
     /// an error, because the pool may be created later.
     /// </summary>
-    public T ApplyTo<T>(T rule, ValidationErrorCollector errors)
+    public T ApplyTo<T>(T rule, DiagnosticCollector errors)
         where T : AdvertisementRule
     {
         var pools = errors.RejectDuplicates(Pools ?? [], name => name, "spec.ipAddressPools");

@@ -18,7 +18,7 @@ internal static class BgpRuleParser
 
     public static Parsed<BgpRule> Parse(BgpAdvertisement advertisement)
     {
-        var errors = ValidationErrorCollector.Create("BGPAdvertisement", advertisement.Metadata);
+        var errors = DiagnosticCollector.Create("BGPAdvertisement", advertisement.Metadata);
         var spec = advertisement.Spec;
         var scope = new AdvertisementScope(
             spec.IpAddressPools, spec.IpAddressPoolSelectors, spec.NodeSelectors, spec.ServiceSelectors);
@@ -42,15 +42,16 @@ internal static class BgpRuleParser
         if (isAggregated && !rule.ServiceSelectors.IsEmpty)
         {
             errors.Add("spec.serviceSelectors", ValidationReason.OutOfRange,
-                "serviceSelectors cannot be combined with an aggregation length, because a shorter prefix also covers "
-                + "other Services; remove one of the two");
+                "serviceSelectors cannot be combined with an aggregation length, because a shorter prefix also "
+                    + "covers other Services",
+                "Remove one of the two.");
         }
 
         return errors.ToResult(rule);
     }
 
     /// <summary>Reads the annotations, which hold the settings that MetalLB's CRD has no fields for.</summary>
-    private static BgpRule ReadAnnotations(BgpRule rule, ObjectMeta metadata, ValidationErrorCollector errors)
+    private static BgpRule ReadAnnotations(BgpRule rule, ObjectMeta metadata, DiagnosticCollector errors)
     {
         foreach (var (name, value) in Annotations.GetClarionAnnotations(metadata))
         {
@@ -65,12 +66,13 @@ internal static class BgpRuleParser
                     rule = rule with { IsWeighted = isWeighted };
                     break;
                 case Annotations.Med or Annotations.Weighted:
-                    errors.Add(field, ValidationReason.OutOfRange, $"\"{value}\" is not a valid value; use "
-                        + (name == Annotations.Med ? $"a number from 0 to {uint.MaxValue}" : "true or false"));
+                    errors.Add(field, ValidationReason.OutOfRange, $"\"{value}\" is not a valid value",
+                        name == Annotations.Med ? $"Use a number from 0 to {uint.MaxValue}." : "Use true or false.");
                     break;
                 default:
                     errors.AddWarning(field, ValidationReason.SettingIgnored,
-                        $"unknown annotation \"{name}\" is ignored; use {Annotations.Med} or {Annotations.Weighted}");
+                        $"unknown annotation \"{name}\" is ignored",
+                        $"Use {Annotations.Med} or {Annotations.Weighted}.");
                     break;
             }
         }
@@ -81,7 +83,7 @@ internal static class BgpRuleParser
     /// <summary>Distinguishes a community value from a community name. As in MetalLB, names contain no colon.</summary>
     private static bool IsNumeric(string community) => community.Contains(':', StringComparison.Ordinal);
 
-    private static CommunitySet ReadCommunities(IEnumerable<string> texts, ValidationErrorCollector errors)
+    private static CommunitySet ReadCommunities(IEnumerable<string> texts, DiagnosticCollector errors)
     {
         var communities = CommunitySet.Empty;
         foreach (var text in texts.Where(IsNumeric))
@@ -90,18 +92,18 @@ internal static class BgpRuleParser
                 communities = communities.Union(community);
             else
                 errors.Add("spec.communities", ValidationReason.OutOfRange,
-                    $"\"{text}\" is not a valid BGP community; {CommunityParser.FormatHint}");
+                    $"\"{text}\" is not a valid BGP community", CommunityParser.FormatHint);
         }
 
         return communities;
     }
 
     private static int ReadNumber(
-        int? value, int min, int max, int defaultValue, string field, ValidationErrorCollector errors)
+        int? value, int min, int max, int defaultValue, string field, DiagnosticCollector errors)
     {
         if (value is null || (value >= min && value <= max))
             return value ?? defaultValue;
-        errors.Add($"spec.{field}", ValidationReason.OutOfRange, $"{value} is out of range; use {min} to {max}");
+        errors.Add($"spec.{field}", ValidationReason.OutOfRange, $"{value} is out of range", $"Use {min} to {max}.");
         return defaultValue;
     }
 }

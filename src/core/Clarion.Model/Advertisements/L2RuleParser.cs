@@ -12,7 +12,7 @@ public static class L2RuleParser
 
     public static Parsed<L2Rule> Parse(L2Advertisement advertisement)
     {
-        var errors = ValidationErrorCollector.Create("L2Advertisement", advertisement.Metadata);
+        var errors = DiagnosticCollector.Create("L2Advertisement", advertisement.Metadata);
         var spec = advertisement.Spec;
         var scope = new AdvertisementScope(
             spec.IpAddressPools, spec.IpAddressPoolSelectors, spec.NodeSelectors, spec.ServiceSelectors);
@@ -26,7 +26,7 @@ public static class L2RuleParser
     }
 
     private static ImmutableArray<NodePreference> ReadPreferences(
-        IReadOnlyList<PreferredNodeSelector> preferences, ValidationErrorCollector errors)
+        IReadOnlyList<PreferredNodeSelector> preferences, DiagnosticCollector errors)
     {
         var result = ImmutableArray.CreateBuilder<NodePreference>(preferences.Count);
         for (var i = 0; i < preferences.Count; i++)
@@ -37,7 +37,7 @@ public static class L2RuleParser
             if (preferences[i].Weight is < MinWeight or > MaxWeight)
             {
                 errors.Add($"{field}.weight", ValidationReason.OutOfRange,
-                    $"{preferences[i].Weight} is not a valid weight; use {MinWeight} to {MaxWeight}");
+                    $"{preferences[i].Weight} is not a valid weight", $"Use {MinWeight} to {MaxWeight}.");
             }
 
             if (errors.Count == errorCountBefore)

@@ -3,7 +3,6 @@ using Clarion.Api;
 using Clarion.Api.MetalLb;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Model.Peers;
-using Clarion.Model.Validation;
 
 namespace Clarion.Model.Legacy;
 
@@ -22,7 +21,7 @@ internal sealed record LegacyBgp(
     public static readonly LegacyBgp Empty = new([], [], [], []);
 
     /// <summary>Gets the validation errors of the conversion, including errors in pools.</summary>
-    public ImmutableArray<ValidationError> Errors { get; private init; } = [];
+    public ImmutableArray<Diagnostic> Errors { get; private init; } = [];
 
     public static LegacyBgp Read(LegacyDocument document)
     {
@@ -46,14 +45,14 @@ internal sealed record LegacyBgp(
                 .. migrated.Errors,
                 .. peers.SelectMany(parsed => parsed.Errors).Select(error => error with
                 {
-                    Source = new ConfigurationSource("ConfigMap", document.Name), Field = GetFieldPath(error.Source),
+                    Subject = new ObjectId("ConfigMap", document.Name), Field = GetFieldPath(error.Subject),
                 }),
             ],
         };
     }
 
     /// <summary>Returns the path of the ConfigMap field that a generated object came from.</summary>
-    public static string GetFieldPath(ConfigurationSource source) => source.Kind switch
+    public static string GetFieldPath(ObjectId source) => source.Kind switch
     {
         "BGPPeer" => $"{PeerSection}[{PeerMigration.GetIndex(source.Name)}]",
         "Community" => "bgp-communities",

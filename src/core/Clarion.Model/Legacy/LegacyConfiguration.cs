@@ -10,7 +10,7 @@ namespace Clarion.Model.Legacy;
 /// </param>
 /// <param name="Warnings">Settings that are present but have no effect.</param>
 internal sealed record LegacyConfiguration(
-    ImmutableArray<ValidationError> Errors, ImmutableArray<LegacyPool> Pools, ImmutableArray<ValidationError> Warnings);
+    ImmutableArray<Diagnostic> Errors, ImmutableArray<LegacyPool> Pools, ImmutableArray<Diagnostic> Warnings);
 
 /// <summary>An entry of <c>address-pools</c>.</summary>
 /// <param name="Field">The entry's path, such as <c>address-pools[0]</c>.</param>

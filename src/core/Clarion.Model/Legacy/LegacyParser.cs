@@ -15,7 +15,7 @@ internal static class LegacyParser
 
     public static LegacyConfiguration Parse(LegacyDocument document)
     {
-        var errors = new ValidationErrorCollector(new ConfigurationSource("ConfigMap", document.Name));
+        var errors = new DiagnosticCollector(new ObjectId("ConfigMap", document.Name));
         if (document.Error is not null || document.Root is not JsonObject root)
         {
             errors.Add($"data.{LegacyDocument.DataKey}", ValidationReason.Malformed,
@@ -42,7 +42,7 @@ internal static class LegacyParser
 
     private static LegacyConfiguration ReadPools(JsonArray entries, LegacyDocument document)
     {
-        var warnings = new ValidationErrorCollector(new ConfigurationSource("ConfigMap", document.Name));
+        var warnings = new DiagnosticCollector(new ObjectId("ConfigMap", document.Name));
         var names = new HashSet<string>(StringComparer.Ordinal);
         var pools = ImmutableArray.CreateBuilder<LegacyPool>(entries.Count);
         for (var i = 0; i < entries.Count; i++)
@@ -51,9 +51,9 @@ internal static class LegacyParser
     }
 
     private static LegacyPool ReadPool(
-        JsonObject entry, string path, HashSet<string> names, ValidationErrorCollector warnings)
+        JsonObject entry, string path, HashSet<string> names, DiagnosticCollector warnings)
     {
-        var errors = new ValidationErrorCollector(warnings.Source);
+        var errors = new DiagnosticCollector(warnings.Subject);
         var reader = new LegacyReader(entry, path, errors);
         reader.RejectUnknownKeys(
             "name", "protocol", "addresses", "avoid-buggy-ips", "auto-assign", "bgp-advertisements");
@@ -61,7 +61,7 @@ internal static class LegacyParser
         if (name.Length > 0 && !names.Add(name))
         {
             errors.Add($"{path}.name", ValidationReason.Duplicate,
-                $"pool name \"{name}\" is already taken; choose another one");
+                $"pool name \"{name}\" is already taken", "Choose another one.");
             name = "";
         }
 
@@ -75,7 +75,7 @@ internal static class LegacyParser
         return new LegacyPool(path, errors.ToResult(pool), isLayer2);
     }
 
-    private static bool ReadIsLayer2(LegacyReader reader, ValidationErrorCollector errors)
+    private static bool ReadIsLayer2(LegacyReader reader, DiagnosticCollector errors)
     {
         const string ProtocolKey = "protocol";
         var protocol = reader.ReadRequiredString(ProtocolKey);
@@ -85,13 +85,13 @@ internal static class LegacyParser
                 return false;
             case "layer2" when reader.ContainsKey("bgp-advertisements"):
                 errors.Add(reader.GetFieldPath("bgp-advertisements"), ValidationReason.Malformed,
-                    "a layer2 pool cannot have bgp-advertisements; remove them, or use protocol: bgp");
+                    "a layer2 pool cannot have bgp-advertisements", "Remove them, or use protocol: bgp.");
                 return true;
             case "layer2" or "":
                 return true;
             default:
                 errors.Add(reader.GetFieldPath(ProtocolKey), ValidationReason.OutOfRange,
-                    $"unknown protocol \"{protocol}\"; use layer2 or bgp");
+                    $"unknown protocol \"{protocol}\"", "Use layer2 or bgp.");
                 return true;
         }
     }

@@ -7,7 +7,7 @@ namespace Clarion.Model.Legacy;
 /// <summary>
 /// Reads the fields of one mapping in the legacy YAML and reports an error for each value of the wrong type.
 /// </summary>
-internal sealed class LegacyReader(JsonObject mapping, string path, ValidationErrorCollector errors)
+internal sealed class LegacyReader(JsonObject mapping, string path, DiagnosticCollector errors)
 {
     public bool ContainsKey(string key) => mapping.ContainsKey(key);
 
@@ -19,7 +19,7 @@ internal sealed class LegacyReader(JsonObject mapping, string path, ValidationEr
             if (!knownKeys.Contains(key))
             {
                 errors.Add(GetFieldPath(key), ValidationReason.Malformed,
-                    $"unknown field \"{key}\"; valid fields are {string.Join(", ", knownKeys!)}");
+                    $"unknown field \"{key}\"", $"Use one of {string.Join(", ", knownKeys!)}.");
             }
         }
     }
@@ -58,7 +58,7 @@ internal sealed class LegacyReader(JsonObject mapping, string path, ValidationEr
     {
         var text = ReadScalar(mapping[key]);
         if (string.IsNullOrWhiteSpace(text))
-            errors.Add(GetFieldPath(key), ValidationReason.Required, $"\"{key}\" is missing; add it as a string");
+            errors.Add(GetFieldPath(key), ValidationReason.Required, $"\"{key}\" is missing", "Add it as a string.");
         return text ?? "";
     }
 

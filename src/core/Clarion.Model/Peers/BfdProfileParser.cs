@@ -18,14 +18,14 @@ internal static class BfdProfileParser
 
     public static Parsed<BfdParameters> Parse(BfdProfile profile)
     {
-        var errors = ValidationErrorCollector.Create("BFDProfile", profile.Metadata);
+        var errors = DiagnosticCollector.Create("BFDProfile", profile.Metadata);
         var spec = profile.Spec;
         void CheckRange(int? value, int min, int max, string field)
         {
             if (value < min || value > max)
             {
                 errors.Add(
-                    $"spec.{field}", ValidationReason.OutOfRange, $"{value} is out of range; use {min} to {max}");
+                    $"spec.{field}", ValidationReason.OutOfRange, $"{value} is out of range", $"Use {min} to {max}.");
             }
         }
 
@@ -47,7 +47,7 @@ internal static class BfdProfileParser
         if (spec is { EchoInterval: { } echoInterval, EchoMode: not true })
         {
             errors.AddWarning("spec.echoInterval", ValidationReason.SettingIgnored,
-                $"{echoInterval} ms has no effect without echo mode; set echoMode: true or remove echoInterval");
+                $"{echoInterval} ms has no effect without echo mode", "Set echoMode: true or remove echoInterval.");
         }
 
         errors.WarnAboutUnknownAnnotations(profile.Metadata);

@@ -9,7 +9,7 @@ public sealed record NextHopOverride
 {
     /// <summary>The part of an error message that describes the valid formats.</summary>
     internal const string FormatHint =
-        "use an interface name, one IP address, or one IPv4 and one IPv6 address separated by a comma";
+        "Use an interface name, one IP address, or one IPv4 and one IPv6 address separated by a comma.";
 
     /// <summary>The maximum length of a Linux interface name (IFNAMSIZ without the terminator).</summary>
     private const int MaxInterfaceNameLength = 15;

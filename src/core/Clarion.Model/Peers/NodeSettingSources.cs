@@ -15,14 +15,14 @@ namespace Clarion.Model.Peers;
 /// </remarks>
 public sealed record NodeSettingSources(string? LocalAsn, string? PeerAsn, string? PeerAddress, string? NextHop)
 {
-    private const string AsnHint = "use an AS number from 1 to 4294967295";
-    private const string AddressHint = "use a unicast IP address such as 192.0.2.1";
+    private const string AsnHint = "Use an AS number from 1 to 4294967295.";
+    private const string AddressHint = "Use a unicast IP address such as 192.0.2.1.";
 
     /// <summary>The sources of a BGPPeer that reads no Node annotation.</summary>
     public static readonly NodeSettingSources None = new(null, null, null, null);
 
     /// <summary>Reads the annotations of a BGPPeer that name Node annotations.</summary>
-    internal static NodeSettingSources Read(ObjectMeta metadata, ValidationErrorCollector errors)
+    internal static NodeSettingSources Read(ObjectMeta metadata, DiagnosticCollector errors)
     {
         string? ReadName(string annotation)
         {
@@ -32,8 +32,8 @@ public sealed record NodeSettingSources(string? LocalAsn, string? PeerAsn, strin
             if (!name.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal))
             {
                 errors.Add($"metadata.annotations[{annotation}]", ValidationReason.OutOfRange,
-                    $"\"{name}\" is not the name of a Node annotation that Clarion reads; use a name that starts with "
-                        + Annotations.ClarionPrefix);
+                    $"\"{name}\" is not the name of a Node annotation that Clarion reads",
+                    $"Use a name that starts with \"{Annotations.ClarionPrefix}\".");
             }
 
             return name;
@@ -45,7 +45,7 @@ public sealed record NodeSettingSources(string? LocalAsn, string? PeerAsn, strin
     }
 
     /// <inheritdoc cref="PeerDefinition.ResolveForNode"/>
-    internal PeerDefinition? Apply(PeerDefinition peer, LabelSet nodeAnnotations, out string? error)
+    internal PeerDefinition? Apply(PeerDefinition peer, LabelSet nodeAnnotations, out Diagnostic? error)
     {
         error = null;
         var resolved = peer with { NodeSources = None };
@@ -81,13 +81,21 @@ public sealed record NodeSettingSources(string? LocalAsn, string? PeerAsn, strin
         return resolved;
     }
 
-    private static PeerDefinition? Reject(string name, LabelSet nodeAnnotations, string hint, out string error)
+    private static PeerDefinition? Reject(string name, LabelSet nodeAnnotations, string fix, out Diagnostic error)
     {
         const int MaxQuotedLength = 100;
-        error = nodeAnnotations[name] is { } value
-            ? $"the Node annotation {name} has the invalid value "
-                + $"\"{value[..Math.Min(value.Length, MaxQuotedLength)]}\"; {hint}"
-            : $"the Node has no annotation {name}; add it, or exclude the node with the BGPPeer's nodeSelectors";
+        if (nodeAnnotations[name] is { } value)
+        {
+            var quoted = value[..Math.Min(value.Length, MaxQuotedLength)];
+            error = ValidationReason.OutOfRange.ToError(
+                subject: default, field: "", $"the Node annotation {name} has the invalid value \"{quoted}\"", fix);
+        }
+        else
+        {
+            error = ValidationReason.Required.ToError(subject: default, field: "", $"the Node has no annotation {name}",
+                "Add it, or exclude the node with the BGPPeer's nodeSelectors.");
+        }
+
         return null;
     }
 

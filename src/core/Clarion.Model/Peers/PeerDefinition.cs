@@ -119,9 +119,9 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
     }
 
     /// <summary>Applies the settings that come from a Node's annotations.</summary>
-    /// <param name="error">The reason for a null result, as a lowercase clause with a fix.</param>
+    /// <param name="error">The reason for a null result. Its detail is a lowercase clause.</param>
     /// <returns>The node's version of the peer, or null if an annotation is missing or invalid.</returns>
-    public PeerDefinition? ResolveForNode(LabelSet nodeAnnotations, out string? error)
+    public PeerDefinition? ResolveForNode(LabelSet nodeAnnotations, out Diagnostic? error)
     {
         error = null;
         return NodeSources == NodeSettingSources.None ? this : NodeSources.Apply(this, nodeAnnotations, out error);

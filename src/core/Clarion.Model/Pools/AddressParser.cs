@@ -10,13 +10,14 @@ internal static class AddressParser
 {
     /// <summary>Returns the valid entries and reports an error for each invalid one.</summary>
     public static ImmutableArray<IpRange> Parse(
-        IReadOnlyList<string> entries, string field, ValidationErrorCollector errors)
+        IReadOnlyList<string> entries, string field, DiagnosticCollector errors)
     {
         var ranges = ImmutableArray.CreateBuilder<IpRange>(entries.Count);
         if (entries.Count == 0)
         {
             errors.Add(field, ValidationReason.EmptyPool,
-                "the pool has no addresses; add a CIDR such as 192.0.2.0/24 or a range such as 192.0.2.10-192.0.2.20");
+                "the pool has no addresses",
+                "Add a CIDR such as 192.0.2.0/24 or a range such as 192.0.2.10-192.0.2.20.");
         }
 
         for (var i = 0; i < entries.Count; i++)
@@ -27,13 +28,13 @@ internal static class AddressParser
             if (normalized is not null)
             {
                 errors.AddWarning($"{field}[{i}]", ValidationReason.NonstandardNotation,
-                    $"\"{entries[i]}\" is interpreted as {normalized}; use that notation instead");
+                    $"\"{entries[i]}\" is interpreted as {normalized}", "Use that notation instead.");
             }
 
             if (FindOverlap(ranges, range) is { } overlappingRange)
             {
                 errors.Add($"{field}[{i}]", ValidationReason.OverlappingAddresses,
-                    $"\"{entries[i]}\" overlaps {overlappingRange} in the same pool; list each address once");
+                    $"\"{entries[i]}\" overlaps {overlappingRange} in the same pool", "List each address once.");
                 continue;
             }
 
@@ -43,7 +44,7 @@ internal static class AddressParser
         return ranges.ToImmutable();
     }
 
-    private static IpRange? ParseEntry(string entry, string field, ValidationErrorCollector errors)
+    private static IpRange? ParseEntry(string entry, string field, DiagnosticCollector errors)
     {
         var text = entry.AsSpan().Trim();
         if (Prefix.TryParse(text, out var prefix))
@@ -57,21 +58,21 @@ internal static class AddressParser
             || !IpAddress.TryParse(text[(dash + 1)..].Trim(), out var last))
         {
             errors.Add(field, ValidationReason.InvalidAddresses,
-                $"\"{entry}\" is neither a CIDR nor a range; {GetFormatHint(text)}");
+                $"\"{entry}\" is neither a CIDR nor a range", GetFormatHint(text));
             return null;
         }
 
         if (first.Family != last.Family)
         {
             errors.Add(field, ValidationReason.InvalidAddresses,
-                $"\"{entry}\" mixes {first.Family} and {last.Family}; use a separate range for each family");
+                $"\"{entry}\" mixes {first.Family} and {last.Family}", "Use a separate range for each family.");
             return null;
         }
 
         if (first > last)
         {
             errors.Add(field, ValidationReason.InvalidAddresses,
-                $"\"{entry}\" is reversed; use {last}-{first}");
+                $"\"{entry}\" is reversed", $"Use {last}-{first}.");
             return null;
         }
 
@@ -83,18 +84,18 @@ internal static class AddressParser
     /// usually meant a single address.
     /// </summary>
     private static void WarnIfHostBitsSet(
-        ReadOnlySpan<char> text, Prefix prefix, string field, ValidationErrorCollector errors)
+        ReadOnlySpan<char> text, Prefix prefix, string field, DiagnosticCollector errors)
     {
         if (!IpAddress.TryParse(text[..text.IndexOf('/')], out var address) || address == prefix.Network)
             return;
         errors.AddWarning(field, ValidationReason.HostBitsSet,
-            $"\"{text}\" covers all of {IpRange.FromPrefix(prefix)}; use {prefix} for that, or "
-                + $"{address}/{address.BitCount} for a single address");
+            $"\"{text}\" covers all of {IpRange.FromPrefix(prefix)}",
+            $"Use {prefix} for that, or {address}/{address.BitCount} for a single address.");
     }
 
     private static string GetFormatHint(ReadOnlySpan<char> text) => IpAddress.TryParse(text, out var address)
-        ? $"for a single address, use {address}/{address.BitCount}"
-        : "use a form such as 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64";
+        ? $"For a single address, use {address}/{address.BitCount}."
+        : "Use a form such as 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64.";
 
     private static IpRange? FindOverlap(ImmutableArray<IpRange>.Builder ranges, IpRange range)
     {

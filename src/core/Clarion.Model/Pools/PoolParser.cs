@@ -12,7 +12,7 @@ public static class PoolParser
     /// <summary>Parses one pool in isolation. <c>ConfigurationTracker</c> checks for overlaps between pools.</summary>
     public static Parsed<AddressPool> Parse(IPAddressPool pool)
     {
-        var errors = ValidationErrorCollector.Create("IPAddressPool", pool.Metadata);
+        var errors = DiagnosticCollector.Create("IPAddressPool", pool.Metadata);
         var ranges = AddressParser.Parse(pool.Spec.Addresses ?? [], "spec.addresses", errors);
         return errors.ToResult(new AddressPool(new PoolName(pool.Metadata.Name), ranges)
         {
@@ -23,7 +23,7 @@ public static class PoolParser
         });
     }
 
-    private static PoolAllocation ReadAllocation(ServiceAllocation allocation, ValidationErrorCollector errors)
+    private static PoolAllocation ReadAllocation(ServiceAllocation allocation, DiagnosticCollector errors)
     {
         const string Field = "spec.serviceAllocation";
         return new PoolAllocation()

@@ -23,14 +23,14 @@ public static class SelectorParser
         SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-.");
 
     /// <summary>Parses one selector. <paramref name="field"/> is the selector's path in the object.</summary>
-    public static Parsed<Selector> Parse(LabelSelector selector, ConfigurationSource source, string field)
+    public static Parsed<Selector> Parse(LabelSelector selector, ObjectId source, string field)
     {
-        var errors = new ValidationErrorCollector(source);
+        var errors = new DiagnosticCollector(source);
         return errors.ToResult(Parse(selector, field, errors));
     }
 
     internal static ImmutableArray<Selector> ParseAll(
-        IReadOnlyList<LabelSelector>? selectors, string field, ValidationErrorCollector errors)
+        IReadOnlyList<LabelSelector>? selectors, string field, DiagnosticCollector errors)
     {
         if (selectors is null)
             return [];
@@ -46,7 +46,7 @@ public static class SelectorParser
         return errors.RejectDuplicates(parsed, selector => selector.ToString(), field);
     }
 
-    internal static Selector Parse(LabelSelector selector, string field, ValidationErrorCollector errors)
+    internal static Selector Parse(LabelSelector selector, string field, DiagnosticCollector errors)
     {
         var requirements = ImmutableArray.CreateBuilder<Requirement>();
         foreach (var (key, value) in selector.MatchLabels ?? ImmutableDictionary<string, string>.Empty)
@@ -67,7 +67,7 @@ public static class SelectorParser
     }
 
     private static Requirement? ParseRequirement(
-        LabelSelectorRequirement expression, string field, ValidationErrorCollector errors)
+        LabelSelectorRequirement expression, string field, DiagnosticCollector errors)
     {
         var values = expression.Values ?? [];
         SelectorOperator? selectorOperator = expression.Operator switch
@@ -82,16 +82,18 @@ public static class SelectorParser
         if (selectorOperator is null)
         {
             errors.Add($"{field}.operator", ValidationReason.InvalidSelector,
-                $"unknown operator \"{expression.Operator}\"; use In, NotIn, Exists or DoesNotExist");
+                $"unknown operator \"{expression.Operator}\"", "Use In, NotIn, Exists or DoesNotExist.");
             return null;
         }
 
         var takesValues = selectorOperator is SelectorOperator.In or SelectorOperator.NotIn;
         if (takesValues == (values.Count == 0))
         {
-            errors.Add($"{field}.values", ValidationReason.InvalidSelector, takesValues
-                ? $"operator {expression.Operator} requires at least one value; add a value or use Exists"
-                : $"operator {expression.Operator} does not accept values; remove them or use In");
+            var (problem, fix) = takesValues
+                ? ("requires at least one value", "Add a value or use Exists.")
+                : ("does not accept values", "Remove them or use In.");
+            errors.Add(
+                $"{field}.values", ValidationReason.InvalidSelector, $"operator {expression.Operator} {problem}", fix);
         }
 
         foreach (var value in values)
@@ -100,7 +102,7 @@ public static class SelectorParser
             errors.RejectDuplicates(values, value => value, $"{field}.values"));
     }
 
-    private static void CheckKey(string key, string field, ValidationErrorCollector errors)
+    private static void CheckKey(string key, string field, DiagnosticCollector errors)
     {
         var slash = key.IndexOf('/', StringComparison.Ordinal);
         var isValid = slash < 0
@@ -109,16 +111,17 @@ public static class SelectorParser
         if (!isValid)
         {
             errors.Add(field, ValidationReason.InvalidSelector,
-                $"\"{key}\" is not a valid label name; use NAME or PREFIX/NAME with letters, digits, '-', '_' and '.'");
+                $"\"{key}\" is not a valid label name",
+                "Use NAME or PREFIX/NAME with letters, digits, '-', '_' and '.'.");
         }
     }
 
-    private static void CheckValue(string value, string field, ValidationErrorCollector errors)
+    private static void CheckValue(string value, string field, DiagnosticCollector errors)
     {
         if (value.Length > 0 && !IsValidName(value))
         {
             errors.Add(field, ValidationReason.InvalidSelector,
-                $"\"{value}\" is not a valid label value; use at most 63 letters, digits, '-', '_' and '.'");
+                $"\"{value}\" is not a valid label value", "Use at most 63 letters, digits, '-', '_' and '.'.");
         }
     }
 

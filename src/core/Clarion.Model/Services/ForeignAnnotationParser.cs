@@ -16,15 +16,18 @@ public static class ForeignAnnotationParser
     /// Returns a warning for each supported annotation that has no effect, because another annotation overrides it or
     /// a required annotation is missing.
     /// </summary>
-    public static IEnumerable<ValidationError> FindIneffective(
+    public static IEnumerable<Diagnostic> FindIneffective(
         ServiceRequest request, IReadOnlyDictionary<string, string>? annotations)
     {
         if (annotations is null)
             yield break;
         foreach (var name in annotations.Keys.Where(ForeignAnnotations.IsSupported).Order(StringComparer.Ordinal))
         {
-            if (DescribeIneffective(request, annotations, name) is { } detail)
-                yield return CreateError(request, name, ValidationReason.SettingIgnored, detail);
+            if (DescribeIneffective(request, annotations, name) is var (detail, fix))
+            {
+                yield return ValidationReason.SettingIgnored.ToWarning(
+                    request.Name.ToObjectId(), GetField(name), detail, fix);
+            }
         }
     }
 
@@ -52,17 +55,18 @@ public static class ForeignAnnotationParser
             : request with { SharingKey = KubeVipSharingKey, SharingScope = SharingScope.KubeVip };
     }
 
-    private static ForeignRequest ReadRequest(ServiceRequest request, string name, string text) =>
-        ServiceParser.TryReadAddresses(text, out var addresses, out var reason, out var detail)
-            ? new ForeignRequest(name, addresses, null)
-            : new ForeignRequest(name, [], CreateError(request, name, reason, detail));
+    private static ForeignRequest ReadRequest(ServiceRequest request, string name, string text)
+    {
+        var addresses = ServiceParser.ReadAddresses(text, request.Name.ToObjectId(), GetField(name), out var error);
+        return new ForeignRequest(name, addresses, error);
+    }
 
     private static string[] ReadSharingNamespaces(IReadOnlyDictionary<string, string> annotations) =>
         FindName(annotations, ForeignAnnotations.CiliumSharingNamespaces) is { } name
             ? annotations[name].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             : [];
 
-    private static string? DescribeIneffective(
+    private static (string Detail, string Fix)? DescribeIneffective(
         ServiceRequest request, IReadOnlyDictionary<string, string> annotations, string name)
     {
         ImmutableArray<string>[] groups =
@@ -75,20 +79,24 @@ public static class ForeignAnnotationParser
         if (string.IsNullOrWhiteSpace(value) || FindName(annotations, alternatives) is not { } effectiveName)
             return null;
         if (annotations[effectiveName] != value)
-            return $"\"{value}\" has no effect, because {effectiveName} takes precedence; remove one annotation";
+            return ($"\"{value}\" has no effect, because {effectiveName} takes precedence", "Remove one annotation.");
         if (ForeignAnnotations.RequestedIPs.Contains(name))
             return null;
         if (request is { SharingKey: not null, SharingScope: SharingScope.MetalLb })
         {
-            return $"\"{value}\" has no effect, because {Annotations.AllowSharedIp.Name} takes precedence; "
-                + "remove one annotation";
+            return ($"\"{value}\" has no effect, because {Annotations.AllowSharedIp.Name} takes precedence",
+                "Remove one annotation.");
         }
 
         if (request.SharingScope != SharingScope.Cilium)
-            return $"\"{value}\" has no effect without a sharing key; set {ForeignAnnotations.CiliumSharingKey[0]}";
+        {
+            return ($"\"{value}\" has no effect without a sharing key",
+                $"Set {ForeignAnnotations.CiliumSharingKey[0]}.");
+        }
+
         var isTruncated = ForeignAnnotations.CiliumSharingNamespaces.Contains(name)
             && ReadSharingNamespaces(annotations).Length > MaxSharingNamespaces;
-        return isTruncated ? $"only the first {MaxSharingNamespaces} namespaces apply; shorten the list" : null;
+        return isTruncated ? ($"only the first {MaxSharingNamespaces} namespaces apply", "Shorten the list.") : null;
     }
 
     /// <summary>Returns the first of the names that has a nonempty value, or null.</summary>
@@ -103,8 +111,5 @@ public static class ForeignAnnotationParser
         return null;
     }
 
-    private static ValidationError CreateError(
-        ServiceRequest request, string annotation, ValidationReason reason, string detail) =>
-        new(new ConfigurationSource("Service", $"{request.Name}"), $"metadata.annotations[{annotation}]", reason,
-            detail);
+    private static string GetField(string annotation) => $"metadata.annotations[{annotation}]";
 }

@@ -7,7 +7,7 @@ namespace Clarion.Model.Services;
 /// <param name="Annotation">The name of the annotation.</param>
 /// <param name="Addresses">At most one address per IP family. It is empty if there is an error.</param>
 /// <param name="Error">The error in the annotation's value, or null.</param>
-public sealed record ForeignRequest(string Annotation, ImmutableArray<IpAddress> Addresses, ValidationError? Error)
+public sealed record ForeignRequest(string Annotation, ImmutableArray<IpAddress> Addresses, Diagnostic? Error)
 {
     /// <summary>
     /// Returns the Service's request with this one merged into it. An address that the Service requests in another way
@@ -34,20 +34,27 @@ public sealed record ForeignRequest(string Annotation, ImmutableArray<IpAddress>
     /// </summary>
     /// <param name="request">The Service's request, without this one merged into it.</param>
     /// <param name="assigned">The addresses that the Service has.</param>
-    public string? DescribeMismatch(ServiceRequest request, ImmutableArray<IpAddress> assigned)
+    public Diagnostic? DescribeMismatch(ServiceRequest request, ImmutableArray<IpAddress> assigned)
     {
+        Diagnostic CreateWarning(string detail, string fix) => ValidationReason.SettingIgnored.ToWarning(
+            request.Name.ToObjectId(), field: "", $"Annotation {Annotation} {detail}", fix);
+
         if (assigned.IsEmpty)
             return null;
         if (Error is not null)
-            return $"Annotation {Annotation} is not applied: {Error.Detail}.";
+            return CreateWarning($"is not applied: {Error.Detail}", Error.Fix);
         foreach (var address in Addresses)
         {
-            var start = $"Annotation {Annotation} requests {address}, but the Service";
+            var start = $"requests {address}, but the Service";
             if (!request.Families.Contains(address.Family))
-                return $"{start} has no {address.Family} ClusterIP. Remove the address, or change spec.ipFamilies.";
+            {
+                return CreateWarning(
+                    $"{start} has no {address.Family} ClusterIP", "Remove the address, or change spec.ipFamilies.");
+            }
+
             var sameFamily = assigned.RemoveAll(other => other.Family != address.Family);
             if (!sameFamily.IsEmpty && !sameFamily.Contains(address))
-                return $"{start} keeps {sameFamily[0]}. {GetFix(request, address)}";
+                return CreateWarning($"{start} keeps {sameFamily[0]}", GetFix(request, address));
         }
 
         return null;

@@ -90,7 +90,7 @@ public static class ServiceParser
             : [.. addresses.Select(address => address.Family).Distinct()];
     }
 
-    private static ImmutableArray<IpAddress> ReadRequestedAddresses(Service service, out ValidationError? error)
+    private static ImmutableArray<IpAddress> ReadRequestedAddresses(Service service, out Diagnostic? error)
     {
         error = null;
         var annotation = TrimToNull(FindAnnotation(service.Metadata.Annotations, Annotations.LoadBalancerIPs));
@@ -100,13 +100,11 @@ public static class ServiceParser
         var field = annotation is null
             ? "spec.loadBalancerIP"
             : $"metadata.annotations[{Annotations.LoadBalancerIPs.Name}]";
-        var reason = ValidationReason.InvalidRequestedAddress;
-        var detail = "addresses are requested in both the annotation and spec.loadBalancerIP; keep only the annotation";
-        var isUnambiguous = annotation is null || specAddress is null;
-        if (isUnambiguous && TryReadAddresses(text, out var addresses, out reason, out detail))
-            return addresses;
-        error = new ValidationError(
-            new ConfigurationSource("Service", $"{service.Metadata.Key}"), field, reason, detail);
+        var subject = service.Metadata.Key.ToObjectId("Service");
+        if (annotation is null || specAddress is null)
+            return ReadAddresses(text, subject, field, out error);
+        error = ValidationReason.InvalidRequestedAddress.ToError(subject, field,
+            "addresses are requested in both the annotation and spec.loadBalancerIP", "Keep only the annotation.");
         return [];
     }
 
@@ -114,56 +112,56 @@ public static class ServiceParser
     public static PoolName? FindRequestedPool(Service service) =>
         ToPoolName(FindAnnotation(service.Metadata.Annotations, Annotations.AddressPool));
 
-    internal static bool TryReadAddresses(
-        string text, out ImmutableArray<IpAddress> addresses, out ValidationReason reason, out string detail)
+    /// <summary>Parses a comma-separated address request. Returns no addresses if there is an error.</summary>
+    internal static ImmutableArray<IpAddress> ReadAddresses(
+        string text, ObjectId subject, string field, out Diagnostic? error)
     {
-        addresses = [];
-        reason = default;
-        detail = "";
+        Diagnostic CreateError(string detail, string fix) =>
+            ValidationReason.InvalidRequestedAddress.ToError(subject, field, detail, fix);
+
+        ImmutableArray<IpAddress> addresses = [];
         foreach (var part in text.Split(',', StringSplitOptions.TrimEntries))
         {
             if (!IpAddress.TryParse(part, out var address))
             {
-                reason = ValidationReason.InvalidRequestedAddress;
-                detail = $"\"{part}\" is not an IP address; "
-                    + "use one address, or one IPv4 and one IPv6 address separated by a comma";
-                return false;
+                error = CreateError($"\"{part}\" is not an IP address",
+                    "Use one address, or one IPv4 and one IPv6 address separated by a comma.");
+                return [];
             }
 
             if (address.Value == 0)
             {
-                reason = ValidationReason.InvalidRequestedAddress;
-                detail = $"\"{part}\" requests an address through DHCP, which Clarion does not support; "
-                    + "request an address from a pool, or remove the request";
-                return false;
+                error = CreateError($"\"{part}\" requests an address through DHCP, which Clarion does not support",
+                    "Request an address from a pool, or remove the request.");
+                return [];
             }
 
             if (addresses.Any(other => other.Family == address.Family))
             {
-                reason = ValidationReason.InvalidRequestedAddress;
-                detail = $"\"{text}\" has more than one {address.Family} address; request at most one per family";
-                return false;
+                error = CreateError(
+                    $"\"{text}\" has more than one {address.Family} address", "Request at most one per family.");
+                return [];
             }
 
             addresses = addresses.Add(address);
         }
 
-        return true;
+        error = null;
+        return addresses;
     }
 
-    private static int ReadWeight(Service service, out ValidationError? warning)
+    private static int ReadWeight(Service service, out Diagnostic? warning)
     {
         warning = null;
         if (service.Metadata.Annotations?.GetValueOrDefault(Annotations.Weight) is not { } text)
             return DefaultWeight;
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var weight) && weight <= MaxWeight)
             return weight;
-        warning = new ValidationError(
-            new ConfigurationSource("Service", $"{service.Metadata.Key}"),
+        warning = ValidationReason.OutOfRange.ToWarning(
+            service.Metadata.Key.ToObjectId("Service"),
             $"metadata.annotations[{Annotations.Weight}]",
-            ValidationReason.OutOfRange,
-            $"\"{text}\" is invalid, so the default weight of {DefaultWeight} applies; "
-                + $"use an integer from 0 to {MaxWeight}");
+            $"\"{text}\" is invalid, so the default weight of {DefaultWeight} applies",
+            $"Use an integer from 0 to {MaxWeight}.");
         return DefaultWeight;
     }
 

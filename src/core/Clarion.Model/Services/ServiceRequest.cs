@@ -1,6 +1,5 @@
 using Clarion.Model.Pools;
 using Clarion.Model.Selectors;
-using Clarion.Model.Validation;
 
 namespace Clarion.Model.Services;
 
@@ -93,12 +92,12 @@ public sealed record ServiceRequest(ServiceName Name)
     /// Gets the error in the Service's address request, or null if the request is valid. No new address is allocated
     /// while there is an error.
     /// </summary>
-    public ValidationError? Error { get; init; }
+    public Diagnostic? Error { get; init; }
 
     /// <summary>
     /// Gets a warning about an invalid setting that is ignored, or null. It does not prevent allocation.
     /// </summary>
-    public ValidationError? Warning { get; init; }
+    public Diagnostic? Warning { get; init; }
 }
 
 /// <summary>The namespace and name of a Service, ordered as the API server lists them.</summary>
@@ -109,6 +108,8 @@ public readonly record struct ServiceName(string Namespace, string Name) : IComp
         var byNamespace = string.CompareOrdinal(Namespace, other.Namespace);
         return byNamespace != 0 ? byNamespace : string.CompareOrdinal(Name, other.Name);
     }
+
+    public ObjectId ToObjectId() => new("Service", Namespace, Name);
 
     public override string ToString() => $"{Namespace}/{Name}";
 }

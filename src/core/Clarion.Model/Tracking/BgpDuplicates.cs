@@ -13,28 +13,27 @@ namespace Clarion.Model.Tracking;
 internal static class BgpDuplicates
 {
     /// <param name="peers">The active peers, oldest first.</param>
-    public static IEnumerable<ValidationError> FindDuplicatePeers(ImmutableArray<PeerDefinition> peers) =>
+    public static IEnumerable<Diagnostic> FindDuplicatePeers(ImmutableArray<PeerDefinition> peers) =>
         from sameConnection in peers.GroupBy(peer => (peer.ConnectionKey, peer.NodeSources.PeerAddress))
         from peer in sameConnection.Skip(1)
         let older = sameConnection
             .TakeWhile(other => other != peer)
             .FirstOrDefault(other => TargetSameNodes(other, peer))
         where older is not null
-        select new ValidationError(new ConfigurationSource("BGPPeer", peer.Name), "spec", ValidationReason.Duplicate,
-            $"the older BGPPeer \"{older.Name}\" has the same router, and each node opens only one session to it; "
-            + "remove one of the peers, or give them different nodeSelectors or a sourceAddress");
+        select ValidationReason.Duplicate.ToWarning(new ObjectId("BGPPeer", peer.Name), "spec",
+            $"the older BGPPeer \"{older.Name}\" has the same router, and each node opens only one session to it",
+            "Remove one of the peers, or give them different nodeSelectors or a sourceAddress.");
 
     /// <param name="rules">The active advertisements.</param>
     /// <param name="pools">The active pools.</param>
-    public static IEnumerable<ValidationError> FindDuplicateRules(
+    public static IEnumerable<Diagnostic> FindDuplicateRules(
         ImmutableArray<BgpRule> rules, ImmutableArray<AddressPool> pools) =>
         from equivalent in rules.Where(rule => !rule.IsFrozen).GroupBy(GetComparisonKey)
         from rule in equivalent.Skip(1)
         let other = equivalent.First()
         where pools.Any(pool => rule.SelectsPool(pool.Name, pool.Labels) && other.SelectsPool(pool.Name, pool.Labels))
-        select new ValidationError(
-            new ConfigurationSource("BGPAdvertisement", rule.Name), "spec", ValidationReason.Duplicate,
-            $"the advertisement duplicates BGPAdvertisement \"{other.Name}\" for the same pool; remove one of them");
+        select ValidationReason.Duplicate.ToWarning(new ObjectId("BGPAdvertisement", rule.Name), "spec",
+            $"the advertisement duplicates BGPAdvertisement \"{other.Name}\" for the same pool", "Remove one of them.");
 
     /// <summary>
     /// Returns whether two peers select the same nodes, judging by their selectors alone. Different selectors that

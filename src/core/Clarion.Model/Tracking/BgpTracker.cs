@@ -42,8 +42,8 @@ internal sealed class BgpTracker
     /// <param name="configuration">A configuration that already contains the active pools.</param>
     public Configuration ApplyTo(Configuration configuration)
     {
-        var errors = new List<ValidationError>();
-        var warnings = new List<ValidationError>();
+        var errors = new List<Diagnostic>();
+        var warnings = new List<Diagnostic>();
         var bfdProfiles = profiles.OldestFirst.ToDictionary(
             profile => profile.Current.Metadata.Name, profile => profile.UpdateActiveValue(errors),
             StringComparer.Ordinal);
@@ -77,17 +77,17 @@ internal sealed class BgpTracker
     /// slowly, but rejecting the peer would leave the router without any routes.
     /// </summary>
     private static PeerDefinition ResolveBfdProfile(
-        PeerDefinition peer, Dictionary<string, BfdParameters?> profiles, List<ValidationError> warnings)
+        PeerDefinition peer, Dictionary<string, BfdParameters?> profiles, List<Diagnostic> warnings)
     {
         if (peer.BfdProfile is not { } name)
             return peer;
         var bfd = profiles.GetValueOrDefault(name);
-        void Warn(ValidationReason reason, string detail) =>
-            warnings.Add(
-                new ValidationError(new ConfigurationSource("BGPPeer", peer.Name), "spec.bfdProfile", reason, detail));
+        void Warn(ValidationReason reason, string detail, string? fix = null) =>
+            warnings.Add(reason.ToWarning(new ObjectId("BGPPeer", peer.Name), "spec.bfdProfile", detail, fix));
         if (bfd is null)
             Warn(ValidationReason.UnknownReference,
-                $"BFDProfile \"{name}\" is missing or invalid, so the session runs without BFD; create or correct it");
+                $"BFDProfile \"{name}\" is missing or invalid, so the session runs without BFD",
+                "Create or correct it.");
         else if (bfd.EchoInterval > TimeSpan.Zero && !peer.IsGateway
             && (peer.IsMultihop || (peer.Address.Family != IpFamily.IPv4 && peer.NodeSources.PeerAddress is null)))
             Warn(ValidationReason.SettingIgnored,
@@ -96,7 +96,7 @@ internal sealed class BgpTracker
         return peer with { Bfd = bfd };
     }
 
-    private Dictionary<string, CommunitySet> ResolveCommunityNames(List<ValidationError> errors)
+    private Dictionary<string, CommunitySet> ResolveCommunityNames(List<Diagnostic> errors)
     {
         var names = new Dictionary<string, CommunitySet>(StringComparer.Ordinal);
         foreach (var tracked in communities.OldestFirst)
@@ -105,9 +105,9 @@ internal sealed class BgpTracker
             {
                 if (names.TryAdd(name, value))
                     continue;
-                var source = new ConfigurationSource("Community", tracked.Current.Metadata.Name);
-                errors.Add(new ValidationError(source, "spec.communities", ValidationReason.Duplicate,
-                    $"\"{name}\" is already defined by an older Community; rename one of them"));
+                var source = new ObjectId("Community", tracked.Current.Metadata.Name);
+                errors.Add(ValidationReason.Duplicate.ToError(source, "spec.communities",
+                    $"\"{name}\" is already defined by an older Community", "Rename one of them."));
             }
         }
 
@@ -115,14 +115,14 @@ internal sealed class BgpTracker
     }
 
     private ImmutableArray<BgpRule> ResolveRules(
-        Dictionary<string, CommunitySet> names, ImmutableArray<AddressPool> pools, List<ValidationError> errors)
+        Dictionary<string, CommunitySet> names, ImmutableArray<AddressPool> pools, List<Diagnostic> errors)
     {
         var activeRules = ImmutableArray.CreateBuilder<BgpRule>();
         foreach (var rule in rules.OldestFirst)
         {
             errors.AddRange(rule.Parsed.Errors);
-            var ruleErrors = new ValidationErrorCollector(
-                new ConfigurationSource("BGPAdvertisement", rule.Current.Metadata.Name));
+            var ruleErrors = new DiagnosticCollector(
+                new ObjectId("BGPAdvertisement", rule.Current.Metadata.Name));
             var resolved = ResolveCommunities(rule.Parsed.Value, names, ruleErrors);
             if (rule.Parsed.IsValid && ruleErrors.Count == 0 && !resolved.Equals(rule.LastValid))
                 rule.LastValid = resolved;
@@ -136,7 +136,7 @@ internal sealed class BgpTracker
     }
 
     private static BgpRule ResolveCommunities(
-        BgpRule rule, Dictionary<string, CommunitySet> names, ValidationErrorCollector ruleErrors)
+        BgpRule rule, Dictionary<string, CommunitySet> names, DiagnosticCollector ruleErrors)
     {
         var communities = rule.Communities;
         foreach (var name in rule.CommunityNames)
@@ -145,7 +145,7 @@ internal sealed class BgpTracker
                 communities = communities.Union(value);
             else
                 ruleErrors.Add("spec.communities", ValidationReason.UnknownReference,
-                    $"no Community defines \"{name}\"; define it, or use a numeric community such as 65000:100");
+                    $"no Community defines \"{name}\"", "Define it, or use a numeric community such as 65000:100.");
         }
 
         return rule.CommunityNames.IsEmpty ? rule : rule with { Communities = communities, CommunityNames = [] };
@@ -156,7 +156,7 @@ internal sealed class BgpTracker
     /// meant for the cluster. That pool's addresses are advertised as host routes instead. Other pools are unaffected.
     /// </summary>
     private static void CheckAggregationLengths(
-        BgpRule rule, ImmutableArray<AddressPool> pools, ValidationErrorCollector ruleErrors)
+        BgpRule rule, ImmutableArray<AddressPool> pools, DiagnosticCollector ruleErrors)
     {
         foreach (var pool in pools.Where(pool => rule.SelectsPool(pool.Name, pool.Labels)))
         {
@@ -166,9 +166,11 @@ internal sealed class BgpTracker
                 if (rule.GetAggregationLength(range.Family) is var length && length < minPrefixLength)
                 {
                     var field = range.Family == IpFamily.IPv4 ? "aggregationLength" : "aggregationLengthV6";
-                    ruleErrors.Add($"spec.{field}", ValidationReason.OutOfRange,
+                    var error = ValidationReason.OutOfRange.ToError(ruleErrors.Subject, $"spec.{field}",
                         $"/{length} is wider than {range} of pool \"{pool.Name}\", so its addresses are advertised as "
-                        + $"host routes; use a length of at least {minPrefixLength}");
+                            + "host routes",
+                        $"Use a length of at least {minPrefixLength}.");
+                    ruleErrors.Add(error with { Effect = DiagnosticEffect.Ignored });
                 }
             }
         }

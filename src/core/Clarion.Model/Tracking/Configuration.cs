@@ -41,10 +41,10 @@ public sealed record Configuration
     public ImmutableArray<string> BfdProfiles { get; init; } = [];
 
     /// <summary>Gets the validation errors. The last valid version of an invalid object may still be active.</summary>
-    public ImmutableArray<ValidationError> Errors { get; init; } = [];
+    public ImmutableArray<Diagnostic> Errors { get; init; } = [];
 
     /// <summary>Gets the problems that should be fixed but do not make an object invalid.</summary>
-    public ImmutableArray<ValidationError> Warnings { get; init; } = [];
+    public ImmutableArray<Diagnostic> Warnings { get; init; } = [];
 
     /// <summary>
     /// Gets the sorted pool addresses that belong to a node or the API server. They are never assigned or announced.

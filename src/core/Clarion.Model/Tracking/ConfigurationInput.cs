@@ -42,7 +42,7 @@ internal sealed class TrackedObject<TObject, TValue>(TObject current, Parsed<TVa
     /// remembered.
     /// </summary>
     /// <param name="errors">Receives the errors of the current version.</param>
-    public TValue? UpdateActiveValue(ICollection<ValidationError> errors)
+    public TValue? UpdateActiveValue(ICollection<Diagnostic> errors)
     {
         foreach (var error in Parsed.Errors)
             errors.Add(error);

@@ -80,7 +80,7 @@ public sealed class ConfigurationTracker
                 continue;
             }
 
-            var source = new ConfigurationSource("IPAddressPool", pool.Current.Metadata.Name);
+            var source = new ObjectId("IPAddressPool", pool.Current.Metadata.Name);
             pool.LastValid =
                 selection.Admit(pool.Parsed, pool.LastValid, source, "spec.addresses") ?? pool.LastValid;
         }
@@ -106,18 +106,15 @@ public sealed class ConfigurationTracker
         return IdenticalPools.Apply(configuration, standbyPools);
     }
 
-    private ImmutableArray<ValidationError> GetIgnoredLegacyWarnings()
+    private ImmutableArray<Diagnostic> GetIgnoredLegacyWarnings()
     {
         if (legacy.Name is not { } name || legacyOverriddenBy is not { } overridingObject)
             return [];
 
-        var source = new ConfigurationSource("ConfigMap", name);
-        var detail = $"ConfigMap \"{name}\" is ignored because {overridingObject} exists; delete one or the other";
-        return
-        [
-            new ValidationError(
-                source, $"data.{LegacyDocument.DataKey}", ValidationReason.LegacyConfigMapIgnored, detail),
-        ];
+        var source = new ObjectId("ConfigMap", name);
+        var warning = ValidationReason.LegacyConfigMapIgnored.ToWarning(source, $"data.{LegacyDocument.DataKey}",
+            $"ConfigMap \"{name}\" is ignored because {overridingObject} exists", "Delete one or the other.");
+        return [warning];
     }
 
     /// <summary>
@@ -136,8 +133,8 @@ public sealed class ConfigurationTracker
             ?? candidates.FirstOrDefault();
     }
 
-    private static IEnumerable<ConfigurationSource> GetSources<T>(string kind, ImmutableArray<T> objects)
+    private static IEnumerable<ObjectId> GetSources<T>(string kind, ImmutableArray<T> objects)
         where T : IObject =>
-        objects.Select(item => new ConfigurationSource(kind, item.Metadata.Name))
+        objects.Select(item => new ObjectId(kind, item.Metadata.Name))
             .OrderBy(source => source.Name, StringComparer.Ordinal);
 }

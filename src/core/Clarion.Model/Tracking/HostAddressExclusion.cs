@@ -42,17 +42,16 @@ internal static class HostAddressExclusion
         return result with { Warnings = [.. configuration.Warnings, .. warnings] };
     }
 
-    private static ValidationError CreateWarning(
+    private static Diagnostic CreateWarning(
         AddressPool pool, ImmutableArray<HostAddress> hosts, string? legacyName)
     {
         var pronoun = hosts.Length == 1 ? "it" : "them";
-        return new ValidationError(
+        return ValidationReason.ContainsHostAddress.ToWarning(
             legacyName is null
-                ? new ConfigurationSource("IPAddressPool", pool.Name.Value)
-                : new ConfigurationSource("ConfigMap", legacyName),
+                ? new ObjectId("IPAddressPool", pool.Name.Value)
+                : new ObjectId("ConfigMap", legacyName),
             legacyName is null ? "spec.addresses" : $"data.{LegacyDocument.DataKey}",
-            ValidationReason.ContainsHostAddress,
-            $"{HostAddress.Describe(hosts)}; Clarion never assigns {pronoun}, so remove {pronoun} from pool "
-                + $"\"{pool.Name}\"");
+            $"{HostAddress.Describe(hosts)}, so Clarion never assigns {pronoun}",
+            $"Remove {pronoun} from pool \"{pool.Name}\".");
     }
 }

@@ -48,10 +48,10 @@ internal static class IdenticalPools
         return selectsAllPools || activePools.Count == 0 ? rule : rule with { Pools = [.. rule.Pools, .. activePools] };
     }
 
-    private static ValidationError CreateWarning(StandbyPool pool) => new(
-        new ConfigurationSource("IPAddressPool", pool.Name.Value), "spec.addresses", ValidationReason.IdenticalPool,
-        $"pool \"{pool.ActivePool}\" has the same addresses and applies because it is older; delete pool "
-            + $"\"{pool.ActivePool}\" to complete the rename");
+    private static Diagnostic CreateWarning(StandbyPool pool) => ValidationReason.IdenticalPool.ToWarning(
+        new ObjectId("IPAddressPool", pool.Name.Value), "spec.addresses",
+        $"pool \"{pool.ActivePool}\" has the same addresses and applies because it is older",
+        $"Delete pool \"{pool.ActivePool}\" to complete the rename.");
 
     /// <summary>Sorts ranges that do not overlap, and joins those that are adjacent.</summary>
     private static List<IpRange> Merge(ImmutableArray<IpRange> ranges)

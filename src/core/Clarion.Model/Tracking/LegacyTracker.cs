@@ -23,7 +23,7 @@ internal sealed class LegacyTracker
 
     public string? Name => document?.Name;
 
-    private ConfigurationSource Source => new("ConfigMap", document!.Name);
+    private ObjectId Source => new("ConfigMap", document!.Name);
 
     /// <summary>Replaces the tracked ConfigMap. Returns false if nothing changed.</summary>
     public bool Update(LegacyDocument? newDocument)
@@ -119,8 +119,8 @@ internal sealed class LegacyTracker
         };
     }
 
-    private ValidationError AttributeToConfigMap(ValidationError error) =>
-        error with { Source = Source, Field = LegacyBgp.GetFieldPath(error.Source) };
+    private Diagnostic AttributeToConfigMap(Diagnostic error) =>
+        error with { Subject = Source, Field = LegacyBgp.GetFieldPath(error.Subject) };
 
     /// <summary>
     /// Merges the last valid BGP settings into the current ones. Legacy peers have no names and cannot be matched
@@ -152,12 +152,12 @@ internal sealed class LegacyTracker
         ? new L2Rule(entry.Field) { IsFrozen = true }
         : new L2Rule(entry.Name.Value) { Pools = [entry.Name], IsFrozen = isFrozen };
 
-    private ImmutableArray<ValidationError> GetWarnings()
+    private ImmutableArray<Diagnostic> GetWarnings()
     {
-        var legacyFormatWarning = new ValidationError(
-            Source, $"data.{LegacyDocument.DataKey}", ValidationReason.LegacyConfigMapInUse,
-            $"the cluster is configured by ConfigMap \"{document!.Name}\" in the format of MetalLB v0.12 and earlier; "
-            + "run 'clarion migrate' to convert it to custom resources");
+        var legacyFormatWarning = ValidationReason.LegacyConfigMapInUse.ToWarning(
+            Source, $"data.{LegacyDocument.DataKey}",
+            $"the cluster is configured by ConfigMap \"{document!.Name}\" in the format of MetalLB v0.12 and earlier",
+            "Run 'clarion migrate' to convert it to custom resources.");
         return [legacyFormatWarning, .. parsed.Warnings, .. parsed.Pools.SelectMany(pool => pool.Parsed.Warnings)];
     }
 }

@@ -12,7 +12,7 @@ internal sealed class PoolSelection
 
     public List<FrozenPool> Frozen { get; } = [];
 
-    public List<ValidationError> Errors { get; } = [];
+    public List<Diagnostic> Errors { get; } = [];
 
     /// <summary>
     /// Admits a pool if it is valid and overlaps no earlier pool. Otherwise, admits its last valid version. If that
@@ -21,7 +21,7 @@ internal sealed class PoolSelection
     /// <param name="field">The path of the pool's addresses field.</param>
     /// <returns>The admitted version, or null if the pool was frozen.</returns>
     public AddressPool? Admit(
-        Parsed<AddressPool> parsed, AddressPool? lastValid, ConfigurationSource source, string field)
+        Parsed<AddressPool> parsed, AddressPool? lastValid, ObjectId source, string field)
     {
         Errors.AddRange(parsed.Errors);
         if (parsed.IsValid && FindOverlap(parsed.Value, source, field) is { } overlap)
@@ -45,7 +45,7 @@ internal sealed class PoolSelection
         return pool;
     }
 
-    private ValidationError? FindOverlap(AddressPool pool, ConfigurationSource source, string field)
+    private Diagnostic? FindOverlap(AddressPool pool, ObjectId source, string field)
     {
         for (var i = 0; i < pool.Ranges.Length; i++)
         {
@@ -55,10 +55,10 @@ internal sealed class PoolSelection
                 {
                     if (range.Overlaps(pool.Ranges[i]))
                     {
-                        return new ValidationError(source, $"{field}[{i}]", ValidationReason.OverlappingAddresses,
-                            $"{pool.Ranges[i]} overlaps {range} in pool \"{admittedPool.Name}\", which is older; "
-                                + "remove the addresses from one of them")
-                        { OverlappedPool = admittedPool.Name.Value };
+                        var error = ValidationReason.OverlappingAddresses.ToError(source, $"{field}[{i}]",
+                            $"{pool.Ranges[i]} overlaps {range} in pool \"{admittedPool.Name}\", which is older",
+                            "Remove the addresses from one of them.");
+                        return error with { Related = new ObjectId("IPAddressPool", admittedPool.Name.Value) };
                     }
                 }
             }

@@ -35,6 +35,36 @@ public static class ValidationReasons
 {
     public static readonly ReasonCatalog<ValidationReason> Catalog = new(GetText);
 
+    /// <summary>Creates an error, which keeps the object or its last change from taking effect.</summary>
+    /// <param name="reason">The reason code.</param>
+    /// <param name="subject">The object. The namespace of a configuration object is implied.</param>
+    /// <param name="field">The path of the field, such as <c>spec.addresses[1]</c>.</param>
+    /// <param name="detail">The problem with the offending value. It follows the field, so it is lowercase.</param>
+    /// <param name="fix">A complete sentence, or null if the remedy of the catalog fits.</param>
+    public static Diagnostic ToError(
+        this ValidationReason reason, ObjectId subject, string field, string? detail, string? fix = null) =>
+        new(Catalog[reason], detail)
+        {
+            Subject = subject,
+            Field = field,
+            Fix = fix,
+            Effect = DiagnosticEffect.Rejected,
+        };
+
+    /// <summary>Creates a warning, which does not make the object invalid.</summary>
+    /// <inheritdoc cref="ToError"/>
+    public static Diagnostic ToWarning(
+        this ValidationReason reason, ObjectId subject, string field, string? detail, string? fix = null)
+    {
+        var isIgnored = reason is ValidationReason.SettingIgnored or ValidationReason.UnknownAnnotation
+            or ValidationReason.LegacyConfigMapIgnored;
+        return reason.ToError(subject, field, detail, fix) with
+        {
+            Severity = DiagnosticSeverity.Warning,
+            Effect = isIgnored ? DiagnosticEffect.Ignored : DiagnosticEffect.None,
+        };
+    }
+
     private static (string Sentence, string Remedy) GetText(ValidationReason reason) => reason switch
     {
         ValidationReason.InvalidAddresses => (

@@ -11,17 +11,18 @@ public sealed record HostSettings(
 
     /// <summary>
     /// Finds the settings that break layer 2 mode. Each detail is a self-contained sentence that names the interfaces
-    /// and values.
+    /// and values. The subject is the interface whose traffic is affected, or empty for the whole node. A problem of
+    /// one interface matters only if clients reach an IP through it, which the health rules decide.
     /// </summary>
     /// <param name="announced">The load balancer IPs that this node announces.</param>
-    public IEnumerable<HostFinding> FindProblems(IReadOnlySet<IpAddress> announced)
+    public IEnumerable<Diagnostic> FindProblems(IReadOnlySet<IpAddress> announced)
     {
         var uplinksWithoutStrictArp = Uplinks.Where(uplink => uplink.ArpIgnore == 0 || uplink.ArpAnnounce < 2).ToList();
         if (uplinksWithoutStrictArp.Count > 0 && Addresses.Any(entry => entry.Interface == IpvsInterface))
         {
             var values = string.Join(", ", uplinksWithoutStrictArp.Select(uplink =>
                 $"{uplink.Name} has arp_ignore={uplink.ArpIgnore} and arp_announce={uplink.ArpAnnounce}"));
-            yield return new HostFinding(HostProblem.StrictArpDisabled, null,
+            yield return CreateWarning(HostProblem.StrictArpDisabled, null,
                 $"kube-proxy runs in IPVS mode without strictARP ({values}), so the node replies to ARP requests for "
                 + "every load balancer IP");
         }
@@ -33,55 +34,53 @@ public sealed record HostSettings(
         {
             if (announced.Contains(address))
             {
-                yield return new HostFinding(HostProblem.AddressOnInterface, null,
+                yield return CreateWarning(HostProblem.AddressOnInterface, null,
                     $"Load balancer IP {address} is configured on {name}, so the node replies for it even when "
                     + "another node announces it");
             }
         }
     }
 
-    private static IEnumerable<HostFinding> FindInterfaceProblems(UplinkSettings uplink)
+    private static Diagnostic CreateWarning(HostProblem problem, string? interfaceName, string detail) =>
+        new(HostProblems.Catalog[problem], detail)
+        {
+            Severity = DiagnosticSeverity.Warning,
+            Subject = interfaceName is null ? default : new ObjectId("Interface", interfaceName),
+        };
+
+    private static IEnumerable<Diagnostic> FindInterfaceProblems(UplinkSettings uplink)
     {
         var name = uplink.Name;
         var filterSetting = $"rp_filter={uplink.ReversePathFilter} on {name}";
         if (uplink is { DropsRemoteClients: true, HasIpv4Address: true })
         {
-            yield return new HostFinding(HostProblem.ReversePathStrict, name,
+            yield return CreateWarning(HostProblem.ReversePathStrict, name,
                 $"{filterSetting} drops requests from other subnets, because replies leave on another interface");
         }
         else if (uplink.DropsRemoteClients)
         {
-            yield return new HostFinding(HostProblem.ReversePathWithoutAddress, name,
+            yield return CreateWarning(HostProblem.ReversePathWithoutAddress, name,
                 $"{filterSetting} drops requests, because {name} has no IPv4 address");
         }
 
         if (!uplink.ForwardsIpv4)
         {
-            yield return new HostFinding(HostProblem.Ipv4ForwardingDisabled, name,
+            yield return CreateWarning(HostProblem.Ipv4ForwardingDisabled, name,
                 $"net.ipv4.conf.{name}.forwarding=0 prevents requests from reaching the pods");
         }
 
         if (!uplink.IsIpv6Enabled)
         {
-            yield return new HostFinding(HostProblem.Ipv6Disabled, name,
+            yield return CreateWarning(HostProblem.Ipv6Disabled, name,
                 $"net.ipv6.conf.{name}.disable_ipv6=1 drops all IPv6 requests");
         }
         else if (!uplink.ForwardsIpv6)
         {
-            yield return new HostFinding(HostProblem.Ipv6ForwardingDisabled, name,
+            yield return CreateWarning(HostProblem.Ipv6ForwardingDisabled, name,
                 "net.ipv6.conf.all.forwarding=0 prevents requests from reaching the pods");
         }
     }
 }
-
-/// <summary>A setting of a node that can break layer 2 mode.</summary>
-/// <param name="Problem">The kind of problem.</param>
-/// <param name="Interface">
-/// The interface whose traffic is affected, or null for the whole node. A problem of one interface matters only if
-/// clients reach an IP through that interface, which the health rules decide.
-/// </param>
-/// <param name="Detail">A sentence that names the setting and its value.</param>
-public readonly record struct HostFinding(HostProblem Problem, string? Interface, string Detail);
 
 /// <summary>
 /// The effective kernel settings of an interface. Each number is the higher of the interface's value and the value for

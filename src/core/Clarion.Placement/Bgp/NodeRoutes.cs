@@ -32,7 +32,7 @@ public sealed class NodeRoutes
     /// The peers that select the node but have no session, because a Node annotation that they require is missing or
     /// invalid. The error is a lowercase clause with a fix.
     /// </summary>
-    public ImmutableArray<(PeerDefinition Peer, string Error)> UnresolvedPeers { get; private init; } = [];
+    public ImmutableArray<(PeerDefinition Peer, Diagnostic Error)> UnresolvedPeers { get; private init; } = [];
 
     /// <summary>The sorted names of the peers that receive each advertised Service's routes.</summary>
     public IReadOnlyDictionary<ServiceName, ImmutableArray<string>> Services => services;
@@ -64,7 +64,7 @@ public sealed class NodeRoutes
         if (isGracefulShutdown)
             node = node with { IsExcluded = false, IsCordoned = false };
         var peers = new List<PeerDefinition>();
-        var unresolvedPeers = ImmutableArray.CreateBuilder<(PeerDefinition Peer, string Error)>();
+        var unresolvedPeers = ImmutableArray.CreateBuilder<(PeerDefinition Peer, Diagnostic Error)>();
         foreach (var peer in cluster.Configuration.Peers.Where(peer => peer.SelectsNode(node.Labels)))
         {
             if (peer.ResolveForNode(node.Annotations, out var error) is { } resolved)

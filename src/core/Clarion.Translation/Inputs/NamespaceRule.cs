@@ -23,7 +23,7 @@ internal sealed class NamespaceRule
 
         // An invalid selector matches nothing. Ignoring only its invalid parts could match every namespace.
         if (rule?.Selector is { } labels
-            && SelectorParser.Parse(labels, new Model.Validation.ConfigurationSource("Gateway", ""), "selector")
+            && SelectorParser.Parse(labels, new ObjectId("Gateway", ""), "selector")
                 is { IsValid: true } parsed)
             selector = parsed.Value;
     }

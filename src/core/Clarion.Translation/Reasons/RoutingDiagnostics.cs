@@ -21,9 +21,6 @@ public static class RoutingDiagnostics
         };
     }
 
-    /// <summary>Returns the identifier of an object.</summary>
-    public static ObjectId ToObjectId(this ObjectKey key, string kind) => new(kind, key.Namespace, key.Name);
-
     /// <summary>Returns the value of <see cref="Diagnostic.Field"/> for an annotation.</summary>
     /// <param name="name">The complete name of the annotation.</param>
     public static string GetAnnotationField(string name) => $"metadata.annotations[{name}]";

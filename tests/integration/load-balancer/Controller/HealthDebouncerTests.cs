@@ -24,7 +24,7 @@ public sealed class HealthDebouncerTests
         Assert.Null(Update(0, state, "Cause", isTransient: isTransient));
         Assert.Equal(Instant.Zero + TimeSpan.FromSeconds(seconds), debouncer.NextDeadline);
         Assert.Null(Update(seconds - 1, state, "Cause", isTransient: isTransient));
-        Assert.Equal($"{state}: Cause", Update(seconds, state, "Cause", isTransient: isTransient));
+        Assert.Equal($"{state}: Cause.", Update(seconds, state, "Cause", isTransient: isTransient));
         Assert.Null(Update(seconds + 1, HealthState.Healthy, ""));
     }
 
@@ -51,7 +51,7 @@ public sealed class HealthDebouncerTests
         for (var second = 0; second < seconds; second++)
             Assert.Null(Update(second, state, $"Cause{second % 2}"));
 
-        Assert.Equal($"{state}: Cause0", Update(seconds, state, "Cause0"));
+        Assert.Equal($"{state}: Cause0.", Update(seconds, state, "Cause0"));
     }
 
     [Fact]
@@ -60,16 +60,16 @@ public sealed class HealthDebouncerTests
         Update(0, HealthState.Down, "NoEndpoints");
         Update(10, HealthState.Down, "NoEndpoints");
 
-        Assert.Equal("Down: NoEndpoints", Update(20, HealthState.Down, "AnnouncementMissing"));
-        Assert.Equal("Degraded: SessionDown", Update(21, HealthState.Degraded, "SessionDown"));
-        Assert.Equal("Degraded: SessionDown", Update(22, HealthState.Unknown, "HealthDataMissing"));
+        Assert.Equal("Down: NoEndpoints.", Update(20, HealthState.Down, "AnnouncementMissing"));
+        Assert.Equal("Degraded: SessionDown.", Update(21, HealthState.Degraded, "SessionDown"));
+        Assert.Equal("Degraded: SessionDown.", Update(22, HealthState.Unknown, "HealthDataMissing"));
     }
 
     /// <summary>Applies a verdict and returns the message of the Healthy condition.</summary>
     private string? Update(int second, HealthState state, string reason, string node = "a", bool isTransient = false)
     {
-        var impact = state == HealthState.Healthy ? Impact.Notice : Enum.Parse<Impact>($"{state}");
-        var finding = new HealthFinding(impact, CauseRank.Node, new ReasonText(reason, "", "", ""), reason)
+        var effect = state == HealthState.Healthy ? DiagnosticEffect.None : Enum.Parse<DiagnosticEffect>($"{state}");
+        var finding = HealthFinding.Create(effect, CauseRank.Node, new ReasonText(reason, "", "", ""), reason) with
         {
             Node = new NodeName(node),
             IsTransient = isTransient,

@@ -31,8 +31,8 @@ public abstract class PeerPasswordTests(ServerFixture api)
             HttpMethod.Post, secretsPath, """{"metadata": {"name": "key"}, "stringData": {"password": "x"}}""");
         cluster.StartSpeaker("a");
         await WaitForErrorSummaryAsync(
-            cluster, "BGPPeer/tor spec.passwordSecret: no valid password in Secret \"key\"; create a "
-            + "kubernetes.io/basic-auth Secret with a \"password\" key of 1 to 80 bytes");
+            cluster, "BGPPeer/tor spec.passwordSecret: no valid password in Secret \"key\". Create a "
+            + "kubernetes.io/basic-auth Secret with a \"password\" key of 1 to 80 bytes.");
 
         await cluster.SendAsync(HttpMethod.Delete, $"{secretsPath}/key", null);
         await cluster.SendAsync(HttpMethod.Post, secretsPath, """

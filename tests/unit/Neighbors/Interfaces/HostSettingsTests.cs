@@ -30,7 +30,7 @@ public sealed class HostSettingsTests
 
         var problems = settings.FindProblems(new HashSet<IpAddress> { AnnouncedAddress });
 
-        Assert.Equal(expected, string.Join(';', problems.Select(problem => $"{problem.Problem} {problem.Detail}")));
+        Assert.Equal(expected, string.Join(';', problems.Select(problem => $"{problem.Code} {problem.Detail}")));
     }
 
     /// <summary>Parses <c>NAME ARP_IGNORE ARP_ANNOUNCE RP_FILTER</c>.</summary>

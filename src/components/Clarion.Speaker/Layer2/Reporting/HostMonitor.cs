@@ -2,7 +2,6 @@ using Clarion.Api.Reports;
 using Clarion.Hosting.Loops;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
-using Clarion.Neighbors.Interfaces;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Layer2.Reporting;
@@ -29,7 +28,7 @@ internal sealed class HostMonitor(
 
     private readonly FrameReporter frameReporter = new(logger);
     private readonly SubnetHistory subnetHistory = new();
-    private ImmutableArray<HostFinding> findings = [];
+    private ImmutableArray<Diagnostic> findings = [];
     private AnnouncerView checkedView = AnnouncerView.Empty;
     private Errno lastRouteError;
     private Instant nextCheckAt;
@@ -89,11 +88,8 @@ internal sealed class HostMonitor(
         nextCheckAt = now + CheckInterval;
 
         var currentFindings = current.FindProblems(view);
-        foreach (var finding in currentFindings.Except(findings).Where(finding => finding.Interface is null))
-        {
-            var text = HostProblems.Catalog[finding.Problem];
-            Log.HostProblem(logger, text.FormatMessage(finding.Detail), text.Remedy);
-        }
+        foreach (var finding in currentFindings.Except(findings).Where(finding => finding.Subject.IsEmpty))
+            Log.HostProblem(logger, finding.Message, finding.Fix);
 
         findings = currentFindings;
         Volatile.Write(ref network, current);

@@ -53,7 +53,7 @@ public sealed class HostNetwork
     }
 
     /// <summary>Reads the kernel settings of the interfaces in use and returns the problems found.</summary>
-    public ImmutableArray<HostFinding> FindProblems(AnnouncerView view)
+    public ImmutableArray<Diagnostic> FindProblems(AnnouncerView view)
     {
         var settings = new HostSettings(
             [.. view.Interfaces.Select(ReadSettings)],

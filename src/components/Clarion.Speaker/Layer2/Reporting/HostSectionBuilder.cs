@@ -19,7 +19,7 @@ public static class HostSectionBuilder
     /// </summary>
     private const int MaxGateways = 32;
 
-    public static HostSection Build(HostNetwork network, AnnouncerView view, ImmutableArray<HostFinding> findings)
+    public static HostSection Build(HostNetwork network, AnnouncerView view, ImmutableArray<Diagnostic> findings)
     {
         var verdicts = view.UnusableInterfaces.ToDictionary(entry => entry.Name, entry => entry.Verdict);
         foreach (var name in view.Interfaces)
@@ -86,10 +86,10 @@ public static class HostSectionBuilder
         .OfType<string>()
         .Order(StringComparer.Ordinal);
 
-    private static HostSettingProblem CreateProblem(HostFinding finding) => new()
+    private static HostSettingProblem CreateProblem(Diagnostic finding) => new()
     {
-        Reason = finding.Problem.ToString(),
-        Interface = finding.Interface,
-        Detail = finding.Detail,
+        Reason = finding.Code,
+        Interface = finding.Subject.IsEmpty ? null : finding.Subject.Name,
+        Detail = finding.Detail ?? "",
     };
 }

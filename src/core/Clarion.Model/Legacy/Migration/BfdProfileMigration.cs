@@ -4,8 +4,7 @@ using Clarion.Model.Validation;
 namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Converts an entry of <c>bfd-profiles</c> to a BFDProfile.</summary>
-internal sealed class BfdProfileMigration(
-    MigratedObjectBuilder writer, ObjectNames names, ValidationErrorCollector errors)
+internal sealed class BfdProfileMigration(MigratedObjectBuilder writer, ObjectNames names, DiagnosticCollector errors)
 {
     private const int MinIntervalMilliseconds = 10;
     private const int MaxIntervalMilliseconds = 60_000;

@@ -25,7 +25,7 @@ public static class LegacyMigration
         if (!parsed.Errors.IsEmpty || document.Root is not JsonObject root)
             return new MigrationResult([], parsed.Errors);
 
-        var errors = new ValidationErrorCollector(new ConfigurationSource("ConfigMap", document.Name));
+        var errors = new DiagnosticCollector(new ObjectId("ConfigMap", document.Name));
         var reader = new LegacyReader(root, "", errors);
         var writer = new MigratedObjectBuilder(ns);
         var profileNames = new ObjectNames();
@@ -45,14 +45,14 @@ public static class LegacyMigration
     }
 
     private static List<MigratedObject> ConvertPools(
-        JsonObject root, LegacyConfiguration parsed, PoolMigration migration, ValidationErrorCollector errors)
+        JsonObject root, LegacyConfiguration parsed, PoolMigration migration, DiagnosticCollector errors)
     {
         var objects = new List<MigratedObject>();
         for (var i = 0; i < parsed.Pools.Length; i++)
         {
             var pool = parsed.Pools[i];
             foreach (var error in pool.Parsed.Errors)
-                errors.Add(error.Field, error.Reason, error.Detail);
+                errors.Add(error);
             if (pool.Parsed.IsValid)
                 objects.AddRange(migration.Convert(pool, (JsonObject)root["address-pools"]![i]!));
         }
@@ -61,7 +61,7 @@ public static class LegacyMigration
     }
 
     private static ImmutableArray<MigratedObject> ConvertCommunities(
-        JsonObject root, MigratedObjectBuilder writer, ValidationErrorCollector errors)
+        JsonObject root, MigratedObjectBuilder writer, DiagnosticCollector errors)
     {
         const string Section = "bgp-communities";
         if (root[Section] is not JsonObject { Count: > 0 } aliases)
@@ -85,7 +85,7 @@ public static class LegacyMigration
 /// <summary>The result of converting a legacy ConfigMap.</summary>
 /// <param name="Objects">The generated objects, in the order to apply them.</param>
 /// <param name="Errors">The errors of the entries that were omitted.</param>
-public sealed record MigrationResult(ImmutableArray<MigratedObject> Objects, ImmutableArray<ValidationError> Errors);
+public sealed record MigrationResult(ImmutableArray<MigratedObject> Objects, ImmutableArray<Diagnostic> Errors);
 
 /// <summary>A Kubernetes object generated from a part of a legacy ConfigMap.</summary>
 /// <param name="Comments">Notes for the user about differences from the original and required manual steps.</param>

@@ -6,8 +6,7 @@ using Clarion.Model.Validation;
 namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Converts an entry of <c>peers</c> to a BGPPeer and, if it has a password, a Secret.</summary>
-internal sealed class PeerMigration(
-    MigratedObjectBuilder writer, ObjectNames profileNames, ValidationErrorCollector errors)
+internal sealed class PeerMigration(MigratedObjectBuilder writer, ObjectNames profileNames, DiagnosticCollector errors)
 {
     private const string DefaultHoldTime = "90s";
 
@@ -72,7 +71,9 @@ internal sealed class PeerMigration(
     private long? ReadRequiredAsn(LegacyReader reader, JsonObject entry, string key)
     {
         if (entry[key] is null)
-            errors.Add(reader.GetFieldPath(key), ValidationReason.Required, $"\"{key}\" is missing; add the AS number");
+            errors.Add(reader.GetFieldPath(key), ValidationReason.Required,
+                $"\"{key}\" is missing",
+                "Add the AS number.");
         return reader.ReadNumber(key, 1, uint.MaxValue);
     }
 
@@ -85,7 +86,7 @@ internal sealed class PeerMigration(
         {
             errors.Add(
                 reader.GetFieldPath(key), ValidationReason.Malformed,
-                $"\"{text}\" is not a duration; use for example 90s");
+                $"\"{text}\" is not a duration", "Use for example 90s.");
             return null;
         }
 

@@ -5,7 +5,7 @@ namespace Clarion.Model.Legacy.Migration;
 
 /// <summary>Converts an entry of <c>address-pools</c> to an IPAddressPool and its advertisements.</summary>
 internal sealed class PoolMigration(
-    MigratedObjectBuilder writer, Func<string, string> getPoolName, ValidationErrorCollector errors)
+    MigratedObjectBuilder writer, Func<string, string> getPoolName, DiagnosticCollector errors)
 {
     private const int Ipv4Bits = 32;
     private const int Ipv6Bits = 128;

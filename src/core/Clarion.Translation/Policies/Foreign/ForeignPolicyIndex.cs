@@ -78,7 +78,7 @@ internal sealed class ForeignPolicyIndex
             MatchLabels = target.MatchLabels?.ToDictionary(entry => entry.Key, entry => entry.Value ?? ""),
             MatchExpressions = target.MatchExpressions,
         };
-        var parsed = SelectorParser.Parse(labels, new ConfigurationSource("Policy", ""), "targetSelectors");
+        var parsed = SelectorParser.Parse(labels, new ObjectId("Policy", ""), "targetSelectors");
         return parsed.IsValid ? parsed.Value! : new Selector([]);
     }
 }

@@ -29,7 +29,7 @@ public sealed class BgpDiagnosisTests
         {
             var run = await RecordedCli.RunAsync(api, $"{command} -o json");
             Assert.Equal(expectedWarnings, JsonNode.Parse(run.Output)!["warnings"]!.AsArray()
-                .Select(warning => $"{(string?)warning!["finding"]!["code"]} {(string?)warning["about"]}"));
+                .Select(WarningJson.Summarize));
         }
     }
 

@@ -412,7 +412,7 @@ public sealed class DiagnosisTests
         return
         [
             .. JsonNode.Parse(run.Output)!["warnings"]!.AsArray()
-                .Select(warning => $"{(string?)warning!["finding"]!["code"]} {(string?)warning["about"]}"),
+                .Select(WarningJson.Summarize),
         ];
     }
 }

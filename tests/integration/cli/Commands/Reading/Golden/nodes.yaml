@@ -55,12 +55,17 @@ pings:
   latencyMillis: 48.9
   schedulingDelayMillis: null
 warnings:
-- level: problem
-  about: BGPPeer/spare
+- severity: error
+  object:
+    kind: BGPPeer
+    namespace: ""
+    name: spare
   finding:
     code: SessionDown
-    message: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
-    remedy: Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md.
+    field: ""
+    detail: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
+    fix: Run clarion bgp neighbors, and see docs/guides/bgp-troubleshooting.md.
+    effect: Degraded
     docs: reference/reasons.md#sessiondown
 notChecked:
 - "The announcements of node n3 were not checked: the Node is not Ready."

@@ -53,75 +53,125 @@ nodes:
   - eth0
   state: available
 warnings:
-- level: problem
-  about: Service/shop/back
+- severity: error
+  object:
+    kind: Service
+    namespace: shop
+    name: back
   finding:
     code: PoolExhausted
-    message: Pool "first" is full.
-    remedy: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
+    field: ""
+    detail: Pool "first" is full.
+    fix: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
+    effect: Down
     docs: reference/reasons.md#poolexhausted
-- level: problem
-  about: Gateway/shop/back
+- severity: error
+  object:
+    kind: Gateway
+    namespace: shop
+    name: back
   finding:
     code: AddressNotAssigned
-    message: Gateway shop/back has no address yet. Run 'clarion explain gateway/back -n shop' to see why.
-    remedy: Run 'clarion explain gateway/NAME' to see why.
+    field: ""
+    detail: Gateway shop/back has no address yet. Run 'clarion explain gateway/back -n shop' to see why.
+    fix: ""
+    effect: None
     docs: reference/reasons.md#addressnotassigned
-- level: problem
-  about: Gateway/shop/front
+- severity: error
+  object:
+    kind: Gateway
+    namespace: shop
+    name: front
   finding:
     code: InvalidCertificateRef
-    message: "Listener https: Secret shop/site not found. Create a kubernetes.io/tls Secret or correct tls.certificateRefs."
-    remedy: Reference a kubernetes.io/tls Secret with a certificate and its key in tls.certificateRefs.
+    field: ""
+    detail: "Listener https: Secret shop/site not found. Create a kubernetes.io/tls Secret or correct tls.certificateRefs."
+    fix: ""
+    effect: None
     docs: reference/reasons.md#invalidcertificateref
-- level: problem
-  about: HTTPRoute/bank/intruder
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: bank
+    name: intruder
   finding:
     code: NotAllowedByListeners
-    message: Gateway shop/front has no listener that allows HTTPRoutes from namespace bank.
-    remedy: Allow the route's kind and namespace in the listener's allowedRoutes.
+    field: spec.parentRefs[0]
+    detail: Gateway shop/front has no listener that allows HTTPRoutes from namespace bank.
+    fix: Allow the route's kind and namespace in the listener's allowedRoutes.
+    effect: Rejected
     docs: reference/reasons.md#notallowedbylisteners
-- level: problem
-  about: HTTPRoute/bank/intruder
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: bank
+    name: intruder
   finding:
     code: BackendNotFound
-    message: Service bank/web not found.
-    remedy: Create the Service or correct the route's backendRefs.
+    field: spec.rules[0]
+    detail: Service bank/web not found.
+    fix: Create the Service or correct the route's backendRefs.
+    effect: Degraded
     docs: reference/reasons.md#backendnotfound
-- level: problem
-  about: HTTPRoute/shop/www
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: shop
+    name: www
   finding:
     code: ParentNotFound
-    message: Parent Gateway "fornt" not found.
-    remedy: Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route.
+    field: ""
+    detail: Parent Gateway "fornt" not found.
+    fix: Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route.
+    effect: None
     docs: reference/reasons.md#parentnotfound
-- level: problem
-  about: HTTPRoute/shop/www
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: shop
+    name: www
   finding:
     code: NoMatchingParent
-    message: Gateway shop/front has no listener named "https" on port 8443.
-    remedy: Correct sectionName or port in the route's parentRefs, or omit both to use all listeners.
+    field: spec.parentRefs[1]
+    detail: Gateway shop/front has no listener named "https" on port 8443.
+    fix: Correct sectionName or port in the route's parentRefs, or omit both to use all listeners.
+    effect: Rejected
     docs: reference/reasons.md#nomatchingparent
-- level: problem
-  about: HTTPRoute/shop/www
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: shop
+    name: www
   finding:
     code: BackendNotFound
-    message: Service shop/old not found.
-    remedy: Create the Service or correct the route's backendRefs.
+    field: spec.rules[0]
+    detail: Service shop/old not found.
+    fix: Create the Service or correct the route's backendRefs.
+    effect: Degraded
     docs: reference/reasons.md#backendnotfound
-- level: problem
-  about: HTTPRoute/shop/www
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: shop
+    name: www
   finding:
     code: BackendNotFound
-    message: Service shop/older not found.
-    remedy: Create the Service or correct the route's backendRefs.
+    field: spec.rules[0]
+    detail: Service shop/older not found.
+    fix: Create the Service or correct the route's backendRefs.
+    effect: Degraded
     docs: reference/reasons.md#backendnotfound
-- level: problem
-  about: HTTPRoute/shop/www
+- severity: error
+  object:
+    kind: HTTPRoute
+    namespace: shop
+    name: www
   finding:
     code: BackendUnavailable
-    message: Backend Service shop/cart:80 has no ready endpoints.
-    remedy: Check the Service's selector and pods with kubectl get endpointslices.
+    field: ""
+    detail: Backend Service shop/cart:80 has no ready endpoints.
+    fix: Check the Service's selector and pods with kubectl get endpointslices.
+    effect: None
     docs: reference/reasons.md#backendunavailable
 notChecked: []
 exit 1

@@ -5,8 +5,8 @@ findings:
   object: IPAddressPool/first
   field: spec.addresses[1]
   reason: InvalidAddresses
-  message: "\"192.168.2.20-192.168.2.10\" is reversed; use 192.168.2.10-192.168.2.20."
-  remedy: Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32.
+  message: "\"192.168.2.20-192.168.2.10\" is reversed."
+  remedy: Use 192.168.2.10-192.168.2.20.
 - file: "-"
   line: 10
   verdict: warning
@@ -29,8 +29,8 @@ findings:
   object: IPAddressPool/zebra
   field: spec.addresses[0]
   reason: OverlappingAddresses
-  message: "10.1.2.0-10.1.2.255 overlaps 10.1.0.0-10.1.255.255 in pool \"third\", which is older; remove the addresses from one of them."
-  remedy: Remove the addresses from one of the two entries. An address can belong to only one pool.
+  message: "10.1.2.0-10.1.2.255 overlaps 10.1.0.0-10.1.255.255 in pool \"third\", which is older."
+  remedy: Remove the addresses from one of them.
 - file: "-"
   line: 35
   verdict: warning
@@ -53,8 +53,8 @@ findings:
   object: L2Advertisement/some
   field: spec.nodeSelectors[0].matchExpressions[0].values
   reason: InvalidSelector
-  message: Operator In requires at least one value; add a value or use Exists.
-  remedy: Use In and NotIn with values, Exists and DoesNotExist without values, and valid label names.
+  message: Operator In requires at least one value.
+  remedy: Add a value or use Exists.
 - file: "-"
   line: 49
   verdict: error
@@ -70,23 +70,23 @@ findings:
   field: spec.peerASN
   reason: OutOfRange
   message: Exactly one of peerASN and dynamicASN must be set.
-  remedy: Set the field to an allowed value.
+  remedy: Set one and remove the other.
 - file: "-"
   line: 51
   verdict: error
   object: BGPPeer/router
   field: spec.peerAddress
   reason: InvalidAddresses
-  message: "\"10.0.0.300\" is not an IP address; use one such as 192.0.2.1."
-  remedy: Use 192.0.2.0/24, 192.0.2.10-192.0.2.20 or 2001:db8::/64; a single address is 192.0.2.10/32.
+  message: "\"10.0.0.300\" is not an IP address."
+  remedy: Use one such as 192.0.2.1.
 - file: "-"
   line: 52
   verdict: error
   object: BGPPeer/router
   field: spec.holdTime
   reason: OutOfRange
-  message: Hold time "1s" is too short; use at least 3s, or 0s to disable the hold timer.
-  remedy: Set the field to an allowed value.
+  message: Hold time "1s" is too short.
+  remedy: Use at least 3s, or 0s to disable the hold timer.
 - file: "-"
   line: 53
   verdict: warning
@@ -133,8 +133,8 @@ findings:
   object: Service/web
   field: metadata.annotations[metallb.io/loadBalancerIPs]
   reason: InvalidRequestedAddress
-  message: "\"192.168.1.2411\" is not an IP address; use one address, or one IPv4 and one IPv6 address separated by a comma."
-  remedy: Request one address, or one IPv4 and one IPv6 address separated by a comma, in the annotation metallb.io/loadBalancerIPs only.
+  message: "\"192.168.1.2411\" is not an IP address."
+  remedy: Use one address, or one IPv4 and one IPv6 address separated by a comma.
 - file: "-"
   line: 74
   verdict: error

@@ -4,47 +4,50 @@ using Clarion.Api.Vocabulary;
 namespace Clarion.Model.Validation;
 
 /// <summary>Collects the validation errors and warnings of one object during parsing.</summary>
-internal sealed class ValidationErrorCollector(ConfigurationSource source)
+internal sealed class DiagnosticCollector(ObjectId subject)
 {
-    private readonly ImmutableArray<ValidationError>.Builder errors = ImmutableArray.CreateBuilder<ValidationError>();
-    private readonly ImmutableArray<ValidationError>.Builder warnings = ImmutableArray.CreateBuilder<ValidationError>();
+    private readonly ImmutableArray<Diagnostic>.Builder errors = ImmutableArray.CreateBuilder<Diagnostic>();
+    private readonly ImmutableArray<Diagnostic>.Builder warnings = ImmutableArray.CreateBuilder<Diagnostic>();
 
     /// <summary>Gets the number of errors, excluding warnings.</summary>
     public int Count => errors.Count;
 
-    public ConfigurationSource Source => source;
+    public ObjectId Subject => subject;
 
     /// <summary>
     /// Creates a collector for a Kubernetes object. If a field of the object could not be deserialized, the collector
     /// starts with an error for it. Status fields are exempt because they configure nothing.
     /// </summary>
-    public static ValidationErrorCollector Create(string kind, ObjectMeta metadata)
+    public static DiagnosticCollector Create(string kind, ObjectMeta metadata)
     {
-        var collector = new ValidationErrorCollector(new ConfigurationSource(kind, metadata.Name));
+        var collector = new DiagnosticCollector(new ObjectId(kind, metadata.Name));
         if (metadata.Unreadable is { } field && !field.StartsWith("status", StringComparison.Ordinal))
             collector.Add(field, ValidationReason.Malformed, "the value has the wrong type for this field");
         return collector;
     }
 
-    public void Add(string field, ValidationReason reason, string detail) =>
-        errors.Add(new ValidationError(source, field, reason, detail));
+    public void Add(Diagnostic diagnostic) => (diagnostic.IsError ? errors : warnings).Add(diagnostic);
+
+    /// <inheritdoc cref="ValidationReasons.ToError"/>
+    public void Add(string field, ValidationReason reason, string detail, string? fix = null) =>
+        Add(reason.ToError(subject, field, detail, fix));
 
     /// <summary>Adds a warning, which does not make the object invalid.</summary>
-    public void AddWarning(string field, ValidationReason reason, string detail) =>
-        warnings.Add(new ValidationError(source, field, reason, detail));
+    public void AddWarning(string field, ValidationReason reason, string detail, string? fix = null) =>
+        Add(reason.ToWarning(subject, field, detail, fix));
 
     /// <summary>
     /// Adds a warning for each annotation that has Clarion's prefix but does not apply to the object.
     /// </summary>
     public void WarnAboutUnknownAnnotations(ObjectMeta metadata, params string[] knownNames)
     {
-        var fix = knownNames.Length == 0 ? "remove it" : $"use {string.Join(" or ", knownNames)}";
+        var fix = knownNames.Length == 0 ? "Remove it." : $"Use {string.Join(" or ", knownNames)}.";
         foreach (var (name, _) in Annotations.GetClarionAnnotations(metadata))
         {
             if (!knownNames.Contains(name))
             {
                 AddWarning($"metadata.annotations[{name}]", ValidationReason.SettingIgnored,
-                    $"unknown annotation \"{name}\" is ignored; {fix}");
+                    $"unknown annotation \"{name}\" is ignored", fix);
             }
         }
     }
@@ -61,7 +64,7 @@ internal sealed class ValidationErrorCollector(ConfigurationSource source)
                 distinct.Add(value);
             else
                 Add($"{field}[{index}]", ValidationReason.Duplicate,
-                    $"\"{getKey(value)}\" is listed twice; remove one");
+                    $"\"{getKey(value)}\" is listed twice", "Remove one.");
             index++;
         }
 
@@ -70,5 +73,5 @@ internal sealed class ValidationErrorCollector(ConfigurationSource source)
 
     public Parsed<T> ToResult<T>(T value) => new(value, ToImmutable()) { Warnings = warnings.ToImmutable() };
 
-    public ImmutableArray<ValidationError> ToImmutable() => errors.ToImmutable();
+    public ImmutableArray<Diagnostic> ToImmutable() => errors.ToImmutable();
 }

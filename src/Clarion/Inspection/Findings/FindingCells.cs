@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using Clarion.Api;
+
+namespace Clarion.Inspection.Findings;
+
+/// <summary>Formats diagnostics, so that every inspection command and the dashboard show them alike.</summary>
+internal static class FindingCells
+{
+    /// <summary>
+    /// The kinds whose details need the field in front. The details about Gateway API objects, Ingresses and policies
+    /// name the field themselves.
+    /// </summary>
+    private static readonly string[] KindsWithFieldPrefix =
+    [
+        Kinds.IPAddressPool.Kind, Kinds.L2Advertisement.Kind, Kinds.BgpAdvertisement.Kind, Kinds.BgpPeer.Kind,
+        Kinds.Community.Kind, Kinds.BfdProfile.Kind, Kinds.ConfigMap.Kind, Kinds.Service.Kind,
+    ];
+
+    public static DiagnosticPrefix GetPrefix(Diagnostic diagnostic) =>
+        KindsWithFieldPrefix.Contains(diagnostic.Subject.Kind) ? DiagnosticPrefix.Field : DiagnosticPrefix.None;
+
+    public static Cell CreateSeverity(Diagnostic diagnostic) => diagnostic.IsError
+        ? new Cell("problem", "error") { Tone = Tone.Bad }
+        : new Cell("notice", "warning") { Tone = Tone.Warning };
+
+    public static Cell CreateSubject(ObjectId subject) => Cell.FromObjectReference(subject.ToString()) with
+    {
+        Value = new JsonObject { ["kind"] = subject.Kind, ["namespace"] = subject.Namespace, ["name"] = subject.Name },
+    };
+
+    /// <summary>Creates a cell with the field, the detail and the fix. JSON adds the code and the effect.</summary>
+    public static Cell CreateMessage(Diagnostic diagnostic)
+    {
+        var value = new JsonObject
+        {
+            ["code"] = diagnostic.Code,
+            ["field"] = diagnostic.Field,
+            ["detail"] = diagnostic.Message,
+            ["fix"] = diagnostic.Fix,
+            ["effect"] = diagnostic.Effect.ToString(),
+            ["docs"] = diagnostic.Reason.Anchor,
+        };
+        return new Cell(DiagnosticText.Format(diagnostic, GetPrefix(diagnostic)), value)
+        {
+            Remedy = diagnostic.Fix.Length == 0 ? null : diagnostic.Fix,
+        };
+    }
+
+    /// <summary>Returns a line for the "What to do" section of <c>clarion explain</c>.</summary>
+    public static string FormatAdvice(Diagnostic diagnostic) =>
+        $"{diagnostic.Subject}: {DiagnosticText.Format(diagnostic, GetPrefix(diagnostic))}";
+}
