@@ -81,7 +81,7 @@ public sealed partial class UnservedPortTests : IAsyncLifetime
             await remoteClient.RunShellAsync("for i in {1..60}; do echo > /dev/udp/203.0.113.1/81; done");
             await speaker.WriteLineAsync("looping");
             var line = await speaker.WaitForLineAsync("looping");
-            hasWarnings.Add(line.Contains("start the speakers with --drop-unserved", StringComparison.Ordinal));
+            hasWarnings.Add(line.Contains("Start the speakers with --drop-unserved", StringComparison.Ordinal));
         }
 
         Assert.Equal([false, false, false, true], hasWarnings);

@@ -26,7 +26,7 @@ public abstract class LegacyConfigMapTests(ServerFixture api)
         harness.StartController();
         await harness.CreateServiceAsync("web");
         await harness.WaitForIpsAsync("web", "10.89.0.200");
-        await harness.WaitForEventAsync("config", "ConfigurationWarning", "run 'clarion migrate' to convert it");
+        await harness.WaitForEventAsync("config", "ConfigurationWarning", "Run 'clarion migrate' to convert it");
 
         await harness.SetLegacyConfigAsync(
             SinglePoolConfig + "\n- name: more\n  protocol: layer2\n  addresses: [10.90.0.0/24]\n");
