@@ -165,6 +165,8 @@ public sealed class IngressRoutingTests : IngressProxyTest
     [Theory]
     [InlineData("nginx.ingress.kubernetes.io/auth-url: x", "500")]
     [InlineData("traefik.ingress.kubernetes.io/router.middlewares: x", "500")]
+    [InlineData("haproxy.org/allow-list: 10.0.0.0/8", "500")]
+    [InlineData("haproxy.router.openshift.io/ip_whitelist: 10.0.0.0/8", "500")]
     [InlineData("clarion-lb.dev/source-ranges: 10.0.0.0/8", "500")]
     [InlineData("example.com/note: x", "a/web")]
     public async Task Ingress_over_budget_keeps_a_guard_if_it_may_have_access_controls(string note, string expected)

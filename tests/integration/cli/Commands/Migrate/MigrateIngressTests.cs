@@ -37,6 +37,7 @@ public sealed class MigrateIngressTests
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "setting accessControl")]
     [InlineData("nginx", "N/proxy-cookie-path: / /shop", "setting")]
     [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "accessControl")]
+    [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "accessControl")]
     [InlineData("tailscale", "", "setting")]
     public async Task Unsupported_Ingress_fails_the_command_only_if_it_would_reject_all_requests(
         string className, string annotations, string impacts)
