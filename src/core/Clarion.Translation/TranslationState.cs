@@ -8,7 +8,6 @@ using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
-using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 using Clarion.Translation.Routes;
 

@@ -2,7 +2,6 @@ using Clarion.Model.Advertisements;
 using Clarion.Model.Hosts;
 using Clarion.Model.Peers;
 using Clarion.Model.Pools;
-using Clarion.Model.Validation;
 
 namespace Clarion.Model.Tracking;
 

@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Model.Selectors;
-using Clarion.Model.Validation;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Policies.Foreign;
