@@ -39,7 +39,8 @@ public abstract class UnusableAddressTests(ServerFixture api)
             service.Metadata.Annotations![Annotations.AddressRecord]);
         await harness.CreateServiceAsync("router", null, ("metallb.io/loadBalancerIPs", "10.89.0.1"));
         Assert.Equal(
-            "Requested address 10.89.0.1 belongs to the gateway of node \"n1\". Request another address.",
+            "Requested address 10.89.0.1 belongs to the gateway of node \"n1\". Request another address. "
+                + "To reach a Service on a node's address, use a NodePort.",
             await harness.WaitForReasonAsync("router", "AddressReserved"));
     }
 }
