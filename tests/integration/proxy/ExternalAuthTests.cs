@@ -26,6 +26,9 @@ public sealed class ExternalAuthTests : ProxyTest
         "HTTP", new BackendReference(""), new ExternalAuthSettings(["cookie"], ["X-User"], "/check"),
         ForwardBody: new ForwardBody(10));
 
+    /// <summary>Allows the request, and sets a header whose value contains a line break.</summary>
+    private const string HeaderInjectionResponse = "GhUSEwoRCgZ4LXVzZXISB2ENCmI6IGM=";
+
     private static readonly HttpExternalAuth GrpcAuthSettings = new(
         "GRPC", new BackendReference(""), Grpc: new ExternalAuthSettings(), ForwardBody: new ForwardBody(10));
 
@@ -138,6 +141,7 @@ public sealed class ExternalAuthTests : ProxyTest
     [InlineData(LoginRedirectResponse, 302, "log in")]
     [InlineData("CgIIBw==", 403, "")]
     [InlineData("CgII", 503, "")]
+    [InlineData(HeaderInjectionResponse, 503, "")]
     public async Task Ext_authz_server_receives_the_request_and_can_deny_it(
         string encodedResponse, int status, string body)
     {

@@ -106,6 +106,9 @@ internal sealed class CheckResponse
 
         if (name.Length == 0)
             throw new IOException("The authorization server returned a header without a name.");
+        // These characters would end the header in an HTTP/1.1 request, for example that to a mirror.
+        if (value.AsSpan().ContainsAny('\r', '\n', '\0'))
+            throw new IOException("The authorization server returned a header whose value contains CR, LF or NUL.");
         return new HeaderOption(name, value, isAppended);
     }
 

@@ -1,0 +1,26 @@
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
+
+/// <summary>Tests that the late body of one response cannot become the response to another client.</summary>
+public sealed class ResponseFramingTests
+{
+    [Theory]
+    [InlineData("head", 200, "content-length: 5")]
+    [InlineData("Head", 200, "transfer-encoding: chunked")]
+    [InlineData("GET", 204, "content-length: 5")]
+    [InlineData("GET", 204, "transfer-encoding: chunked")]
+    public async Task Connection_is_not_reused_while_a_declared_body_can_follow(
+        string method, int status, string framingHeader)
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        string? firstConnection = null;
+        await rig.ServeAsync(connection => Interlocked.CompareExchange(ref firstConnection, connection.Id, null) is null
+            ? connection.SendHeadersAsync(status, framingHeader)
+            : connection.RespondAsync(connection.Id));
+
+        using var response = await rig.SendRawAsync($"{method} / HTTP/1.1\r\nHost: a.example\r\n\r\n");
+        var statusLine = await response.ReadLineAsync(TestContext.Current.CancellationToken);
+
+        Assert.StartsWith($"HTTP/1.1 {status}", statusLine, StringComparison.Ordinal);
+        Assert.NotEqual(firstConnection, await rig.GetStringAsync());
+    }
+}
