@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Telemetry;
