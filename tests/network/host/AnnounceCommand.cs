@@ -95,7 +95,7 @@ internal static class AnnounceCommand
                 break;
             case "settings":
                 Write("settings " + string.Join("; ", ReadNetwork(monitor).FindProblems(announcer.View)
-                    .Select(item => $"{item.Problem} {item.Interface}")));
+                    .Select(item => $"{item.Code} {item.Subject.Name}")));
                 break;
             case "subnets":
                 Write($"subnets {FormatSubnets(HostSectionBuilder.Build(ReadNetwork(monitor), announcer.View, []))}");
