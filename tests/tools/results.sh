@@ -77,6 +77,8 @@ summarize() {
     printf '  %-26s %36s %5d s\n' total '' "$SECONDS"
     [ ${#not_run[@]} = 0 ] || echo "Not run because of the failure: ${not_run[*]}"
 
+    # A step that was killed has recorded no failure.
+    if [ ${#not_run[@]} != 0 ] && [ "$total_failed" = 0 ]; then total_failed=1; fi
     if [ -n "$filter" ] && [ $((total_passed + total_failed + total_skipped)) = 0 ]; then
         log "No test name contains \"$filter\". Check the filter and the suites."
         total_failed=1
