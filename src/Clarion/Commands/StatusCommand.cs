@@ -176,7 +176,6 @@ internal static class StatusCommand
     private static Cell SummarizeConfiguration(DryRun dryRun)
     {
         var isLegacy = dryRun.Configuration.Warnings
-            
             .Any(warning => warning.Code == nameof(ValidationReason.LegacyConfigMapInUse));
         var pools = dryRun.Configuration.Pools.Length;
         var l2Advertisements = dryRun.Configuration.L2Rules.Length;

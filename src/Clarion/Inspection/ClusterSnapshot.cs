@@ -95,9 +95,9 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
         Remedy = reason.Remedy.Replace(ClusterSession.DefaultNamespace, Namespace, StringComparison.Ordinal),
     };
 
-    /// <summary>Returns a copy whose default fix names Clarion's actual namespace.</summary>
+    /// <summary>Returns a copy whose fix names Clarion's actual namespace.</summary>
     public Diagnostic WithNamespace(Diagnostic diagnostic) =>
-        diagnostic with { Reason = WithNamespace(diagnostic.Reason) };
+        diagnostic with { Fix = WithNamespace(diagnostic.Reason with { Remedy = diagnostic.Fix }).Remedy };
 }
 
 /// <summary>The result of listing one resource: either the objects or an error.</summary>

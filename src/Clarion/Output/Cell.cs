@@ -25,9 +25,9 @@ internal sealed record Cell(string Text, JsonNode? Value)
     public double? Fraction { get; init; }
 
     /// <summary>
-    /// The suffix of <see cref="Text"/> that contains the remedy. The dashboard renders it on a separate line.
+    /// The two parts of <see cref="Text"/> if it is a diagnostic with a fix. The dashboard shows them on two lines.
     /// </summary>
-    public string? Remedy { get; init; }
+    public (string Problem, string Fix)? Parts { get; private init; }
 
     public static implicit operator Cell(string? text) =>
         new Cell(string.IsNullOrEmpty(text) ? None.Text : text, text is null ? null : JsonValue.Create(text));
@@ -36,6 +36,15 @@ internal sealed record Cell(string Text, JsonNode? Value)
         new Cell(number.ToString(CultureInfo.InvariantCulture), JsonValue.Create(number));
 
     public static implicit operator Cell(bool flag) => new Cell(flag ? "yes" : "no", JsonValue.Create(flag));
+
+    /// <summary>Creates a cell whose text is the detail of a diagnostic, followed by its fix.</summary>
+    public static Cell FromDiagnostic(Diagnostic diagnostic, DiagnosticPrefix prefix, JsonNode value) =>
+        new Cell(DiagnosticText.Format(diagnostic, prefix), value)
+        {
+            Parts = diagnostic.Fix.Length == 0
+                ? null
+                : (DiagnosticText.FormatProblem(diagnostic, prefix), diagnostic.Fix),
+        };
 
     /// <summary>Creates a cell that is a comma-separated list in a table and an array in JSON.</summary>
     public static Cell FromList(IEnumerable<string> texts)

@@ -105,8 +105,8 @@ internal sealed class HtmlRenderer(string filter)
             Append($"<meter aria-hidden='true' low='0.75' high='0.95' optimum='0' value='{fraction}'></meter>");
         if (cell.Subject is { } subject)
             Append($"<a href='explain?subject={Uri.EscapeDataString(subject)}'>{cell.Text}</a>");
-        else if (cell.Remedy is { } remedy)
-            Append($"{cell.Text[..^remedy.Length]}<span class='remedy'>{remedy}</span>");
+        else if (cell.Parts is var (problem, fix))
+            Append($"{problem} <span class='remedy'>{fix}</span>");
         else if (cell.IsVolatile)
             Append($"<span title='{cell.Value}'>{cell.Text}</span>");
         else

@@ -57,9 +57,17 @@ public sealed class HealthEvaluator
     /// <summary>Evaluates the health of every IP. The result depends only on the input.</summary>
     public static ClusterHealth Evaluate(HealthInput input) => new HealthEvaluator(input).EvaluateCluster();
 
-    /// <summary>Sorts findings by effect and then by root cause. Equal findings keep their order.</summary>
+    /// <summary>
+    /// Sorts findings by effect and then by root cause. The effects that do not change the state count as equal, and
+    /// equal findings keep their order.
+    /// </summary>
     internal static ImmutableArray<HealthFinding> Sort(IEnumerable<HealthFinding> findings) =>
-        [.. findings.OrderByDescending(finding => finding.Effect).ThenBy(finding => finding.Rank)];
+    [
+        .. findings
+            .OrderByDescending(
+                finding => finding.Effect < DiagnosticEffect.Unknown ? DiagnosticEffect.None : finding.Effect)
+            .ThenBy(finding => finding.Rank),
+    ];
 
     private ClusterHealth EvaluateCluster()
     {

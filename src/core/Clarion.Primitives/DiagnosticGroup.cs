@@ -7,7 +7,7 @@ namespace Clarion.Primitives;
 /// <param name="Subjects">The distinct affected objects.</param>
 public sealed record DiagnosticGroup(Diagnostic Summary, IReadOnlyList<ObjectId> Subjects)
 {
-    /// <summary>The number of objects that a summary names. So few objects keep their own diagnostics.</summary>
+    /// <summary>Groups of at most this many objects are not summarized.</summary>
     private const int MaxExamples = 3;
 
     /// <summary>The number of nodes that a summary names. It is higher, because each node needs the fix.</summary>

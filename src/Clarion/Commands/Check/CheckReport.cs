@@ -52,12 +52,12 @@ internal static class CheckReport
     private static TableSection CreateLines(ClusterSnapshot snapshot, CheckedSubject subject)
     {
         var rows = new List<Cell[]>();
-        var explainedReasons = new HashSet<CheckReason>();
+        var shownFixes = new HashSet<(string Code, string Fix)>();
         foreach (var step in subject.Result.Steps)
         {
             var text = step.Message;
-            if (step.Reason is { } reason && explainedReasons.Add(reason))
-                text += $" {CheckReasons.Catalog[reason].Remedy}";
+            if (step.Problem is { Fix.Length: > 0 } problem && shownFixes.Add((problem.Code, problem.Fix)))
+                text += $" {problem.Fix}";
             rows.Add([GetName(step.Step), GetLabel(step.Status), text]);
         }
 
@@ -92,15 +92,15 @@ internal static class CheckReport
 
     private static JsonObject ToJson(StepResult step)
     {
-        var reason = step.Reason is { } code ? CheckReasons.Catalog[code] : null;
+        var problem = step.Problem;
         return new JsonObject
         {
             ["step"] = step.Step <= CheckStep.Client ? (int)step.Step : null,
             ["name"] = step.Step.ToString(),
             ["status"] = GetLabel(step.Status).Text,
-            ["code"] = reason?.Code,
+            ["code"] = problem?.Code,
             ["message"] = step.Message,
-            ["remedy"] = reason?.Remedy,
+            ["remedy"] = problem?.Fix,
         };
     }
 

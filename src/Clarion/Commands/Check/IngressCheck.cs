@@ -52,8 +52,8 @@ internal sealed class IngressCheck
         var key = ingress.Metadata.Key;
         if (!view.Translation.Ingresses.Served.TryGetValue(key, out var result))
         {
-            var (reason, remedy, _) = IngressReport.DescribeUnserved(view, ingress);
-            return Fail($"Clarion does not serve Ingress {key}. {reason} {remedy}");
+            var cause = IngressReport.DescribeUnserved(view, ingress);
+            return Fail($"Clarion does not serve Ingress {key}. {DiagnosticText.Format(cause)}");
         }
 
         var classResult = view.Translation.Ingresses.Classes[result.ClassName];
@@ -144,9 +144,7 @@ internal sealed class IngressCheck
                    .Concat(IngressReport.GetFindings(view, result))
                let isHarmless = !finding.IsError
                    || IngressFindings.IsIgnoredSetting(finding.Code)
-               select new StepResult(
-                   CheckStep.Ingress, isHarmless ? StepStatus.Notice : StepStatus.Failed,
-                   DiagnosticText.Format(finding)),
+               select new StepResult(CheckStep.Ingress, isHarmless ? StepStatus.Notice : StepStatus.Failed, finding),
         ];
         if (view.FailsClosed(key))
             steps.Add(new StepResult(CheckStep.Ingress, StepStatus.Failed, $"Ingress {key} fails closed with 500."));

@@ -4,6 +4,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
+using Clarion.Inspection.Findings;
 using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Client;
 
@@ -161,31 +162,33 @@ internal static class ExplainCommand
     /// <summary>Builds the report for a Service that Clarion does not manage.</summary>
     private static CommandOutcome ReportUnmanaged(DryRun dryRun, Service service)
     {
-        var text = AllocationReasons.Catalog[AllocationReason.NotLoadBalancer];
-        var (reason, remedy) = service.Spec.Type == "LoadBalancer"
+        var cause = service.Spec.Type == "LoadBalancer"
             ? DescribeClassMismatch(service.Spec.LoadBalancerClass, dryRun.LoadBalancerClass)
-            : (text.Sentence, text.Remedy);
+            : new Diagnostic(AllocationReasons.Catalog[AllocationReason.NotLoadBalancer]);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("service",
                 [
                     new Fact("Type", "type", service.Spec.Type),
                     new Fact("Class", "loadBalancerClass", service.Spec.LoadBalancerClass),
-                    new Fact("Not managed because", "reason", reason),
+                    new Fact("Not managed because", "reason", cause.Message),
                 ])
                 {
                     Title = $"Service {service.Metadata.Key}",
                 },
-                new TextSection("whatToDo", [remedy]) { Title = "What to do" },
+                new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection()),
             hasProblem: false);
     }
 
-    private static (string Reason, string Remedy) DescribeClassMismatch(string? serviceClass, string clarionClass) => (
-        serviceClass is not null
+    private static Diagnostic DescribeClassMismatch(string? serviceClass, string clarionClass)
+    {
+        var detail = serviceClass is not null
             ? $"The Service has loadBalancerClass \"{serviceClass}\", which another load balancer handles."
-            : $"The Service has no loadBalancerClass, and Clarion handles only \"{clarionClass}\".",
-        "The loadBalancerClass field is immutable. Recreate the Service "
+            : $"The Service has no loadBalancerClass, and Clarion handles only \"{clarionClass}\".";
+        var fix = "The loadBalancerClass field is immutable. Recreate the Service "
             + (clarionClass.Length == 0 ? "without it" : $"with \"{clarionClass}\"")
-            + ", or start the controller and speakers with a different --lb-class.");
+            + ", or start the controller and speakers with a different --lb-class.";
+        return new Diagnostic(FindingReasons.Catalog[FindingReason.ServiceClassMismatch], detail) { Fix = fix };
+    }
 }

@@ -75,27 +75,32 @@ internal static class IngressReport
     };
 
     /// <summary>Explains why Clarion does not serve an Ingress.</summary>
-    /// <returns>The cause, the fix, and whether no other controller can be expected to serve the Ingress.</returns>
-    public static (string Reason, string Remedy, bool IsProblem) DescribeUnserved(GatewayView view, Ingress ingress)
+    /// <returns>A warning if another controller can be expected to serve the Ingress, or else an error.</returns>
+    public static Diagnostic DescribeUnserved(GatewayView view, Ingress ingress)
     {
         var selector = new IngressClassSelector(view.AllIngresses.Classes);
         var name = selector.GetRequestedName(ingress);
-        var remedy = view.IsIngressEnabled
+        var fix = view.IsIngressEnabled
             ? $"To serve the Ingress with Clarion, set spec.ingressClassName to {selector.Managed[^1].Metadata.Name}."
             : "Ingress is disabled in Clarion. To enable it, set the Helm value ingress.enabled=true.";
         if (name is null)
         {
-            return ("The Ingress names no class, and the cluster has no default IngressClass.",
-                $"{remedy} The Helm value ingress.defaultClass makes Clarion's class the default.", true);
+            fix += " The Helm value ingress.defaultClass makes Clarion's class the default.";
+            return Create("The Ingress names no class, and the cluster has no default IngressClass.");
         }
 
         if (selector.Find(name) is not null)
-            return ("The gateway controller runs without --ingress.", remedy, true);
+            return Create("The gateway controller runs without --ingress.");
         if (name == IngressClassSelector.NginxClassName)
-            remedy += " The Helm value ingress.nginx.enabled makes Clarion serve all Ingresses of class nginx.";
+            fix += " The Helm value ingress.nginx.enabled makes Clarion serve all Ingresses of class nginx.";
         return view.AllIngresses.Classes.FirstOrDefault(item => item.Metadata.Name == name) is { } other
-            ? ($"IngressClass \"{name}\" belongs to another controller, {other.Spec.Controller}.", remedy, false)
-            : ($"IngressClass \"{name}\" does not exist.", remedy, true);
+            ? Create(
+                $"IngressClass \"{name}\" belongs to another controller, {other.Spec.Controller}.",
+                DiagnosticSeverity.Warning)
+            : Create($"IngressClass \"{name}\" does not exist.");
+
+        Diagnostic Create(string detail, DiagnosticSeverity severity = DiagnosticSeverity.Error) =>
+            new(FindingReasons.Catalog[FindingReason.IngressNotServed], detail) { Severity = severity, Fix = fix };
     }
 
     private static Cell Summarize(GatewayView view, IngressResult result)
@@ -110,16 +115,16 @@ internal static class IngressReport
 
     private static CommandOutcome ReportUnserved(DryRun dryRun, GatewayView view, Ingress ingress)
     {
-        var (reason, remedy, isProblem) = DescribeUnserved(view, ingress);
+        var cause = DescribeUnserved(view, ingress);
         return CommandOutcome.FromDocument(
             new Document(
-                new FactsSection("ingress", [new Fact("Not served because", "reason", reason)])
+                new FactsSection("ingress", [new Fact("Not served because", "reason", cause.Message)])
                 {
                     Title = $"Ingress {ingress.Metadata.Key}",
                 },
-                new TextSection("whatToDo", [remedy]) { Title = "What to do" },
+                new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection(view.ReadErrors)),
-            isProblem);
+            cause.IsError);
     }
 
     private static FactsSection CreateSummary(

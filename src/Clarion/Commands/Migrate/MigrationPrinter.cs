@@ -18,12 +18,17 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
         new Column("OUTPUT", "output"),
     ];
 
-    private static readonly Column[] GapColumns = [new Column("SUBJECT", "subject"), new Column("REASON", "reason")];
+    private static readonly Column[] GapColumns =
+    [
+        new Column("SUBJECT", "subject"), new Column("CODE", "code"), new Column("DETAIL", "detail"),
+        new Column("FIX", "fix"), new Column("EFFECT", "effect"),
+    ];
 
     private readonly List<InputGap> gaps =
     [
         .. report.NotChecked.CountBy(DescribeKind).OrderBy(entry => entry.Key, StringComparer.Ordinal).Select(
-            entry => new InputGap(entry.Key, $"{Cell.FormatCount(entry.Value, "object")} skipped.", ExitCode.Success)),
+            entry => InputGap.Create(
+                entry.Key, $"{Cell.FormatCount(entry.Value, "object")} skipped.", ExitCode.Success)),
         .. readGaps,
     ];
 
@@ -90,7 +95,7 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
             CreateSection("Unsupported", others[MigrationOutcome.Unsupported].SelectMany(Describe)),
             CreateSection("Converted", others[MigrationOutcome.Converted].SelectMany(Describe)),
             CreateSection("Works unchanged", DescribeTogether(unchanged[true]).Concat(unchangedCounts)),
-            CreateSection("Not checked", gaps.Select(gap => $"{gap.Subject}: {gap.Reason}").Concat(inputNotes)),
+            CreateSection("Not checked", gaps.Select(Describe).Concat(inputNotes)),
             new TextSection("summary", [summary]));
     }
 
@@ -117,6 +122,8 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
             yield return $"{Bullet}Note: {note}";
     }
 
+    private static string Describe(InputGap gap) => $"{gap.Subject}: {DiagnosticText.Format(gap.Diagnostic)}";
+
     private static string Describe(LostSetting setting)
     {
         var text = DiagnosticText.Format(setting.Diagnostic);
@@ -135,7 +142,7 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
         new TableSection(
             "objects", ObjectColumns,
             [.. report.Objects.OrderBy(item => !item.LosesAccessControl).Select(CreateRow)]),
-        new TableSection("notChecked", GapColumns, [.. gaps.Select(gap => new Cell[] { gap.Subject, gap.Reason })]),
+        new TableSection("notChecked", GapColumns, [.. gaps.Select(CreateRow)]),
         new FactsSection("counts",
         [
             new Fact("Unchanged", "unchanged", Count(MigrationOutcome.Unchanged)),
@@ -156,12 +163,19 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
         new Cell("", new JsonArray([.. item.Output.Select(output => output.Json.DeepClone())])),
     ];
 
+    private static Cell[] CreateRow(InputGap gap) =>
+    [
+        gap.Subject, gap.Diagnostic.Code, gap.Diagnostic.Message, gap.Diagnostic.Fix, gap.Diagnostic.Effect.ToString(),
+    ];
+
     private static JsonObject ToJson(LostSetting setting) => new()
     {
+        ["code"] = setting.Diagnostic.Code,
         ["field"] = setting.Diagnostic.Field,
         ["impact"] = JsonNamingPolicy.CamelCase.ConvertName(setting.Impact.ToString()),
-        ["reason"] = setting.Diagnostic.Message,
-        ["alternative"] = setting.Diagnostic.Fix,
+        ["detail"] = setting.Diagnostic.Message,
+        ["fix"] = setting.Diagnostic.Fix,
+        ["effect"] = setting.Diagnostic.Effect.ToString(),
     };
 
     private int Count(MigrationOutcome outcome) => report.Objects.Count(item => item.Outcome == outcome);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Inspection.Findings;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Migration;
@@ -41,10 +42,9 @@ internal sealed class MigrationReader
                 Collect(root, "", path => $"{file}:{lines.GetLine(path)}");
             if (error is not null)
             {
-                Gaps.Add(new InputGap(
-                    $"{file}:{error.Line}",
-                    $"{CommandOutcome.ToSentence(error.Message)} Fix the YAML, or render the file if it is a template.",
-                    ExitCode.ProblemFound));
+                Gaps.Add(InputGap.Create(
+                    $"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), ExitCode.ProblemFound,
+                    "Fix the YAML, or render the file if it is a template."));
             }
         }
 
@@ -59,11 +59,9 @@ internal sealed class MigrationReader
         // Several selectors can match the same ConfigMap.
         Objects.AddRange(results.SelectMany(result => result.Objects).DistinctBy(item => (item.Group, item.Title)));
         Gaps.AddRange(results.Select(result => result.Gap).OfType<InputGap>().Distinct());
-        Gaps.Add(new InputGap(
-            "Other resources",
-            "Only the resources in docs/reference/migration-report.md were read. For Gateways and routes, run "
-                + "\"clarion validate\" on their manifests.",
-            ExitCode.Success));
+        Gaps.Add(InputGap.Create(
+            "Other resources", "Only the resources in docs/reference/migration-report.md were read.", ExitCode.Success,
+            "For Gateways and routes, run \"clarion validate\" on their manifests."));
     }
 
     private static IEnumerable<string> FindFiles(string path)
@@ -98,7 +96,7 @@ internal sealed class MigrationReader
                 Objects.Add(new InputObject(json, getOrigin(path)));
                 break;
             case JsonValue:
-                Gaps.Add(new InputGap(getOrigin(path), "The document is not a mapping.", ExitCode.Success));
+                Gaps.Add(InputGap.Create(getOrigin(path), "The document is not a mapping.", ExitCode.Success));
                 break;
         }
     }
@@ -131,7 +129,7 @@ internal sealed class MigrationReader
             if (isForbidden && await IsGroupAbsentAsync(session.Client.Raw, resource.Group, cancellationToken))
                 break;
             var exitCode = isForbidden && !resource.IsCritical ? ExitCode.Success : ExitCode.Unreachable;
-            return ([], new InputGap(resource.Kind, CommandOutcome.ToSentence(error.Message), exitCode));
+            return ([], InputGap.Create(resource.Kind, CommandOutcome.ToSentence(error.Message), exitCode));
         }
 
         return ([], null);
@@ -151,4 +149,16 @@ internal sealed class MigrationReader
 /// <summary>A part of the input that was not checked.</summary>
 /// <param name="Subject">The kind, or the location in a file.</param>
 /// <param name="ExitCode">The lowest exit code of the command. It is nonzero if the gap could hide a problem.</param>
-internal sealed record InputGap(string Subject, string Reason, int ExitCode);
+internal sealed record InputGap(string Subject, Diagnostic Diagnostic, int ExitCode)
+{
+    public static InputGap Create(string subject, string detail, int exitCode, string fix = "")
+    {
+        var diagnostic = new Diagnostic(FindingReasons.Catalog[FindingReason.InputNotChecked], detail)
+        {
+            Severity = exitCode == 0 ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error,
+            Fix = fix,
+            Effect = DiagnosticEffect.NotChecked,
+        };
+        return new InputGap(subject, diagnostic, exitCode);
+    }
+}

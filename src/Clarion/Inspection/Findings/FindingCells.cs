@@ -40,10 +40,7 @@ internal static class FindingCells
             ["effect"] = diagnostic.Effect.ToString(),
             ["docs"] = diagnostic.Reason.Anchor,
         };
-        return new Cell(DiagnosticText.Format(diagnostic, GetPrefix(diagnostic)), value)
-        {
-            Remedy = diagnostic.Fix.Length == 0 ? null : diagnostic.Fix,
-        };
+        return Cell.FromDiagnostic(diagnostic, GetPrefix(diagnostic), value);
     }
 
     /// <summary>Returns a line for the "What to do" section of <c>clarion explain</c>.</summary>

@@ -24,6 +24,8 @@ internal enum FindingReason
     GatewayNamespaceMismatch,
     IngressDisabled,
     ServiceClassMismatch,
+    IngressNotServed,
+    InputNotChecked,
 }
 
 /// <summary>The catalog of messages and remedies for <see cref="FindingReason"/>.</summary>
@@ -80,6 +82,9 @@ internal static class FindingReasons
         FindingReason.KubeProxyDown => (
             "kube-proxy is not Ready on the announcing node, so traffic that arrives there may be dropped.",
             "Run kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide."),
+        FindingReason.InputNotChecked => (
+            "A part of the input of clarion migrate could not be read or has an unknown kind.",
+            "Review that part by hand, or make it readable and run the command again."),
         _ => GetGatewayText(reason),
     };
 
@@ -104,6 +109,9 @@ internal static class FindingReasons
         FindingReason.GatewayNamespaceMismatch => (
             "Dead endpoint removal does not cover the Gateway proxies and their backends.",
             "Set the Helm value gateway.external=true, and set gateway.namespace to the namespace of the proxies."),
+        FindingReason.IngressNotServed => (
+            "The Ingress does not belong to an IngressClass that Clarion serves.",
+            "Set spec.ingressClassName to one of Clarion's classes."),
         FindingReason.IngressDisabled => (
             "The IngressClass names Clarion's controller, but the gateway controller runs without --ingress.",
             "Set the Helm value ingress.enabled=true, or delete the IngressClass."),

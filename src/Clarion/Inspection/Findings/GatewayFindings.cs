@@ -58,9 +58,14 @@ internal static class GatewayFindings
             return [];
         return from pod in proxies
                where !pod.IsReady && pod.Object.Metadata.DeletionTimestamp is null
-               select Finding.Create(DiagnosticSeverity.Warning, FindingReason.GatewayPodsNotReady,
+               let finding = Finding.Create(DiagnosticSeverity.Warning, FindingReason.GatewayPodsNotReady,
                    pod.Object.Metadata.Key.ToObjectId("Pod"),
-                   $"The proxy on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})");
+                   $"The proxy on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
+               select finding with
+               {
+                   Cause = $"The proxy is not Ready ({pod.NotReadyReason})",
+                   Related = pod.Node is { } node ? new ObjectId("Node", node) : default,
+               };
     }
 
     /// <summary>Reports if dead endpoint removal looks for the proxies in the wrong namespace.</summary>

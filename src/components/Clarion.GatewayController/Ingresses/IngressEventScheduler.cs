@@ -85,7 +85,7 @@ internal sealed class IngressEventScheduler
         {
             var last = problems[MaxProblemsPerObject - 1];
             problems[MaxProblemsPerObject - 1] =
-                last with { Fix = $"{last.Fix} Problems that are not shown: {omittedCount}." };
+                last with { Detail = $"{last.Message} Problems that are not shown: {omittedCount}." };
         }
 
         return problems.Take(MaxProblemsPerObject).Select(problem => (target with { ResourceVersion = null }, problem));

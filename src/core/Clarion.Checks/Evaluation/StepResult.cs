@@ -2,9 +2,20 @@ namespace Clarion.Checks.Evaluation;
 
 /// <summary>One line of the output of <c>clarion check</c>. A step has one line for each node or router.</summary>
 /// <param name="Message">A sentence that states what was observed, or why the step did not run.</param>
-/// <param name="Reason">The reason code, which selects the fix. It is null if there is nothing to fix.</param>
+/// <param name="Reason">The reason code of a problem that the checks found, or null.</param>
 public sealed record StepResult(CheckStep Step, StepStatus Status, string Message, CheckReason? Reason = null)
 {
+    /// <summary>Creates the step for a problem that was found outside the checks, such as in an Ingress.</summary>
+    public StepResult(CheckStep step, StepStatus status, Diagnostic problem)
+        : this(step, status, problem.Message) => Problem = problem;
+
+    /// <summary>The problem that the step found, with its fix, or null if there is nothing to fix.</summary>
+    public Diagnostic? Problem
+    {
+        get => Reason is { } reason ? new Diagnostic(CheckReasons.Catalog[reason], Message) : field;
+        private init;
+    }
+
     /// <summary>
     /// Whether a failure may affect only probes from nodes, so that a client's successful connections override it.
     /// Inconclusive results are always overridden.

@@ -46,10 +46,10 @@ public sealed record FlowPlan(
             }
 
             var first = Problems[0];
-            if (first.Node is not { } node)
-                return first.Detail;
+            var message = first.Diagnostic.Detail ?? "";
+            if (first.Node is null)
+                return message;
 
-            var message = FlowReasons.DescribeNodeProblem(first.Reason, node, first.Detail);
             var otherNodeCount = Problems.Count(problem => problem.Reason == Reason) - 1;
             return otherNodeCount switch
             {
@@ -70,12 +70,12 @@ public sealed record FlowPlan(
         FlowService service, IReadOnlyList<FlowNode> nodes, params IReadOnlyCollection<NodeName> stoppedSpeakers)
     {
         if (service.ValidationError is { } validationError)
-            return new FlowPlan(service, [], [new FlowProblem(validationError, Detail: service.ValidationDetail)]);
+            return new FlowPlan(service, [], [FlowProblem.ForService(validationError, service.ValidationDetail)]);
         var eligibleNodes = nodes.Where(node => FindNodeProblem(node, service) is null).ToList();
         var ports = service.Ports.Select(port => PlanPort(service, port, eligibleNodes, stoppedSpeakers))
             .OfType<PlannedPort>().ToList();
         if (ports.Exists(port => port.Slots.Carriers.Length > MaxCarriers))
-            return new FlowPlan(service, [], [new FlowProblem(FlowReason.TooManyNodes)]);
+            return new FlowPlan(service, [], [FlowProblem.ForService(FlowReason.TooManyNodes)]);
         // With externalTrafficPolicy: Local, a node's pods get only the traffic that the node itself attracts.
         var nodesWithSharedPods = service.Ports.SelectMany(port => port.Endpoints)
             .Where(pod => pod.IsReady && !service.HasLocalTrafficPolicy).Select(pod => pod.Node).ToHashSet();
@@ -85,7 +85,7 @@ public sealed record FlowPlan(
             .Select(node => FindNodeProblem(node, service)).OfType<FlowProblem>().ToList();
         var hasExcludedPods = problems.Exists(problem => nodesWithSharedPods.Contains(problem.Node!.Value));
         if (problems.Count == 0 && ports.Count == 0)
-            problems.Add(new FlowProblem(FlowReason.NoEndpointNodes));
+            problems.Add(FlowProblem.ForService(FlowReason.NoEndpointNodes));
         return new FlowPlan(service, ports, problems) { LeavesNewFlowsToKubeProxy = hasExcludedPods };
     }
 
@@ -133,10 +133,10 @@ public sealed record FlowPlan(
     private static FlowProblem? FindNodeProblem(FlowNode node, FlowService service)
     {
         if (node.Report.Reason != FlowReason.Stable)
-            return new FlowProblem(node.Report.Reason, node.Name, node.Report.Detail);
+            return FlowProblem.ForNode(node.Report.Reason, node.Name, node.Report.Detail);
         var hasAllFamilies = service.Ports.All(
             port => node.Addresses.Any(address => address.Family == port.Address.Family));
-        return hasAllFamilies ? null : new FlowProblem(FlowReason.NoNodeAddress, node.Name);
+        return hasAllFamilies ? null : FlowProblem.ForNode(FlowReason.NoNodeAddress, node.Name);
     }
 }
 
@@ -152,5 +152,14 @@ public sealed record PlannedPort(FlowPort Port, SlotTable Slots)
 
 /// <summary>A problem that prevents stable flows for a Service.</summary>
 /// <param name="Node">The affected node, or <c>null</c> if the problem affects the Service on all nodes.</param>
-/// <param name="Detail">The offending errno, interface or chain. Empty if the reason has none.</param>
-public sealed record FlowProblem(FlowReason Reason, NodeName? Node = null, string Detail = "");
+public sealed record FlowProblem(FlowReason Reason, NodeName? Node, Diagnostic Diagnostic)
+{
+    /// <param name="detail">A sentence with the offending value, or null if the reason has none.</param>
+    internal static FlowProblem ForService(FlowReason reason, string? detail = null) =>
+        new(reason, null, new Diagnostic(FlowReasons.Catalog[reason], detail));
+
+    /// <param name="value">The offending errno, interface or chain. Empty if the reason has none.</param>
+    internal static FlowProblem ForNode(FlowReason reason, NodeName node, string value = "") => new(
+        reason, node,
+        new Diagnostic(FlowReasons.Catalog[reason], FlowReasons.DescribeNodeProblem(reason, node, value)));
+}

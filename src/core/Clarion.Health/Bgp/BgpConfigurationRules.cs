@@ -47,9 +47,10 @@ internal sealed class BgpConfigurationRules : HealthRules
         var peers = cluster.Configuration.Peers.RemoveAll(peer => !rules.Exists(rule => rule.SelectsPeer(peer.Name)));
         if (!peers.IsEmpty && peers.All(peer => peer.NodeSources.PeerAddress is null && !peer.CarriesFamily(family)))
         {
+            var because = $"because no peer of BGPAdvertisement {rules[0].Name} carries {family} routes";
             yield return BgpHealthReason.FamilyNotAdvertised.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
-                $"{address.Address} is announced only on layer 2, because no peer of BGPAdvertisement {rules[0].Name} "
-                + $"carries {family} routes");
+                $"{address.Address} is announced only on layer 2, {because}")
+                .WithCause($"The IPs are announced only on layer 2, {because}");
         }
     }
 

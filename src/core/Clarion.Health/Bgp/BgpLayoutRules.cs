@@ -63,7 +63,7 @@ internal sealed class BgpLayoutRules : HealthRules
             item => !generatedNames.Contains(item.Metadata.Name)))
         {
             yield return BgpHealthReason.FrrConfigurationIgnored.ToFinding(
-                DiagnosticEffect.None, CauseRank.Configuration, Describe(item)) with
+                DiagnosticEffect.Ignored, CauseRank.Configuration, Describe(item)) with
             {
                 Subject = item.Metadata.Key.ToObjectId("FRRConfiguration"),
             };

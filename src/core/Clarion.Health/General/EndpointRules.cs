@@ -30,7 +30,7 @@ internal sealed class EndpointRules : HealthRules
         {
             var finding = HealthReason.EndpointsTerminating.ToFinding(DiagnosticEffect.Degraded, CauseRank.Endpoints,
                 $"All endpoints of Service {service.Name} are terminating");
-            yield return finding with { IsTransient = true };
+            yield return finding.WithCause("All endpoints are terminating") with { IsTransient = true };
         }
 
         if (CheckDeadNodes(service, ready.Count > 0 && !service.IsLocal ? ready : usable, cluster) is { } deadFinding)
@@ -43,7 +43,8 @@ internal sealed class EndpointRules : HealthRules
     {
         var finding = HealthFinding.Create(DiagnosticEffect.Down, CauseRank.Endpoints,
             PlacementReasons.Catalog[PlacementReason.NoEndpoints],
-            $"Service {service.Name} has no ready {family} endpoints");
+            $"Service {service.Name} has no ready {family} endpoints")
+            .WithCause($"No {family} endpoint is ready");
         if (service.Resource.Spec.Selector is { Count: > 0 })
             return finding;
         return finding.WithFix($"Add a selector, or create an {family} EndpointSlice with the label "

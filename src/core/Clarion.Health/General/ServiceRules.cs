@@ -28,7 +28,7 @@ internal sealed class ServiceRules : HealthRules
             yield return DescribeWarning(ineffective);
         foreach (var name in Annotations.GetUnknownServiceAnnotations(metadata))
         {
-            yield return HealthFinding.Create(DiagnosticEffect.None, CauseRank.Configuration,
+            yield return HealthFinding.Create(DiagnosticEffect.Ignored, CauseRank.Configuration,
                 ValidationReasons.Catalog[ValidationReason.UnknownAnnotation],
                 $"Unknown annotation \"{name}\" has no effect");
         }
@@ -63,7 +63,7 @@ internal sealed class ServiceRules : HealthRules
 
     private static HealthFinding DescribeForeignAnnotation(string name, string product)
     {
-        var finding = HealthReason.ForeignAnnotation.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
+        var finding = HealthReason.ForeignAnnotation.ToFinding(DiagnosticEffect.Ignored, CauseRank.Configuration,
             $"Annotation \"{name}\" configures {product} and has no effect in Clarion");
         return FindEquivalent(name) is { } equivalent ? finding.WithFix($"Use {equivalent} instead.") : finding;
     }

@@ -29,7 +29,7 @@ internal sealed class GatewayState
     private readonly ILookup<(int Port, PortProtocol Protocol), ListenerState> guardedListeners;
 
     /// <summary>The reason why the Gateway's Service cannot be created, or null if none is known.</summary>
-    private readonly (string Detail, string Remedy)? serviceError;
+    private readonly Diagnostic? serviceError;
 
     public GatewayState(Gateway gateway, GatewayObjects objects, BackendResolver backends, PolicyBinder binder)
     {
@@ -65,7 +65,7 @@ internal sealed class GatewayState
         {
             if (objects.FindServiceWriteError(serviceKey) is { } apiError)
             {
-                serviceError = (
+                serviceError = RoutingReason.AddressNotAssigned.ToDiagnostic(
                     $"Cannot create Service {serviceKey} for the Gateway: {apiError.TrimEnd('.')}.",
                     "Resolve that error, and the controller creates the Service on its next attempt.");
             }
@@ -78,7 +78,7 @@ internal sealed class GatewayState
         }
         else
         {
-            serviceError = (
+            serviceError = RoutingReason.AddressNotAssigned.ToDiagnostic(
                 $"Gateway {Key} cannot get an address because another Service {serviceKey} already exists.",
                 "Delete that Service or rename the Gateway.");
         }
@@ -286,7 +286,7 @@ internal sealed class GatewayState
     private Diagnostic CreateAddressError(RoutingReason reason, string detail)
     {
         if (serviceError is { } error)
-            return reason.ToDiagnostic(error.Detail, error.Remedy);
+            return reason.ToDiagnostic(error.Message, error.Fix);
         return reason.ToDiagnostic(
             detail, $"Run 'clarion explain gateway/{Key.Name} -n {Key.Namespace}' to see why.");
     }

@@ -36,6 +36,17 @@ public sealed class OverviewTests
     }
 
     [Fact]
+    public async Task Overview_shows_one_cause_of_many_Services_once_with_its_fix_on_a_separate_line()
+    {
+        await using var api = await WarningGroupTests.StartClusterAsync(_ => "eth0");
+
+        var html = (await CreateOverviewAsync(api)).ToHtml("", "");
+
+        Assert.Equal(1, html.Split("Set net.ipv4.ip_forward").Length - 1);
+        Assert.Contains("and 497 more. <span class='remedy'>Set net.ipv4.ip_forward", html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Overview_lists_Ingresses_and_policies_with_links_to_their_explanations()
     {
         await using var api = await RecordedApiServer.StartAsync("ingresses");

@@ -278,7 +278,7 @@ public sealed class MigrateIngressTests
 
         Assert.Equal(paths.Split(' ').Length, reports.Count);
         Assert.All(reports, report => Assert.Contains(
-            Regex.Match($"{report!["lost"]![0]!["alternative"]}", @"^Use (\w+).* in a TrafficPolicy").Groups[1].Value,
+            Regex.Match($"{report!["lost"]![0]!["fix"]}", @"^Use (\w+).* in a TrafficPolicy").Groups[1].Value,
             fields.AsObject().Select(field => field.Key)));
     }
 

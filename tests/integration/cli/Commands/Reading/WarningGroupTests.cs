@@ -36,6 +36,33 @@ public sealed class WarningGroupTests
         Assert.Matches("100 Services +net.ipv4.conf.bond0.forwarding=0 drops requests. On node n5. ", text);
     }
 
+    [Theory]
+    [InlineData("no endpoints", "500 Services +No IPv4 endpoint is ready. Affects shop/s000")]
+    [InlineData("terminating endpoints", "500 Services +All endpoints are terminating. Affects shop/s000")]
+    [InlineData("no advertisement", "500 Services ")]
+    [InlineData("no speakers", "500 Services ")]
+    [InlineData("exhausted pool", "499 Services ")]
+    public async Task One_cause_is_not_printed_for_each_Service(string cause, string expected)
+    {
+        await using var api = await StartClusterAsync(_ => "eth0");
+        _ = cause switch
+        {
+            "no endpoints" => api.Remove("EndpointSlice"),
+            "terminating endpoints" => Enumerable.Range(0, ServiceCount).Aggregate(api, (server, index) =>
+                server.Modify("EndpointSlice", $"s{index}", slice => slice["endpoints"]![0]!["conditions"] =
+                    new JsonObject { ["ready"] = false, ["serving"] = true, ["terminating"] = true })),
+            "no advertisement" => api.Remove("L2Advertisement").Remove("BGPAdvertisement").Remove("SpeakerReport"),
+            "no speakers" => api.Remove("Pod").Remove("SpeakerReport"),
+            _ => api.Modify(
+                "IPAddressPool", "first", pool => pool["spec"]!["addresses"] = new JsonArray("10.1.8.1/32")),
+        };
+
+        var run = await RecordedCli.RunAsync(api, "warnings");
+
+        Assert.Matches(expected, string.Join(' ', run.Output.Split('\n', StringSplitOptions.TrimEntries)));
+        Assert.DoesNotContain("shop/s250", run.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task JSON_lists_every_affected_Service()
     {
@@ -56,7 +83,7 @@ public sealed class WarningGroupTests
 
     /// <summary>Starts a cluster in which no node forwards, and the nodes take turns announcing the Services.</summary>
     /// <param name="getInterface">Returns the interface name of a node, given its number from 1.</param>
-    private static async Task<RecordedApiServer> StartClusterAsync(Func<int, string> getInterface)
+    internal static async Task<RecordedApiServer> StartClusterAsync(Func<int, string> getInterface)
     {
         var api = await RecordedApiServer.StartAsync("healthy");
         api.Remove("Node").Remove("Pod", "speaker-1").Remove("SpeakerReport")
@@ -67,7 +94,7 @@ public sealed class WarningGroupTests
             api.Add($$"""
                 kind: Service
                 metadata: {name: s{{index:d3}}, uid: u{{index}}, namespace: shop}
-                spec: {type: LoadBalancer, clusterIPs: [10.96.0.1], ports: [{port: 80}]}
+                spec: {type: LoadBalancer, selector: {app: web}, clusterIPs: [10.96.0.1], ports: [{port: 80}]}
                 status:
                   loadBalancer: {ingress: [{ip: "{{GetAddress(index)}}"}]}
                 """);
