@@ -116,7 +116,7 @@ internal sealed class FilterPipeline : IDisposable
     private IFilter?[] CreateRuleFilters(FilterScope scope, HttpRule rule, EffectivePolicy policy)
     {
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
-        var routeAuth = RouteAuthFilter.Create(rule);
+        var routeAuth = ExternalAuthFilter.Create(rule, admission);
         var directResponse = DirectResponseFilter.Create(policy, scope, content);
         return
         [

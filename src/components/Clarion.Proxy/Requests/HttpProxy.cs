@@ -133,14 +133,17 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.Host = context.Request.Headers.Host.ToString();
         exchange.Listener = listener;
-        if (listener.AuthServers is null)
-            return RouteAsync(exchange, table);
+        return listener.AuthServers is null ? RouteAsync(exchange, table) : AuthorizeAndRouteAsync(exchange, table);
+    }
+
+    /// <summary>Runs the listener's authorization before matching, because its headers can select the rule.</summary>
+    private async Task AuthorizeAndRouteAsync(Exchange exchange, RouteTable table)
+    {
         // A denied client must not reach the authorization servers. The filters of the listener reject it.
-        if (!exchange.Snapshot.GetPolicy(port, listener, null).AllowsClient(exchange.Client.Value))
-            return Filters.RunAsync(exchange);
-        return admission.TryAdmit(exchange, listener.AuthServers)
-            ? Authorizer.RunAsync(exchange, listener.AuthServers, RouteAsync, table)
-            : Task.CompletedTask;
+        if (!exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, null).AllowsClient(exchange.Client.Value))
+            await Filters.RunAsync(exchange);
+        else if (await new ExternalAuthFilter(exchange.Listener!.AuthServers!, admission).AuthorizeAsync(exchange))
+            await RouteAsync(exchange, table);
     }
 
     private Task RouteAsync(Exchange exchange, RouteTable table)

@@ -1,18 +1,193 @@
+using System.Buffers;
+using Clarion.Hosting.Loops;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
-/// <summary>Implements a policy's <c>externalAuth</c>. The servers of all policies must allow the request.</summary>
-internal sealed class ExternalAuthFilter(List<AuthServer> servers, RequestAdmission admission) : IFilter
+/// <summary>
+/// Runs the external authorization of a listener, of policies or of a rule. It fails closed: a request proceeds only if
+/// every authorization server explicitly allows it.
+/// </summary>
+/// <param name="ownServers">The servers to query, followed by those of the backend if one has been selected.</param>
+internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, RequestAdmission admission) : IFilter
 {
+    /// <summary>The maximum number of attempts to send one authorization request.</summary>
+    private const int MaxAttempts = 3;
+
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The timeout for reading a request body that must be forwarded to the authorization server.</summary>
+    private static readonly TimeSpan RequestBodyTimeout = TimeSpan.FromMinutes(1);
+
+    private static readonly HttpAuth HttpProtocol = new();
+
+    private static readonly GrpcAuth GrpcProtocol = new();
+
     public static ExternalAuthFilter? Create(EffectivePolicy policy, RequestAdmission admission)
     {
         var servers = policy.GetAll(entry => entry.ExternalAuth).ConvertAll(entry => entry.Value);
         return servers.Count > 0 ? new ExternalAuthFilter(servers, admission) : null;
     }
 
-    public Task InvokeAsync(Exchange exchange, FilterChain next) => admission.TryAdmit(exchange, servers)
-        ? Authorizer.RunAsync(exchange, servers, static (allowed, chain) => chain.RunAsync(allowed), next)
-        : Task.CompletedTask;
+    public static ExternalAuthFilter? Create(HttpRule rule, RequestAdmission admission) =>
+        rule.AuthServers is not null || rule.Backends.Any(backend => backend.AuthServers is not null)
+            ? new ExternalAuthFilter(rule.AuthServers ?? [], admission)
+            : null;
+
+    public async Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        if (await AuthorizeAsync(exchange))
+            await next.RunAsync(exchange);
+    }
+
+    /// <summary>Queries the servers in order.</summary>
+    /// <returns>True if all of them allow the request. Otherwise the response has been set.</returns>
+    public async Task<bool> AuthorizeAsync(Exchange exchange)
+    {
+        // The admission to a backend includes the capacity for the servers that follow its selection.
+        if (exchange.SelectedBackend is null && !admission.TryAdmit(exchange, ownServers))
+            return false;
+        AuthServer[] servers = [.. ownServers, .. exchange.SelectedBackend?.AuthServers ?? []];
+        var headers = exchange.Context.Request.Headers;
+        exchange.TrustedHeaders ??= new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
+            HttpAuth.RemoveSpoofedHeaders(headers, server.Settings.Http, exchange.TrustedHeaders);
+        var originalHeaders = headers.ToDictionary(StringComparer.OrdinalIgnoreCase);
+        foreach (var server in servers)
+        {
+            if (!await QueryAsync(exchange, server))
+                return false;
+        }
+
+        // Trust the headers that a server set or replaced. A header that a server only appended to still starts with
+        // the client's value, so it is not trusted.
+        exchange.TrustedHeaders.UnionWith(headers.Keys.Where(name =>
+            !originalHeaders.TryGetValue(name, out var original)
+            || !headers[name].ToString().StartsWith(original.ToString(), StringComparison.Ordinal)));
+        return true;
+    }
+
+    /// <returns>True if the request is allowed. Otherwise the response has been set.</returns>
+    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server)
+    {
+        var context = exchange.Context;
+        if (server.Name is null)
+            return Reject(exchange, StatusCodes.Status500InternalServerError, LocalReplyReason.NoBackend);
+        IAuthProtocol protocol = server.Settings.Protocol == "GRPC" ? GrpcProtocol : HttpProtocol;
+        var hasReadBody = false;
+        try
+        {
+            if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
+                return Reject(exchange, StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
+            hasReadBody = true;
+            using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
+            using var response = await SendWithRetriesAsync(
+                exchange, server.Name,
+                (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
+                timeoutSource.Token);
+            if (await protocol.ApplyDecisionAsync(exchange, server, response, timeoutSource.Token))
+                return true;
+            exchange.Reason = LocalReplyReason.Denied;
+            return false;
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
+            or InvalidOperationException)
+        {
+            if (context.Response.HasStarted || context.RequestAborted.IsCancellationRequested)
+            {
+                // Abort, so that the client cannot mistake a truncated response for a complete one.
+                context.Abort();
+                return false;
+            }
+
+            context.Response.Clear();
+            var failure = DescribeFailure(exception, hasReadBody);
+            exchange.Failure = failure with { Detail = $"Authorization server {server.Name}: {failure.Detail}" };
+            var status = server.Subrequest is null
+                ? StatusCodes.Status503ServiceUnavailable
+                : StatusCodes.Status500InternalServerError;
+            return Reject(exchange, status, LocalReplyReason.AuthFailed);
+        }
+    }
+
+    private static Failure DescribeFailure(Exception exception, bool hasReadBody)
+    {
+        if (!hasReadBody)
+            return new Failure(FailureCause.IncompleteRequestBody, "The client did not send the whole request body.");
+        return exception is OperationCanceledException
+            ? new Failure(FailureCause.AuthTimeout, $"No response arrived within {ResponseTimeout.TotalSeconds}s.")
+            : Failure.FromException(exception);
+    }
+
+    private static bool Reject(Exchange exchange, int status, string reason)
+    {
+        exchange.SetLocalReply(status, reason);
+        return false;
+    }
+
+    private static async Task<HttpResponseMessage> SendWithRetriesAsync(
+        Exchange exchange,
+        string backend,
+        Func<Upstream, BackendEndpoint, EndpointRequest> createRequest,
+        CancellationToken cancellationToken)
+    {
+        var endpoints = exchange.Snapshot.GetEndpoints(backend);
+        if (LoopDetection.IsLoop(endpoints, exchange))
+            throw new UpstreamException(LoopDetection.Failure);
+        await endpoints.Resolution.WaitAsync(cancellationToken);
+        var login = ConnectionLogins.Resolve(exchange, backend);
+        var upstream = login?.Upstream ?? exchange.Snapshot.GetUpstream(backend, exchange.Port);
+        var endpoint = login?.Endpoint is { IsUnreachable: false, IsRemoved: false } loginEndpoint
+            ? loginEndpoint
+            : endpoints.Choose();
+        for (var attemptsLeft = MaxAttempts; endpoint is not null; attemptsLeft--)
+        {
+            login?.Endpoint = endpoint;
+            using var message = createRequest(upstream, endpoint);
+            LoopDetection.AddHop(endpoints, exchange, message);
+            message.IsLastResort = attemptsLeft == 1 || endpoints.IsLastResort(endpoint);
+            try
+            {
+                return await upstream.Http.SendAsync(message, cancellationToken);
+            }
+            catch (HttpRequestException exception) when (attemptsLeft > 1
+                && !(message.IsLastResort && Failure.FromException(exception).Cause == FailureCause.ConnectTimeout))
+            {
+                // The server may have closed an idle connection. Repeating an authorization request is safe.
+                var failure = Failure.FromException(exception);
+                exchange.AddRetriedFailure(
+                    endpoint.Address, failure with { Detail = $"Authorization server {backend}: {failure.Detail}" });
+                endpoint = endpoints.Choose(endpoint);
+            }
+        }
+
+        throw new UpstreamException(endpoints.DescribeEmpty(backend));
+    }
+
+    /// <summary>Copies the request body without consuming it.</summary>
+    /// <returns>The body, or null if it exceeds the maximum length.</returns>
+    private static async Task<byte[]?> ReadBodyAsync(Exchange exchange, int maxLength)
+    {
+        if (maxLength <= 0 || !exchange.Framing.HasBody)
+            return [];
+        var context = exchange.Context;
+        var reader = context.Request.BodyReader;
+        using var timeoutSource = new TimeoutSource(RequestBodyTimeout, exchange.Time, context.RequestAborted);
+        while (true)
+        {
+            var readResult = await reader.ReadMoreAsync(timeoutSource.Token);
+            var isTooLong = readResult.Buffer.Length > maxLength;
+            var body = readResult.IsCompleted && !isTooLong ? readResult.Buffer.ToArray() : null;
+            reader.AdvanceTo(readResult.Buffer.Start, readResult.Buffer.End);
+            if (isTooLong || body is not null)
+                return body;
+        }
+    }
 }

@@ -11,8 +11,8 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 
 /// <summary>
-/// Authorizes requests over HTTP. <see cref="AuthServer.HasFixedPath"/> describes the two variants. If the server
-/// denies a request, the client receives the server's response, so that sign-in pages and redirects work.
+/// Authorizes requests over HTTP. <see cref="AuthServer.HasFixedPath"/> and <see cref="AuthSubrequest"/> describe how
+/// policies and ingress-nginx's <c>auth-url</c> differ from Gateway API's filter.
 /// </summary>
 internal sealed class HttpAuth : IAuthProtocol
 {
@@ -45,15 +45,22 @@ internal sealed class HttpAuth : IAuthProtocol
     public EndpointRequest CreateRequest(
         Exchange exchange, AuthServer server, Upstream upstream, BackendEndpoint endpoint, byte[] body)
     {
-        var path = server.Settings.Http?.Path ?? "";
-        if (path.Length > 0 && path[0] != '/')
-            path = "/" + path;
+        var subrequest = server.Subrequest;
+        var target = subrequest is null
+            ? server.Settings.Http?.Path ?? ""
+            : RequestVariables.Expand(subrequest.Target, exchange);
         // A fixed path prevents the client from choosing a path that returns 200 to everyone, such as /ping.
-        var target = server.HasFixedPath ? path : path + exchange.Target;
+        if (IsGatewayFilter(server))
+            target += exchange.Target;
         var message = HttpClientForwarder.CreateRequest(
             exchange.Context, upstream, endpoint, server.UsesHttp2 ? HttpVersion.Version20 : HttpVersion.Version11,
-            target, new ByteArrayContent(body), name => IsSentToServer(name, server.Settings.Http));
-        if (server.HasFixedPath)
+            target.StartsWith('/') ? target : "/" + target, new ByteArrayContent(body),
+            name => subrequest is null ? IsSentToServer(name, server.Settings.Http) : IsSentInSubrequest(name));
+        if (subrequest is not null)
+        {
+            DescribeSubrequest(message, exchange, subrequest);
+        }
+        else if (server.HasFixedPath)
         {
             SetHeader(message, "X-Forwarded-Method", exchange.Context.Request.Method);
             SetHeader(message, "X-Forwarded-Uri", exchange.Target);
@@ -66,17 +73,61 @@ internal sealed class HttpAuth : IAuthProtocol
         Exchange exchange, AuthServer server, HttpResponseMessage response, CancellationToken cancellationToken)
     {
         var context = exchange.Context;
-        if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
+        var status = (int)response.StatusCode;
+        if (status == StatusCodes.Status101SwitchingProtocols)
             throw new IOException("The authorization server responded with 101 Switching Protocols.");
-        var isAllowed = server.HasFixedPath ? response.IsSuccessStatusCode : response.StatusCode == HttpStatusCode.OK;
-        if (!isAllowed)
+        if (IsGatewayFilter(server) ? status == StatusCodes.Status200OK : response.IsSuccessStatusCode)
         {
-            if (!SignInRedirect.TrySend(exchange, server, (int)response.StatusCode, GetValues(response, "Set-Cookie")))
-                await HttpClientForwarder.CopyResponseAsync(exchange, response, context.RequestAborted);
+            CopyHeaders(context, server, response);
+            return true;
+        }
+
+        if (SignInRedirect.TrySend(exchange, server, status, GetValues(response, "Set-Cookie")))
+            return false;
+        if (server.Subrequest is null)
+        {
+            // The client receives the server's response, so that sign-in pages and redirects work.
+            await HttpClientForwarder.CopyResponseAsync(exchange, response, context.RequestAborted);
             return false;
         }
 
-        var allowedResponseHeaders = server.Settings.Http?.AllowedResponseHeaders ?? [];
+        if (status is not (StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden))
+            throw new IOException($"The authorization server responded with {status} instead of 2xx, 401 or 403.");
+        context.Response.StatusCode = status;
+        context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
+        return false;
+    }
+
+    private static bool IsGatewayFilter(AuthServer server) => server is { HasFixedPath: false, Subrequest: null };
+
+    private static void DescribeSubrequest(HttpRequestMessage message, Exchange exchange, AuthSubrequest settings)
+    {
+        var request = exchange.Context.Request;
+        message.Method = HttpMethod.Parse(settings.Method ?? "GET");
+        if (settings.Host is not null)
+            SetHeader(message, "Host", RequestVariables.Expand(settings.Host, exchange));
+        SetHeader(message, "X-Original-URL", $"{request.Scheme}://{exchange.Host}{exchange.Target}");
+        SetHeader(message, "X-Original-Method", request.Method);
+        SetHeader(message, "X-Auth-Request-Redirect", exchange.Target);
+        SetHeader(message, "X-Sent-From", "nginx-ingress-controller");
+        if (settings.Method is not null)
+        {
+            SetHeader(message, "X-Original-URI", exchange.Target);
+            SetHeader(message, "X-Scheme", request.Scheme);
+        }
+    }
+
+    private static void CopyHeaders(HttpContext context, AuthServer server, HttpResponseMessage response)
+    {
+        var listed = server.Settings.Http?.AllowedResponseHeaders ?? [];
+        var copiesAll = listed.Count == 0 && server.Subrequest is null;
+        if (server.Subrequest is not null)
+        {
+            // A listed header comes only from the server, even if the server has received it, as with Authorization.
+            foreach (var name in listed.Where(HeaderRules.IsAccessibleToAuthServer))
+                context.Request.Headers.Remove(name);
+        }
+
         var connectionOptions = HeaderRules.ParseConnectionOptions(response.Headers.Connection);
         // Content headers are not copied, because they describe the body of the authorization response.
         foreach (var (name, values) in response.Headers.NonValidated)
@@ -84,23 +135,24 @@ internal sealed class HttpAuth : IAuthProtocol
             if (name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase))
                 HeaderRules.AddToResponse(context, name, [.. values]);
             else if (HeaderRules.IsAccessibleToAuthServer(name) && HeaderRules.IsEndToEnd(name, connectionOptions)
-                && (allowedResponseHeaders.Count == 0
-                    || allowedResponseHeaders.Contains(name, StringComparer.OrdinalIgnoreCase)))
+                && (copiesAll || listed.Contains(name, StringComparer.OrdinalIgnoreCase)))
                 context.Request.Headers[name] = new Microsoft.Extensions.Primitives.StringValues([.. values]);
         }
-
-        return true;
     }
 
     /// <summary>Returns the values of a response header as the server sent them.</summary>
-    public static string[] GetValues(HttpResponseMessage response, string name) =>
+    private static string[] GetValues(HttpResponseMessage response, string name) =>
         response.Headers.NonValidated.TryGetValues(name, out var values) ? [.. values] : [];
 
-    public static void SetHeader(HttpRequestMessage message, string name, string value)
+    private static void SetHeader(HttpRequestMessage message, string name, string value)
     {
         message.Headers.Remove(name);
         message.Headers.TryAddWithoutValidation(name, value);
     }
+
+    /// <summary>A subrequest has no body, so it must not wait for <c>100 Continue</c>.</summary>
+    private static bool IsSentInSubrequest(string name) =>
+        HeaderRules.IsAccessibleToAuthServer(name) && !name.Equals("Expect", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns whether a request header is sent to the authorization server.</summary>
     private static bool IsSentToServer(string name, ExternalAuthSettings? settings) =>
