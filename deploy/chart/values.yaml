@@ -156,8 +156,9 @@ gateway:
   # Allow ExternalName Services as backends. Users who can create Services and routes can then publish any host that the
   # proxies can reach, including the Services of other namespaces.
   allowExternalNames: false
-  # Limits on what the Gateways and routes of one namespace can use. The budgets are `configBytes`, `routeBytes`,
-  # `regexCompileCost`, `regexMatchCost`, `endpoints`, `dnsNames`, `listeners`, `proxyPorts` and `certificates`.
+  # Limits on what the Gateways, routes, Ingresses and policies of one namespace can use. The budgets are
+  # `translationSteps`, `rules`, `hosts`, `aliases`, `expressions`, `regexMatchCost`, `routeBytes`, `configBytes`,
+  # `endpoints`, `dnsNames`, `listeners`, `proxyPorts`, `certificates`, `annotationSecrets` and `policyObjects`.
   budgets:
     # Limits that replace the built-in ones in every namespace, such as `{proxyPorts: 16}`.
     defaults: {}

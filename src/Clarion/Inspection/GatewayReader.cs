@@ -72,6 +72,24 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
         return controllers.Count == 0 ? null : controllers.Exists(pod => ComponentContainer.HasFlag(pod.Object, flag));
     }
 
+    /// <summary>Returns the budgets of the newest gateway controller, or the defaults if they are unknown.</summary>
+    private static NamespaceBudgets FindBudgets(IReadOnlyList<ComponentPod>? pods)
+    {
+        var controller = pods?.Where(pod => pod.Component == "gateway-controller")
+            .MaxBy(pod => pod.Object.Metadata.CreationTimestamp);
+        if (controller is null)
+            return NamespaceBudgets.Assumed;
+        try
+        {
+            return NamespaceBudgets.Parse(ComponentContainer.GetOption(controller.Object, "--budgets") ?? "");
+        }
+        catch (FormatException)
+        {
+            // Another version can have other budgets. Each finding states that the defaults were assumed.
+            return NamespaceBudgets.Assumed;
+        }
+    }
+
     /// <param name="checksCertificates">Selects the Ingresses whose TLS Secrets are read.</param>
     /// <param name="needsIngresses">Whether to list the Ingresses even if Clarion has no IngressClass.</param>
     private async Task<GatewayView> ReadRelatedObjectsAsync(
@@ -100,6 +118,7 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
         objects = objects with
         {
             Ingress = isIngressEnabled ? allIngresses : IngressObjects.Empty,
+            Budgets = FindBudgets(pods),
             AllowsExternalNames = ExternalNames.IsRecordedAsEnabled(objects.Classes)
                 || FindControllerFlag(pods, "--allow-external-names") == true,
             DefaultLoadBalancerClass = pods

@@ -8,32 +8,42 @@ using Clarion.Translation.Results;
 namespace Clarion.Inspection;
 
 /// <summary>
-/// Takes from the status of each route whether it is over budget. The CLI cannot compute that, because it knows neither
-/// the gateway controller's options nor the sizes of certificates.
+/// Adds the budget verdicts in the status of routes to those that the CLI computes. The CLI can miss a rejection,
+/// because it does not know the lengths of certificates and may not know the gateway controller's options.
 /// </summary>
 internal static class RecordedBudgetVerdicts
 {
-    /// <summary>Translates the objects. A route that is over budget has no rules and keeps its status.</summary>
+    private static readonly IEqualityComparer<IRoute> ByReference = ReferenceEqualityComparer.Instance;
+
+    /// <summary>Translates the objects. A route that only the controller rejects keeps its status.</summary>
     public static TranslationResult Translate(GatewayObjects objects)
     {
+        var computed = Translator.Translate(objects);
+        var missed = objects.Routes.Where(entry => IsOnlyRecorded(computed, entry.Kind, entry.Route))
+            .ToDictionary(entry => entry.Route, entry => entry.Kind, ByReference);
+        if (missed.Count == 0)
+            return computed;
         var result = Translator.Translate(objects with
         {
-            Budgets = NamespaceBudgets.Unlimited,
-            HttpRoutes = objects.HttpRoutes.Where(IsWithinBudget),
-            GrpcRoutes = objects.GrpcRoutes.Where(IsWithinBudget),
-            TlsRoutes = objects.TlsRoutes.Where(IsWithinBudget),
-            TcpRoutes = objects.TcpRoutes.Where(IsWithinBudget),
-            UdpRoutes = objects.UdpRoutes.Where(IsWithinBudget),
+            HttpRoutes = objects.HttpRoutes.Where(route => !missed.ContainsKey(route)),
+            GrpcRoutes = objects.GrpcRoutes.Where(route => !missed.ContainsKey(route)),
+            TlsRoutes = objects.TlsRoutes.Where(route => !missed.ContainsKey(route)),
+            TcpRoutes = objects.TcpRoutes.Where(route => !missed.ContainsKey(route)),
+            UdpRoutes = objects.UdpRoutes.Where(route => !missed.ContainsKey(route)),
         });
         var routes = result.Routes.ToDictionary();
-        foreach (var (kind, route) in objects.Routes.Where(entry => !IsWithinBudget(entry.Route)))
+        foreach (var (route, kind) in missed)
             routes[new RouteId(kind, route.Metadata.Key)] = [.. GetParentStatuses(route)];
         return result with { Routes = routes };
     }
 
-    public static bool IsWithinBudget(IRoute route) => !GetParentStatuses(route)
-        .SelectMany(parent => parent.Conditions)
-        .Any(condition => condition.Reason == nameof(RoutingReason.BudgetExceeded));
+    /// <summary>Returns whether a route's status reports a rejection that a translation does not confirm.</summary>
+    public static bool IsOnlyRecorded(TranslationResult result, string kind, IRoute route)
+    {
+        const string Reason = nameof(RoutingReason.BudgetExceeded);
+        return GetParentStatuses(route).SelectMany(parent => parent.Conditions).Any(entry => entry.Reason == Reason)
+            && !result.GetDiagnostics(kind, route.Metadata.Key).Any(entry => entry is { Code: Reason, IsError: true });
+    }
 
     public static IEnumerable<RouteParentStatus> GetParentStatuses(IRoute route) =>
         (route.Status.Parents ?? []).Where(parent => parent.ControllerName == ControllerNames.Gateway);

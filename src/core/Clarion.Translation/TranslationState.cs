@@ -60,7 +60,7 @@ internal sealed class TranslationState
         foreach (var (kind, route) in objects.Routes)
             AddRoute(kind, route, objects, reusableRoutes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key)));
         ingresses = new IngressTranslation(
-            objects, backends, usedBackends, trafficPolicies, usedPolicies, ledger, changedParts);
+            objects, backends, usedBackends, trafficPolicies, usedPolicies, ledger, changedParts, previous?.ingresses);
         ingresses.Attach(ledger.UpdateVerdicts(), objects, healthChecks);
         foreach (var state in routes.Values)
             Attach(state);
@@ -141,7 +141,7 @@ internal sealed class TranslationState
         UpdateResult([.. changedRoutes]);
     }
 
-    /// <summary>Finds a route's listeners and files its demand. A route without a Clarion parent is skipped.</summary>
+    /// <summary>Finds a route's listeners and adds it to the ledger, if it has a Clarion parent.</summary>
     /// <param name="cached">The route's state in the previous translation, or null.</param>
     private void AddRoute(string kind, IRoute route, GatewayObjects objects, RouteState? cached)
     {

@@ -20,10 +20,9 @@ namespace Clarion.Translation;
 /// (<see cref="GatewayAdmission"/>). Validate their settings, listeners, ListenerSets and certificates
 /// (<see cref="GatewayState"/>, <see cref="ListenerState"/>).</item>
 /// <item>Validate the TrafficPolicies and bind them to their targets (<see cref="Policies.PolicyBinder"/>).</item>
-/// <item>Find the listeners that allow each route (<see cref="RouteState"/>), and reject the routes that are over
-/// budget (<see cref="RouteLedger"/>).</item>
-/// <item>Validate the rules of the remaining routes (<see cref="RuleReader"/>), resolve their backends
-/// (<see cref="BackendResolver"/>) and attach them.</item>
+/// <item>Find the listeners that allow each route (<see cref="RouteState"/>).</item>
+/// <item>Validate the rules (<see cref="RuleReader"/>) and resolve their backends (<see cref="BackendResolver"/>),
+/// while a <see cref="WorkMeter"/> counts the work. Attach the routes that fit (<see cref="RouteLedger"/>).</item>
 /// <item>Collect the ports, endpoints and certificates into a <see cref="RoutingSnapshot"/>, and build the statuses.
 /// </item>
 /// </list>

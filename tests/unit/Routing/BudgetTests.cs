@@ -64,8 +64,10 @@ public sealed class BudgetTests
     }
 
     [Theory]
-    [InlineData("configBytes=1000")]
-    [InlineData("regexCompileCost=150")]
+    [InlineData("configBytes=500")]
+    [InlineData("expressions=1")]
+    [InlineData("rules=1")]
+    [InlineData("hosts=1")]
     [InlineData("regexMatchCost=150")]
     [InlineData("endpoints=1")]
     public void Newer_route_is_rejected_until_the_older_one_is_deleted(string budget)
@@ -88,6 +90,26 @@ public sealed class BudgetTests
 
         cluster.Routes.RemoveAt(0);
         Assert.Equal("a/new", FindRoute(cluster.Translate(translator), $"/new{new string('x', 100)}"));
+    }
+
+    [Fact]
+    public void Cached_routes_are_charged_their_original_steps_and_unread_routes_are_read_when_steps_become_free()
+    {
+        var translator = new Translator();
+        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=100000");
+        for (var i = 0; i < 10; i++)
+            cluster.AddRoute($"r{i}", "front", [], CreateBackendRule("web", $"/{i}.{{1000}}", Regex));
+        Assert.Equal(Rejected, FormatCondition(GetConditions(cluster.Translate(translator), "r9")[0]));
+        Assert.Equal(cluster.Translate().Parts.Version, cluster.Translate(translator).Parts.Version);
+
+        while (cluster.Routes is [var oldest, _, ..])
+        {
+            cluster.Routes.RemoveAt(0);
+            var changes = new TranslationChanges { Routes = { [new("HTTPRoute", oldest.Metadata.Key)] = null } };
+            Assert.Equal(cluster.Translate().Parts.Version, cluster.Translate(translator, changes).Parts.Version);
+        }
+
+        Assert.Equal(Accepted, FormatCondition(GetConditions(cluster.Translate(translator), "r9")[0]));
     }
 
     [Fact]
@@ -212,14 +234,16 @@ public sealed class BudgetTests
         var ledger = new RouteLedger(NamespaceBudgets.Default);
         var open = new RouteId("HTTPRoute", new ObjectKey("a", "open"));
         var neighbor = new RouteId("HTTPRoute", new ObjectKey("b", "open"));
-        ledger.Set(open, metadata, new BudgetDemand([]));
-        ledger.Set(neighbor, metadata, new BudgetDemand([]));
+        ledger.Set(open, metadata, _ => { }, null);
+        ledger.Set(open with { Kind = "TLSRoute" }, metadata, _ => { }, _ => { });
+        ledger.Set(neighbor, metadata, _ => { }, null);
         ledger.Set(
             open with { Kind = "GRPCRoute" }, metadata,
-            new BudgetDemand([new Charge(Budget.ConfigBytes, int.MaxValue)], GuardBytes: int.MaxValue));
+            meter => meter.AddConfig(int.MaxValue), meter => meter.AddConfig(int.MaxValue));
 
         Assert.Contains(open, ledger.UpdateVerdicts());
         Assert.NotNull(ledger.FindRejection(open));
+        Assert.True(ledger.FindRejection(open with { Kind = "TLSRoute" })?.HasGuard);
         Assert.Null(ledger.FindRejection(neighbor));
     }
 

@@ -24,7 +24,8 @@ public sealed class IncrementalTranslationTests
     [Theory]
     [InlineData("")]
     [InlineData("endpoints=5")]
-    [InlineData("configBytes=3000")]
+    [InlineData("configBytes=1500")]
+    [InlineData("translationSteps=5000")]
     public void Incremental_translation_matches_a_full_translation(string budgets) =>
         Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue)), seed =>
         {

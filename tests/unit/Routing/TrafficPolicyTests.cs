@@ -99,7 +99,7 @@ public sealed class TrafficPolicyTests
     [InlineData("""{"keys": [{"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA"}]}""", "", "InvalidReference")]
     [InlineData("""{"keys": [{"kty": "oct", "k": "AAAA"}]}""", "", "InvalidReference")]
     [InlineData("{", "", "InvalidReference")]
-    [InlineData("{", "configBytes=10000", "BudgetExceeded")]
+    [InlineData("{", "policyObjects=0", "BudgetExceeded")]
     public void Key_set_is_charged_and_validated(string json, string budgets, string reason)
     {
         cluster.Budgets = NamespaceBudgets.Parse(budgets);

@@ -151,7 +151,7 @@ internal sealed class GatewayValidator
             FindProxyPort = (_, port) => port,
             // The operator configures these two settings.
             AllowsExternalNames = true,
-            Budgets = NamespaceBudgets.Unlimited,
+            Budgets = NamespaceBudgets.Assumed,
         };
     }
 

@@ -158,12 +158,12 @@ internal static class GatewayFindings
 
     /// <summary>
     /// Returns the conditions of a route that the CLI's translation cannot reproduce. Only the controller knows the
-    /// budgets, and the user may be unable to list the policies of other products.
+    /// lengths of certificates, and the user may be unable to list the policies of other products.
     /// </summary>
     private static IEnumerable<Condition> GetRecordedConditions(GatewayView view, string kind, IRoute route)
     {
         var conditions = RecordedBudgetVerdicts.GetParentStatuses(route).SelectMany(parent => parent.Conditions);
-        if (!RecordedBudgetVerdicts.IsWithinBudget(route))
+        if (RecordedBudgetVerdicts.IsOnlyRecorded(view.Translation, kind, route))
             return conditions;
         return view.Translation.ForeignPolicies.ContainsKey(new PolicyTarget(kind, route.Metadata.Key))
             ? []

@@ -41,11 +41,12 @@ internal static class IngressFindings
     public static IEnumerable<Diagnostic> FindForIngress(GatewayView view, IngressResult result)
     {
         var subject = result.Ingress.Metadata.Key.ToObjectId(IngressNames.Kind);
+        var isOverBudget = result.Problems.Any(problem => problem.Code == nameof(RoutingReason.BudgetExceeded));
         return
         [
             .. GatewayFindings.FromDiagnostics(view, result.Problems),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
-            .. FindBudgetEvent(view, subject, result.Ingress.Metadata),
+            .. isOverBudget ? [] : FindBudgetEvent(view, subject, result.Ingress.Metadata),
         ];
     }
 
@@ -59,7 +60,7 @@ internal static class IngressFindings
             .Where(finding => finding.Code != nameof(RoutingReason.SettingAcknowledged));
 
     /// <summary>
-    /// Only the gateway controller knows the budgets. Its Event outlasts the problem, so the finding is a notice.
+    /// Reports a rejection that the CLI cannot reproduce. An Event outlasts the problem, so the finding is a notice.
     /// </summary>
     private static IEnumerable<Diagnostic> FindBudgetEvent(GatewayView view, ObjectId subject, ObjectMeta metadata) =>
         view.FindEvents(metadata).Where(item => item.Reason == nameof(RoutingReason.BudgetExceeded)).Take(1).Select(

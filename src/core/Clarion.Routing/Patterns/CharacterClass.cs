@@ -32,6 +32,12 @@ internal sealed class CharacterClass
         "Pc", "Pd", "Ps", "Pe", "Pi", "Pf", "Po", "Sm", "Sc", "Sk", "So", "Cn",
     ];
 
+    /// <summary>The bits of each category, and of all categories with the same first letter.</summary>
+    private static readonly Dictionary<string, int> CategoryBits = (
+        from category in CategoryNames.Index()
+        from name in new[] { category.Item, category.Item[..1] }
+        group 1 << category.Index by name).ToDictionary(bits => bits.Key, bits => bits.Sum(), StringComparer.Ordinal);
+
     /// <summary>Sorted ranges that do not overlap.</summary>
     private readonly (char First, char Last)[] ranges;
 
@@ -44,8 +50,10 @@ internal sealed class CharacterClass
     public CharacterClass(
         IEnumerable<(char First, char Last)> members, int categories, bool isNegated, bool ignoresCase)
     {
+        var sorted = members.ToArray();
+        Array.Sort(Array.ConvertAll(sorted, range => (int)range.First), sorted);
         var merged = new List<(char First, char Last)>();
-        foreach (var range in members.Order())
+        foreach (var range in sorted)
         {
             if (merged.Count == 0 || range.First > merged[^1].Last)
                 merged.Add(range);
@@ -69,7 +77,9 @@ internal sealed class CharacterClass
     {
         if (!NamedRanges.TryGetValue(name, out var pairs))
             return null;
-        var members = pairs.Chunk(2).Select(pair => (First: pair[0], Last: pair[1])).ToList();
+        var members = new List<(char First, char Last)>();
+        for (var i = 0; i < pairs.Length; i += 2)
+            members.Add((pairs[i], pairs[i + 1]));
         if (!isNegated)
             return members;
 
@@ -87,9 +97,7 @@ internal sealed class CharacterClass
     }
 
     /// <summary>Returns the bits of a Unicode category such as <c>L</c> or <c>Lu</c>, or 0 if it is unknown.</summary>
-    public static int FindCategories(string name) => name.Length == 0 ? 0 : CategoryNames.Index()
-        .Where(category => category.Item.StartsWith(name, StringComparison.Ordinal))
-        .Sum(category => 1 << category.Index);
+    public static int FindCategories(string name) => CategoryBits.GetValueOrDefault(name);
 
     public bool Contains(char character)
     {

@@ -17,9 +17,6 @@ namespace Clarion.Translation.Backends;
 /// </summary>
 internal sealed class BackendResolver
 {
-    /// <summary>The bytes that a route is charged for each BackendTLSPolicy whose status depends on it.</summary>
-    private const int PolicyBytes = 128;
-
     private readonly Dictionary<ObjectKey, ServiceSlices> slicesByService = [];
     private readonly Dictionary<string, (ServiceSlices Slices, string PortName)> sourcesByName =
         new(StringComparer.Ordinal);
@@ -95,8 +92,9 @@ internal sealed class BackendResolver
     /// <summary>Returns what an object's namespace is charged for a reference to a resolved backend.</summary>
     public IEnumerable<Charge> GetCharges(Backend backend)
     {
+        // The status of each BackendTLSPolicy depends on the object.
         if (backend.Policies.Count > 0)
-            yield return new Charge(Budget.ConfigBytes, backend.Policies.Count * PolicyBytes);
+            yield return new Charge(Budget.TranslationSteps, backend.Policies.Count * WorkMeter.StepsPerItem);
         if (backend.Name is not { } name)
             yield break;
         yield return externalEndpoints.ContainsKey(name)
@@ -140,8 +138,7 @@ internal sealed class BackendResolver
                 RoutingReason.BackendNotFound, $"Service {key} not found.", $"Create the Service or correct {field}.");
         }
 
-        var port = service.Spec.Ports?.FirstOrDefault(candidate =>
-            candidate.Port == reference.Port && (candidate.Protocol ?? "TCP") == protocol);
+        var port = ServicePorts.Get(service).Find(reference.Port, protocol);
         if (service.Spec.Type == "ExternalName")
             return ResolveExternalName(name, service, port ?? new ServicePort(Port: reference.Port ?? 0), field);
         if (port is null)

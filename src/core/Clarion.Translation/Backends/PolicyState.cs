@@ -40,11 +40,14 @@ internal sealed class PolicyState
     {
         this.policy = policy;
         var validation = policy.Spec.Validation;
-        budgetError = account.TryAdd("BackendTLSPolicy",
-        [
-            .. (validation.CaCertificateRefs ?? []).SelectMany(reference => CertificateCharges.ForCaBundle(
-                ("BackendTLSPolicy", Key.Namespace), reference with { Namespace = null }, objects)),
-        ]);
+        budgetError = account.TryAdd("BackendTLSPolicy", meter =>
+        {
+            foreach (var reference in meter.Visit(validation.CaCertificateRefs ?? []))
+            {
+                meter.Add(CertificateCharges.ForCaBundle(
+                    ("BackendTLSPolicy", Key.Namespace), reference with { Namespace = null }, objects));
+            }
+        });
         if (budgetError is not null)
             return;
 

@@ -1,35 +1,57 @@
 using System.Globalization;
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Budgets;
 
 /// <summary>Adds up the charges of the objects in one namespace.</summary>
 internal sealed class BudgetAccount(string ns, NamespaceBudgets budgets)
 {
+    /// <summary>One object can use only a fraction of the steps, so that it cannot displace all newer ones.</summary>
+    private const int ObjectStepsDivisor = 4;
+
+    private readonly long maxSteps = budgets.GetLimit(ns, Budget.TranslationSteps);
     private readonly Dictionary<(Budget Budget, string? Scope), long> totals = [];
 
     /// <summary>The number of users of each shared charge.</summary>
     private readonly Dictionary<Charge, int> userCounts = [];
 
+    /// <summary>The number of totals that exceed their limits, plus the number of incomplete demands.</summary>
     private int exceededCount;
 
-    public bool IsExceeded => exceededCount > 0;
+    private long steps;
 
-    /// <summary>Adds the charges, even if they exceed a limit.</summary>
-    public void Add(IReadOnlyList<Charge> charges)
+    public bool IsExceeded => exceededCount > 0 || steps > maxSteps;
+
+    private long MaxObjectSteps => maxSteps / ObjectStepsDivisor;
+
+    /// <summary>Does the work for an object. The result does not depend on what the account contains.</summary>
+    public BudgetDemand Measure(Action<WorkMeter> work)
     {
-        foreach (var charge in charges)
+        var meter = new WorkMeter(MaxObjectSteps);
+        work(meter);
+        return meter.ToDemand();
+    }
+
+    /// <summary>Adds a demand, even if it exceeds a limit.</summary>
+    public void Add(BudgetDemand demand)
+    {
+        steps += demand.Steps;
+        if (!demand.IsComplete)
+            exceededCount++;
+        foreach (var charge in demand.Charges)
         {
             if (charge.SharedName is null || ChangeUserCount(charge, 1) == 1)
                 ChangeTotal(charge, charge.Amount);
         }
     }
 
-    /// <summary>Removes charges that were added before.</summary>
-    public void Remove(IReadOnlyList<Charge> charges)
+    /// <summary>Removes a demand that was added before.</summary>
+    public void Remove(BudgetDemand demand)
     {
-        foreach (var charge in charges)
+        steps -= demand.Steps;
+        if (!demand.IsComplete)
+            exceededCount--;
+        foreach (var charge in demand.Charges)
         {
             if (charge.SharedName is null || ChangeUserCount(charge, -1) == 0)
                 ChangeTotal(charge, -charge.Amount);
@@ -46,38 +68,62 @@ internal sealed class BudgetAccount(string ns, NamespaceBudgets budgets)
         return true;
     }
 
-    /// <summary>Adds the charges if they all fit. The account must not be exceeded already.</summary>
+    /// <summary>Does the work for an object, and admits it as in the other overload.</summary>
+    public Diagnostic? TryAdd(string kind, Action<WorkMeter> work) => TryAdd(kind, () => Measure(work));
+
+    /// <summary>
+    /// Adds the demand of an object if it fits. Otherwise only its steps are added, because that work has been done.
+    /// </summary>
     /// <param name="kind">The kind of the object, for the message.</param>
-    /// <returns>The error for the first budget that the charges exceed, or null if they were added.</returns>
-    public Diagnostic? TryAdd(string kind, IReadOnlyList<Charge> charges)
+    /// <param name="getDemand">Returns the demand. It is not called once the steps are used up.</param>
+    /// <returns>The error for the first budget that the demand exceeds, or null if it was added.</returns>
+    public Diagnostic? TryAdd(string kind, Func<BudgetDemand> getDemand)
     {
-        Add(charges);
+        if (steps > maxSteps)
+            return CreateNoStepsError(kind);
+        var demand = getDemand();
+        Add(demand);
         if (!IsExceeded)
             return null;
 
-        var exceeded = charges.First(charge => GetTotal(charge) > budgets.GetLimit(ns, charge.Budget));
-        var requested = GetTotal(exceeded);
-        Remove(charges);
-        return CreateError(kind, exceeded, requested - GetTotal(exceeded));
+        var exceeded = demand.Charges.Where(charge => GetTotal(charge) > budgets.GetLimit(ns, charge.Budget))
+            .Select(charge => (Charge: charge, Total: GetTotal(charge))).Take(1).ToList();
+        Remove(demand with { Steps = 0 });
+        if (exceeded is [var first])
+            return CreateLimitError(kind, first.Charge, first.Total - GetTotal(first.Charge));
+        if (demand.IsComplete)
+            return CreateNoStepsError(kind);
+        return CreateError(
+            Budget.TranslationSteps,
+            $"The {kind} needs more than the {Format(MaxObjectSteps)} steps that one object can use of the "
+                + $"{Budget.TranslationSteps} budget of namespace {ns}.");
     }
+
+    private static string Format(long amount) => amount.ToString("N0", CultureInfo.InvariantCulture);
+
+    private Diagnostic CreateNoStepsError(string kind) => CreateError(
+        Budget.TranslationSteps,
+        $"The {kind} does not fit into the {Budget.TranslationSteps} budget of namespace {ns}, because older objects, "
+            + $"including rejected ones, leave too few of its {Format(maxSteps)} steps.");
 
     /// <summary>
     /// Creates the error. The usage is a percentage, because an exact number would change the status of every rejected
     /// object whenever an older object changes.
     /// </summary>
-    private Diagnostic CreateError(string kind, Charge charge, long needed)
+    private Diagnostic CreateLimitError(string kind, Charge charge, long needed)
     {
         var limit = budgets.GetLimit(ns, charge.Budget);
         var percent = GetTotal(charge) * 100 / Math.Max(limit, 1);
         var scope = charge.Scope is null ? "" : $" for {charge.Scope}";
         var usage = GetTotal(charge) == 0 ? "" : $" and older objects use {percent}% of it";
-        return RoutingReason.BudgetExceeded.ToDiagnostic(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"The {kind} needs {needed:N0} of the {charge.Budget} budget of namespace {ns}, but the limit{scope} "
-                    + $"is {limit:N0}{usage}."),
-            $"{charge.Budget.Remedy}, or ask the cluster operator to raise the budget.");
+        return CreateError(
+            charge.Budget,
+            $"The {kind} needs {Format(needed)} of the {charge.Budget} budget of namespace {ns}, but the limit{scope} "
+                + $"is {Format(limit)}{usage}.");
     }
+
+    private Diagnostic CreateError(Budget budget, string detail) =>
+        budgets.CreateError(detail, $"{budget.Remedy}, or ask the cluster operator to raise the budget.");
 
     private long GetTotal(Charge charge) => totals.GetValueOrDefault((charge.Budget, charge.Scope));
 

@@ -10,11 +10,9 @@ namespace Clarion.Translation.Budgets;
 internal readonly record struct Charge(Budget Budget, long Amount, string? SharedName = null, string? Scope = null);
 
 /// <summary>Everything that an object needs from the budgets of its namespace.</summary>
-/// <param name="GuardBytes">
-/// The size of the configuration that blocks the object's protected traffic if the object is rejected, or 0 if the
-/// object has no access control.
-/// </param>
-internal sealed record BudgetDemand(IReadOnlyList<Charge> Charges, long GuardBytes = 0);
+/// <param name="Steps">The work that was done for the object.</param>
+/// <param name="IsComplete">False if the work was stopped at the limit for one object.</param>
+internal sealed record BudgetDemand(long Steps, IReadOnlyList<Charge> Charges, bool IsComplete);
 
 /// <summary>The verdict for an object that is over budget.</summary>
 /// <param name="HasGuard">Whether the object's protected traffic is blocked by a guard.</param>

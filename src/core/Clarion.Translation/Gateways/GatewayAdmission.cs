@@ -69,14 +69,14 @@ public sealed class GatewayAdmission
             let metadata = set?.Metadata ?? gateway.Metadata
             orderby metadata.CreationTimestamp, set is not null, metadata.Key
             group (gateway, set, metadata.Key) by metadata.Key.Namespace;
-        var cost = new GatewayCost(objects);
+        var charges = new GatewayCharges(objects);
         foreach (var ns in candidates)
         {
             var account = new BudgetAccount(ns.Key, objects.Budgets);
             foreach (var (gateway, set, key) in ns)
             {
                 var kind = set is null ? "Gateway" : "ListenerSet";
-                if (account.TryAdd(kind, cost.GetCharges(gateway, set)) is { } error)
+                if (account.TryAdd(kind, meter => charges.Add(meter, gateway, set)) is { } error)
                 {
                     errors.Add((kind, key), error);
                     continue;

@@ -1,3 +1,4 @@
+using Clarion.Translation.Budgets;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses;
@@ -8,8 +9,8 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 internal static class AliasSource
 {
-    /// <summary>The limit on the configuration that one alias copies, about 300 paths.</summary>
-    public const int MaxBytes = 128 * 1024;
+    /// <summary>The limit for what one alias copies, about 300 paths. Each byte takes a step.</summary>
+    public const int MaxSteps = 128 * 1024;
 
     /// <summary>Selects the Ingresses, and reports those of other namespaces that do not fit.</summary>
     /// <returns>
@@ -18,7 +19,7 @@ internal static class AliasSource
     public static SharedHost? Select(SharedHost shared)
     {
         var hasAlias = shared.WithRules.Exists(state => state.Mode == IngressMode.Served && shared.IsOfOwner(state)
-            && state.Aliases.Any(alias => !alias.IsRedirect && alias.Source == shared.Host));
+            && state.Aliases is [{ IsRedirect: false } alias, ..] && alias.Source == shared.Host);
         if (!hasAlias)
             return null;
         var namespaces = shared.All.Concat(shared.Canaries).GroupBy(entry => entry.Ingress.Key.Namespace)
@@ -28,13 +29,15 @@ internal static class AliasSource
         // A host that validates clients has a separate listener for TLS, which holds the CAs.
         var validation = shared.ClientValidator?.ClientValidation;
         var listenerCount = validation is null ? 1 : 2;
-        long remainingBytes = MaxBytes - (validation?.CaCertificates.Length ?? 0);
+        long remainingSteps = MaxSteps - (validation?.CaCertificates.Length ?? 0);
         foreach (var entries in namespaces)
         {
-            var bytes = listenerCount * entries.Sum(entry => IngressCost.MeasureCopy(entry.Ingress, entry.Spec));
-            if (bytes <= remainingBytes)
+            var meter = new WorkMeter(remainingSteps / listenerCount);
+            foreach (var (ingress, spec) in meter.Visit(entries))
+                AddCopy(meter, shared, ingress, spec);
+            if (!meter.IsExhausted)
             {
-                remainingBytes -= bytes;
+                remainingSteps -= listenerCount * meter.Steps;
                 selected.AddRange(entries.Select(entry => entry.Ingress));
                 continue;
             }
@@ -49,9 +52,19 @@ internal static class AliasSource
         return isComplete ? shared : new SharedHost(shared.Host, selected);
     }
 
+    private static void AddCopy(WorkMeter meter, SharedHost shared, IngressState ingress, HostSpec spec)
+    {
+        if (ingress.Mode == IngressMode.Served)
+            IngressCharges.AddHost(meter, ingress, spec);
+        else
+            IngressCharges.AddGuard(meter, ingress, spec);
+        if (ingress is { IsCanary: true, Links: { BudgetError: null } })
+            CanaryRouting.AddCopies(meter, shared, ingress, spec);
+    }
+
     private static void ReportOmission(SharedHost shared, IngressState ingress) => shared.Report(
         ingress, RoutingReason.IngressConflict,
         $"The Ingress is not served for the aliases of {shared.Description}, because the rules of namespace "
-            + $"{ingress.Key.Namespace} do not fit into the {MaxBytes} bytes that an alias can copy.",
+            + $"{ingress.Key.Namespace} do not fit into the {MaxSteps} translation steps of an alias.",
         "Use fewer paths on the host, or add rules for the aliases to all of its Ingresses.");
 }

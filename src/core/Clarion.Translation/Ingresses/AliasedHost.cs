@@ -25,7 +25,7 @@ internal sealed class AliasedHost
         foreach (var ingress in ingresses.OrderBy(state => state.Ingress.Metadata.CreationTimestamp)
             .ThenBy(state => state.Key))
         {
-            var alias = ingress.Aliases.First(entry => entry.Host == name);
+            var alias = ingress.GetAlias(name);
             if (winner?.Alias == alias)
                 continue;
             var cause = winner is { Ingress: var older }
@@ -90,7 +90,7 @@ internal sealed class AliasedHost
             return $"the older Ingress {wildcardOwner.Key} has a wildcard rule for it";
         return !alias.IsRedirect && findHost(alias.Source)!.AliasPart is null
             ? $"the rules of namespace {ingress.Key.Namespace} for host {alias.Source} exceed "
-                + $"{AliasSource.MaxBytes} bytes"
+                + $"the {AliasSource.MaxSteps} translation steps of an alias"
             : null;
     }
 

@@ -16,8 +16,8 @@ namespace Clarion.Translation.Ingresses;
 internal sealed class AnnotationSecrets
 {
     /// <summary>
-    /// The limit on a Secret's content, in characters. Each use is charged this amount, because the size is unknown
-    /// before the lookup.
+    /// The limit on a Secret's content, in characters. The budget counts only the copies, because the length is
+    /// unknown before the lookup.
     /// </summary>
     public const int MaxSize = 64 * 1024;
 

@@ -3,6 +3,7 @@ using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Budgets;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses;
@@ -13,40 +14,53 @@ namespace Clarion.Translation.Ingresses;
 /// every request by serving the URL. For the same reason, DNS is not used for a host that another namespace serves,
 /// because the name can resolve to the IP of the class.
 /// </summary>
-/// <param name="host">The protected host.</param>
-/// <param name="findHost">Returns another host of the class.</param>
-internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> findHost)
+/// <param name="ingress">The protected Ingress.</param>
+/// <param name="findHost">Returns a host of the class.</param>
+/// <param name="meter">Counts the work on trusted paths. If it is exhausted, the results must not be used.</param>
+internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHost> findHost, WorkMeter meter)
 {
-    /// <summary>The limit for matching and rewriting the URL with one path.</summary>
-    private const int MaxSteps = 10_000;
-
-    /// <summary>The number of paths of a host that are searched, starting with those of the oldest Ingress.</summary>
-    private const int MaxPaths = 512;
+    /// <summary>
+    /// The limit for comparing the URL with untrusted paths. That work is not charged, because other namespaces control
+    /// it. Beyond the limit, one of those paths is assumed to match.
+    /// </summary>
+    private const int MaxUntrustedSteps = 2_000;
 
     private const string ServiceUrl = "http://SERVICE.NAMESPACE.svc:PORT/PATH";
 
+    private readonly IngressAuthUrl auth = ingress.AuthUrl!;
+    private readonly string requestPath = ingress.AuthUrl!.Url.PathAndQuery.Split('?')[0];
+
+    private HashSet<string?> ProtectedBackends =>
+        field ??= [.. ingress.Hosts.SelectMany(spec => spec.Paths).Select(path => ingress.FindBackend(path)?.Name)];
+
+    private HashSet<string> ProtectedHosts =>
+        field ??= [.. ingress.Hosts.Where(spec => spec.HasRule).Select(spec => spec.Host)];
+
     /// <summary>Returns the other hosts on which the result for an Ingress depends.</summary>
     public static IEnumerable<string> GetHosts(IngressState ingress) =>
-        ingress.AuthUrl is { NamesService: false, Url.Host: { } name }
+        ingress is { IsUsable: true, AuthUrl: { NamesService: false, Url.Host: { } name } }
             ? [name, IngressTlsReader.GetWildcard(name)]
             : [];
 
+    /// <param name="host">The protected host.</param>
     /// <returns>Either the server, or the reason why there is none.</returns>
-    public (AuthServer? Server, Diagnostic? Error) Find(IngressState ingress)
+    public (AuthServer? Server, Diagnostic? Error) Find(SharedHost host)
     {
-        var auth = ingress.AuthUrl!;
         var target = auth.Url.PathAndQuery;
         List<SharedHost> hosts = auth.Url.Host is null ? [host] : [.. GetHosts(ingress).Distinct().Select(findHost)];
         var isServedPort = auth.Url.Port is 80 or 443;
-        var matches = isServedPort
-            ? hosts.SelectMany(shared => FindMatches(shared, target.Split('?')[0])).ToList()
-            : [];
-        var index = matches.FindIndex(match => IsTrusted(ingress, match));
-        if (index >= 0 && IsIntended(ingress, matches[index], isBest: index == 0))
-            return CreateServer(auth, matches[index]);
-        if (matches is [{ Path.Service: { } service } best, ..] && !IsTrusted(ingress, best))
-            return (null, CreateTrustError(best, service, hosts.First(shared => shared.Host == best.Host)));
-        if (isServedPort && auth.Url.Host is not null && FindOtherReceiver(ingress, hosts) is { } receiver)
+        if (isServedPort)
+        {
+            var trusted = hosts.Select(FindTrusted).FirstOrDefault(path => path is not null);
+            var untrustedMeter = new MatchMeter(MaxUntrustedSteps);
+            var untrusted = FindFirst(GetUntrustedPaths(hosts, before: trusted), untrustedMeter);
+            if (trusted is not null && IsIntended(trusted, isBest: untrusted is null && !untrustedMeter.IsExhausted))
+                return CreateServer(trusted);
+            if (untrusted is { Path.Service: { } service })
+                return (null, CreateTrustError(untrusted, service));
+        }
+
+        if (isServedPort && auth.Url.Host is not null && FindOtherReceiver(hosts) is { } receiver)
         {
             return (null, RoutingReason.RefNotPermitted.ToDiagnostic(
                 $"Host {auth.Url.Host} in {IngressAuthUrl.Field} is not resolved with DNS, because Ingress "
@@ -66,17 +80,12 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
     /// Returns an Ingress through which another namespace could receive requests for the hosts, or null. The paths are
     /// not compared, because the search for a path is limited. An alias serves the paths of every namespace.
     /// </summary>
-    private static IngressState? FindOtherReceiver(IngressState ingress, List<SharedHost> hosts) => hosts
-        .SelectMany(shared => shared.WithRules.Where(other => other.Key.Namespace != ingress.Key.Namespace)
-            .Concat(shared.WithAliases))
-        .MinBy(other => other.Key);
+    private IngressState? FindOtherReceiver(List<SharedHost> hosts) =>
+        hosts.SelectMany(shared => shared.Paths.FindOtherReceivers(ingress.Key.Namespace)).MinBy(other => other.Key);
 
-    private static Diagnostic CreateTrustError(Match match, ObjectKey service, SharedHost shared)
+    private static Diagnostic CreateTrustError(RankedPath match, ObjectKey service)
     {
-        // Manifests have no creation time, so only the names would determine their owner.
-        var ownerCreated = shared.Owner?.Ingress.Metadata.CreationTimestamp;
-        var isClearOwner = shared.IsOfOwner(match.Ingress) && !shared.WithRules.Exists(
-            other => !shared.IsOfOwner(other) && other.Ingress.Metadata.CreationTimestamp == ownerCreated);
+        var isClearOwner = match.Host.IsOfOwner(match.Ingress) && match.Host.Paths.HasClearOwner;
         var origin = isClearOwner ? "another namespace" : "another namespace that is not known to own the host";
         // An Ingress of another namespace than the owner may have taken over the path. Otherwise, the class only has to
         // list the Service.
@@ -89,46 +98,45 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
                 + $"{ServiceUrl}.") with { Related = related };
     }
 
-    /// <summary>Returns the paths that match, from the highest precedence to the lowest.</summary>
-    private static IEnumerable<Match> FindMatches(SharedHost shared, string requestPath) =>
-        from entry in shared.All.SelectMany(entry => entry.Spec.Paths, (entry, path) => (entry.Ingress, Path: path))
-            .Take(MaxPaths)
-        let path = entry.Path
-        let match = shared.GetMatch(entry.Ingress, path)
-        where match.Type == "PathPrefix"
-            ? $"{requestPath}/".StartsWith($"{path.Stem}/", StringComparison.Ordinal)
-            : new StringMatcher(match.Type, match.Value!).Matches(requestPath, new MatchMeter(MaxSteps))
-        orderby match.Type == "Exact" descending, path.Path.Length descending
-        select new Match(shared.Host, entry.Ingress, path);
+    /// <summary>Returns the matching trusted path of a host that has the highest precedence, or null.</summary>
+    private RankedPath? FindTrusted(SharedHost shared)
+    {
+        var matchMeter = new MatchMeter(meter.RemainingSteps);
+        var own = FindFirst(shared.Paths.Unlisted[ingress.Key.Namespace], matchMeter);
+        var listed = FindFirst(shared.Paths.Listed.TakeWhile(path => own is null || path.Rank < own.Rank), matchMeter);
+        meter.Spend(meter.RemainingSteps - matchMeter.RemainingSteps);
+        return listed ?? own;
+    }
 
-    private static bool IsListed(IngressState ingress, Match match) =>
-        match.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
+    /// <param name="before">The path that the results must outrank, or null.</param>
+    private IEnumerable<RankedPath> GetUntrustedPaths(List<SharedHost> hosts, RankedPath? before) => hosts
+        .SelectMany(shared => shared.Paths.All).TakeWhile(path => !ReferenceEquals(path, before))
+        .Where(path => !path.IsListed && path.Ingress.Key.Namespace != ingress.Key.Namespace);
 
-    private static bool IsTrusted(IngressState ingress, Match match) =>
-        match.Ingress.Key.Namespace == ingress.Key.Namespace || IsListed(ingress, match);
+    private RankedPath? FindFirst(IEnumerable<RankedPath> paths, MatchMeter matchMeter) =>
+        paths.TakeWhile(_ => !matchMeter.IsExhausted).FirstOrDefault(path => path.Matches(requestPath, matchMeter));
 
     /// <summary>
     /// Rejects an application that receives the URL only because the path of the authorization server is missing, not
     /// trusted or outside the class. Many applications respond with 200 to every path, which would allow every request.
     /// </summary>
-    private static bool IsIntended(IngressState ingress, Match match, bool isBest)
+    private bool IsIntended(RankedPath match, bool isBest)
     {
-        if (IsListed(ingress, match))
+        if (match.IsListed)
             return true;
-        if (RegexPrefixes.GetLiteralPrefix(match.Path.Pattern).TrimEnd('/').Length > 0)
+        if (match.Path.Expression.LiteralPrefix.AsSpan().ContainsAnyExcept('/'))
         {
-            var protectedPaths = ingress.Hosts.SelectMany(spec => spec.Paths);
-            return isBest || !protectedPaths.Any(path => path.Backend?.Name == match.Path.Backend?.Name);
+            return isBest || match.Ingress.Mode != IngressMode.Served
+                || !ProtectedBackends.Contains(match.Ingress.FindBackend(match.Path)?.Name);
         }
 
-        return isBest && !match.Host.StartsWith('*')
-            && !ingress.Hosts.Any(spec => spec.HasRule && spec.Host == match.Host);
+        return isBest && !match.Host.Host.StartsWith('*') && !ProtectedHosts.Contains(match.Host.Host);
     }
 
-    private static (AuthServer? Server, Diagnostic? Error) CreateServer(IngressAuthUrl auth, Match match)
+    private (AuthServer? Server, Diagnostic? Error) CreateServer(RankedPath match)
     {
         // The authorization request bypasses the filters of the path, so none of them may decide the result.
-        var (_, owner, path) = match;
+        var (_, owner, path, _, _) = match;
         var rewrite = owner.Policies!.FindRewrite(path);
         var decidesItself = owner.Settings is { BasicAuth: not null } or { ExternalAuth: not null }
             or { ClientValidation: not null } or { Policy.RegexRedirect: not null }
@@ -136,7 +144,7 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
             || owner.PolicyParts.Any(part => part.Policy is { DeniesAll: true } or { BasicAuth: not null }
                 or { Jwt: not null } or { ExternalAuth: not null } or { DirectResponse: not null }
                 or { RegexRedirect: not null } or { RegexRewrite: not null });
-        if (!owner.IsUsable || decidesItself || path.Backend?.Name is null)
+        if (!owner.IsUsable || decidesItself || owner.FindBackend(path)?.Name is null)
         {
             return (null, RoutingReason.BackendNotFound.ToDiagnostic(
                 $"The URL in {IngressAuthUrl.Field} is served by Ingress {owner.Key}, which has an error, a redirect "
@@ -145,12 +153,16 @@ internal sealed class AuthPathFinder(SharedHost host, Func<string, SharedHost> f
         }
 
         var target = auth.Url.PathAndQuery;
-        if (rewrite?.RegexRewrite is { } rule
-            && RegexSubstitution.Create(rule).Substitution!.Apply(target, "", "", new MatchMeter(MaxSteps))
-                is { Status: SubstitutionStatus.Replaced } result)
-            target = result.Text;
+        if (rewrite?.RegexRewrite is { } rule)
+        {
+            meter.AddExpression(owner.Parsed.FindRewrite(path)!.Expression);
+            var matchMeter = new MatchMeter(meter.RemainingSteps);
+            var result = RegexSubstitution.Create(rule).Substitution!.Apply(target, "", "", matchMeter);
+            meter.Spend(meter.RemainingSteps - matchMeter.RemainingSteps);
+            if (result.Status == SubstitutionStatus.Replaced)
+                target = result.Text;
+        }
+
         return (auth.CreateServer(owner.CreateBackend(path), target, owner.Settings.Backend.Host), null);
     }
-
-    private sealed record Match(string Host, IngressState Ingress, PathSpec Path);
 }

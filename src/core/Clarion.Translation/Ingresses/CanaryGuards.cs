@@ -77,8 +77,8 @@ internal static class CanaryGuards
             return guard;
 
         // The expression is not compiled, because it may be invalid or over budget.
-        var literal = RegexPrefixes.GetLiteralPrefix(path.Pattern);
-        var pattern = RegexPrefixes.IsSimple(path.Pattern) ? path.Pattern : literal;
+        var literal = path.Expression.LiteralPrefix;
+        var pattern = path.Expression.SimplePrefix;
         return guard with
         {
             Matches = [new HttpRouteMatch(new HttpPathMatch(MatchTypes.RegexPrefix, pattern))],

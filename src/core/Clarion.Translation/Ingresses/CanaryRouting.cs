@@ -2,6 +2,7 @@ using Clarion.Api.Gateways;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Reasons;
 
@@ -22,10 +23,15 @@ internal sealed class CanaryRouting
         this.shared = shared;
         var paths =
             from entry in shared.Canaries
-            where entry.Ingress.IsUsable && entry.Spec.HasRule
-            from path in entry.Spec.Paths.Append(entry.Ingress.DefaultBackend).OfType<PathSpec>()
+            where entry.Ingress.Links is { BudgetError: null } && entry.Spec.HasRule
+            from path in entry.Ingress.GetPaths(entry.Spec)
             select (entry.Ingress, Path: path);
         canaries = paths.ToLookup(entry => GetId(entry.Ingress, entry.Path));
+        foreach (var (canary, _) in shared.Canaries)
+        {
+            if (canary.Links?.BudgetError is { } error)
+                shared.Report(canary, error);
+        }
     }
 
     /// <summary>Creates the warning for a canary path that has no main Ingress.</summary>
@@ -56,6 +62,30 @@ internal sealed class CanaryRouting
         }
     }
 
+    /// <summary>Returns a value that is equal for a canary's path and its main path.</summary>
+    public static PathId GetId(IngressState ingress, PathSpec path) =>
+        new(ingress.Key.Namespace, path == ingress.DefaultBackend ? default : path.Identity);
+
+    /// <summary>Charges a canary for the copies of the main rules that <see cref="Split"/> creates on a host.</summary>
+    public static void AddCopies(WorkMeter meter, SharedHost shared, IngressState canary, HostSpec spec)
+    {
+        var mainPaths = meter.Visit(canary.GetPaths(spec))
+            .SelectMany(path => shared.Paths.FindMainPaths(canary, path).Take(1));
+        foreach (var (main, path) in mainPaths)
+        {
+            // CheckOwnSettings compares the annotations.
+            meter.Spend(canary.Parsed.SupportedAnnotations.Sum(entry => entry.Key.Length + entry.Value.Length));
+            var rule = PathRules.Create(main, path);
+            foreach (var (condition, _) in meter.Visit(canary.Parsed.CanaryConditions))
+            {
+                var match = rule.Matches[0] with { Headers = [condition] };
+                IngressCharges.AddRule(meter, main, rule with { Matches = [match] });
+                if (!path.Expression.IsSimple)
+                    meter.AddExpression(path.Expression.Parsed);
+            }
+        }
+    }
+
     /// <summary>Returns the rules that replace the rule of a path, or only that rule if it has no canary.</summary>
     public IEnumerable<HttpRule> Split(HttpRule rule, IngressState main, PathSpec path)
     {
@@ -65,18 +95,19 @@ internal sealed class CanaryRouting
         // Only the solver may receive requests without a login.
         if (main.Policies!.SkipsLogin(path))
             return [rule];
-        if (canaryPath.Backend is { } backend)
+        var backend = canary.FindBackend(canaryPath);
+        if (backend is not null)
             Backends.Add(main.ApplyTls(backend));
         var settings = canary.Settings.Canary!;
-        var conditional = GetConditions(settings).Select(condition => rule with
+        var conditional = canary.Parsed.CanaryConditions.Select(condition => rule with
         {
             Matches = [rule.Matches[0] with { Headers = [condition.Match] }],
-            Backends = [main.CreateBackend(condition.SelectsCanary ? canaryPath : path)],
+            Backends = [main.CreateBackend(condition.SelectsCanary ? backend : main.FindBackend(path))],
         });
         WeightedBackend[] weighted =
         [
             main.CreateBackend(path, settings.TotalWeight - settings.Weight),
-            main.CreateBackend(canaryPath, settings.Weight),
+            main.CreateBackend(backend, settings.Weight),
         ];
 
         // A backend with weight 0 would keep the sessions that a header or cookie has started.
@@ -93,9 +124,6 @@ internal sealed class CanaryRouting
                     + $"Ingress in namespace {canary.Key.Namespace} serves the same path with the same type."));
         }
     }
-
-    private static PathId GetId(IngressState ingress, PathSpec path) =>
-        new(ingress.Key.Namespace, path == ingress.DefaultBackend ? default : path.Identity);
 
     private static HttpValueMatch MatchCookie(string name, string value) =>
         new("Cookie", $@"(?:.*[;,] *)?\Q{name}\E={value}(?:[;,].*)?", StringMatcher.RegularExpression);
@@ -130,14 +158,10 @@ internal sealed class CanaryRouting
     private bool CheckOwnSettings(IngressState canary, IngressState main)
     {
         var ownAnnotations = (
-            from entry in canary.Ingress.Metadata.Annotations!
-            where entry.Key.StartsWith(NginxAnnotations.Prefix, StringComparison.Ordinal)
-            let info = NginxAnnotationCatalog.Find(entry.Key[NginxAnnotations.Prefix.Length..])
-            where info is { Support: AnnotationSupport.Supported }
-                && !info.Name.StartsWith("canary", StringComparison.Ordinal)
+            from entry in canary.Parsed.SupportedAnnotations
+            where !entry.Info.Name.StartsWith("canary", StringComparison.Ordinal)
                 && main.Ingress.Metadata.Annotations?.GetValueOrDefault(entry.Key) != entry.Value
-            orderby info.Name
-            select info).ToList();
+            select entry.Info).ToList();
         var ownControls = ownAnnotations.Where(info => info.CouldRestrictAccess)
             .Select(info => $"annotation {NginxAnnotations.Prefix}{info.Name}")
             .Concat(canary.TrafficPolicies.ForObject.Select(binding => binding.Policy)
@@ -166,5 +190,5 @@ internal sealed class CanaryRouting
     }
 
     /// <param name="Path">The <see cref="PathSpec.Identity"/>, or the default value for a default backend.</param>
-    private readonly record struct PathId(string Namespace, (bool IsExact, string Path) Path);
+    public readonly record struct PathId(string Namespace, (bool IsExact, string Path) Path);
 }

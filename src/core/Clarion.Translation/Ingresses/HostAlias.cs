@@ -13,7 +13,8 @@ internal sealed record HostAlias(string Host, string Source, bool IsRedirect)
     public string Annotation => NginxAnnotations.Prefix + (IsRedirect ? "from-to-www-redirect" : "server-alias");
 
     /// <summary>
-    /// Returns the aliases of an Ingress. As in nginx, server aliases belong to its first host by name.
+    /// Returns the aliases of an Ingress. As in nginx, server aliases belong to its first host by name. They
+    /// precede the redirects.
     /// </summary>
     public static List<HostAlias> CreateAll(NginxSettings settings, IEnumerable<HostSpec> specs)
     {

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Patterns;
@@ -12,8 +10,6 @@ namespace Clarion.Translation.Ingresses;
 /// <summary>Creates the rules for the paths of one host.</summary>
 internal sealed class HostRules
 {
-    private const int SessionKeyBytes = 16;
-
     private readonly SharedHost shared;
     private readonly Func<string, SharedHost> findHost;
     private readonly RegexPrecedences precedences;
@@ -71,16 +67,6 @@ internal sealed class HostRules
 
     /// <summary>The policies that only this host and its aliases use.</summary>
     public List<SnapshotPart> Parts { get; } = [];
-
-    private static List<HttpRouteFilter> CreateFilters(NginxSettings settings)
-    {
-        var filters = new List<HttpRouteFilter>();
-        if (settings.Cors is { } cors)
-            filters.Add(new HttpRouteFilter("CORS", Cors: cors));
-        if (settings.Backend.Host is { } host)
-            filters.Add(new HttpRouteFilter("URLRewrite", UrlRewrite: new HttpUrlRewrite(host)));
-        return filters;
-    }
 
     /// <summary>Returns the paths that no older path conflicts with.</summary>
     private List<(IngressState Ingress, PathSpec Path)> SelectPaths()
@@ -209,7 +195,7 @@ internal sealed class HostRules
         else if (ingress.AuthUrl is { NamesService: false })
         {
             // An alias uses the server of its source, even if it does not copy that server's path.
-            var (server, error) = new AuthPathFinder(findHost(shared.Host), findHost).Find(ingress);
+            var (server, error) = ingress.Links!.GetAuthServer(shared.Host);
             if (error is not null)
             {
                 Deny(ingress, error.AtAnnotation(IngressAuthUrl.Annotation));
@@ -278,7 +264,7 @@ internal sealed class HostRules
             Matches = [new HttpRouteMatch(shared.GetMatch(ingress, path))],
             PrefixPrecedence = precedences.Assign(ingress, path),
         };
-        if (ingress.Mode != IngressMode.Served || RegexPrefixes.Validate(path.Pattern) is not { } cause)
+        if (ingress.Mode != IngressMode.Served || path.Expression.Error is not { } cause)
             return Canaries.Split(rule, ingress, path);
 
         var effect = ingress.ControlsAccess ? "Requests that it could match are rejected" : "It is not served";
@@ -354,37 +340,13 @@ internal sealed class HostRules
             policies.Add(hostPolicy);
         policies.AddRange(ingress.PolicyParts.Select(part => part.Name));
 
-        // The listener has already matched the host.
-        var rule = new HttpRule(ingress.Name, [""], [new HttpRouteMatch(path.Match)], [], [])
-        {
-            Index = path.Index,
-            Policies = policies.Count > 0 ? policies : null,
-        };
-        if (!ingress.IsUsable)
-            return rule;
+        var rule = ingress.IsUsable
+            ? PathRules.Create(ingress, path, shared.UsesRegex(ingress))
+            : PathRules.CreateWithoutBackend(ingress, path);
         return rule with
         {
-            Filters = CreateFilters(ingress.Settings),
-            Backends = [ingress.CreateBackend(path)],
-            FallbackBackend = !skipsLogin && ingress.Fallback is { Name: { } name } fallback
-                ? new WeightedBackend(name, 1, [], fallback.UsesH2c)
-                : null,
-            Session = ingress.Settings.Affinity is { } affinity ? CreateSession(ingress, path, affinity) : null,
-        };
-    }
-
-    private SessionRule CreateSession(IngressState ingress, PathSpec path, NginxAffinity affinity)
-    {
-        // A browser never sends a cookie whose path is a regular expression.
-        var rulePath = path.Match.Type == "PathPrefix" ? path.Stem : path.Path;
-        var isLiteral = !shared.UsesRegex(ingress) || RegexPrefixes.IsSimple(path.Pattern);
-        var isValid = isLiteral && rulePath.Length > 0 && !rulePath.Contains(';', StringComparison.Ordinal);
-
-        // The UID is random, stable, unknown outside the cluster and the same for all proxies.
-        var key = SHA256.HashData(Encoding.UTF8.GetBytes($"{ingress.Ingress.Metadata.Uid}"))[..SessionKeyBytes];
-        return new SessionRule(affinity.CookieName, key, affinity.CookiePath ?? (isValid ? rulePath : "/"))
-        {
-            Cookie = affinity.Cookie,
+            Policies = policies.Count > 0 ? policies : null,
+            FallbackBackend = skipsLogin ? null : rule.FallbackBackend,
         };
     }
 }

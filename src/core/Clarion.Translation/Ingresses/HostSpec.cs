@@ -1,8 +1,8 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
 
 namespace Clarion.Translation.Ingresses;
 
@@ -25,12 +25,16 @@ internal sealed record HostSpec(string Host)
     public bool RequiresTls { get; set; }
 }
 
+/// <summary>An unresolved backend of an Ingress.</summary>
+/// <param name="Service">The Service, or null if the backend is another resource.</param>
+/// <param name="Field">The location of the backend in the Ingress.</param>
+internal sealed record BackendSpec(IngressBackend? Source, ObjectKey? Service, string Field);
+
 /// <summary>A validated path of an Ingress.</summary>
 /// <param name="Index">The zero-based position among all paths of the Ingress. The default backend comes last.</param>
 /// <param name="Match">An <c>Exact</c>, <c>PathPrefix</c> or <see cref="MatchTypes.StringPrefix"/> match.</param>
-/// <param name="Backend">The backend without the annotations' TLS settings, or null if it is invalid.</param>
 /// <param name="RedirectsToSlash">Whether the path without its trailing slash is redirected to the path.</param>
-internal sealed record PathSpec(int Index, HttpPathMatch Match, Backend? Backend, bool RedirectsToSlash = false)
+internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Backend, bool RedirectsToSlash = false)
 {
     /// <summary>The start of the path of every HTTP-01 challenge (RFC 8555, section 8.3).</summary>
     private const string AcmePrefix = "/.well-known/acme-challenge/";
@@ -39,10 +43,13 @@ internal sealed record PathSpec(int Index, HttpPathMatch Match, Backend? Backend
     private const string SolverPrefix = "cm-acme-http-solver-";
 
     /// <summary>The path as a regular expression, for hosts that use them.</summary>
-    public string Pattern { get; init; } = "/";
+    public PathExpression Expression { get; init; } = new("/");
+
+    /// <summary>The text of <see cref="Expression"/>.</summary>
+    public string Pattern => Expression.Text;
 
     /// <summary>The Service of the backend, or null if the backend is another resource.</summary>
-    public ObjectKey? Service { get; init; }
+    public ObjectKey? Service => Backend.Service;
 
     public string Path => Match.Value!;
 

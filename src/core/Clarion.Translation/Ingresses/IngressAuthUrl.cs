@@ -23,7 +23,7 @@ internal sealed class IngressAuthUrl
     private readonly NginxExternalAuth auth;
 
     public IngressAuthUrl(
-        NginxExternalAuth auth, IngressState ingress, IngressReader spec, GatewayObjects objects,
+        NginxExternalAuth auth, IngressState ingress, IngressBackends backends, GatewayObjects objects,
         BackendResolver resolver)
     {
         this.auth = auth;
@@ -44,7 +44,7 @@ internal sealed class IngressAuthUrl
             return;
         }
 
-        (Backend, Error) = spec.ResolveService(service, new IngressServicePort(Number: Url.Port), Field);
+        (Backend, Error) = backends.ResolveService(service, new IngressServicePort(Number: Url.Port), Field);
         if (Url.UsesTls && Backend is { Tls: null })
             Backend = IngressBackendTls.AddUnverified(Backend, resolver);
     }

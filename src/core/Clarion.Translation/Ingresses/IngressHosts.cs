@@ -1,6 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -10,7 +12,8 @@ namespace Clarion.Translation.Ingresses;
 /// (<see cref="IngressHost"/>), and then resolves the aliases, which copy those results (<see cref="AliasedHost"/>).
 /// </summary>
 /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
-internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey, SnapshotPart?> changedParts)
+internal sealed class IngressHosts(
+    UsedBackends usedBackends, NamespaceBudgets budgets, Dictionary<PartKey, SnapshotPart?> changedParts)
 {
     private readonly IngressIndex<HostId> byHost = new();
     private readonly IngressIndex<HostId> byAlias = new();
@@ -21,15 +24,27 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
     /// <summary>The Ingresses whose aliases depend on a host.</summary>
     private readonly IngressIndex<HostId> aliasDependents = new();
 
+    /// <summary>The ledger for the work of <see cref="IngressLinks"/>.</summary>
+    private readonly RouteLedger linkLedger = new(budgets);
+
+    private readonly Dictionary<RouteId, IngressState> linkedIngresses = [];
     private readonly Dictionary<HostId, IngressHost> hosts = [];
     private readonly Dictionary<HostId, Dictionary<ObjectKey, List<Diagnostic>>> errors = [];
     private HashSet<HostId> changedHosts = [];
     private HashSet<HostId> changedAliases = [];
 
+    /// <summary>The hosts that the current <see cref="Merge"/> has looked up.</summary>
+    private Dictionary<HostId, SharedHost> sharedHosts = [];
+
     /// <summary>Adds an Ingress, which must not get another verdict before it is removed.</summary>
     public void Add(IngressState state) => Update(state, (index, keys) => index.Add(keys, state));
 
-    public void Remove(IngressState state) => Update(state, (index, keys) => index.Remove(keys, state));
+    public void Remove(IngressState state)
+    {
+        Update(state, (index, keys) => index.Remove(keys, state));
+        linkLedger.Remove(state.Id);
+        linkedIngresses.Remove(state.Id);
+    }
 
     /// <summary>Returns the errors of an Ingress that result from the hosts that it names.</summary>
     public IEnumerable<Diagnostic> GetErrors(IngressState state) => GetHosts(state).Union(GetAliases(state))
@@ -41,9 +56,9 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
     {
         var dependents = changedHosts.Union(changedAliases).SelectMany(id => ruleDependents[id]).ToHashSet();
         changedHosts.UnionWith(dependents.SelectMany(GetHosts));
+        UpdateLinks();
         foreach (var id in changedHosts)
             RemoveHost(id, healthChecks);
-        var sharedHosts = new Dictionary<HostId, SharedHost>();
         foreach (var id in changedHosts.Where(id => byHost[id].Count > 0))
         {
             var host = new IngressHost(id.Class, GetSharedHost(id), name => GetSharedHost(id with { Host = name }));
@@ -56,17 +71,8 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
             Publish(id, affectedIngresses);
         changedHosts = [];
         changedAliases = [];
+        sharedHosts = [];
         return affectedIngresses;
-
-        SharedHost GetSharedHost(HostId id)
-        {
-            if (sharedHosts.TryGetValue(id, out var shared))
-                return shared;
-            var withAliases = byAlias[id]
-                .Where(state => state.Aliases.Any(alias => alias.Host == id.Host && !alias.IsRedirect));
-            sharedHosts.Add(id, new SharedHost(id.Host, byHost[id]) { WithAliases = [.. withAliases] });
-            return sharedHosts[id];
-        }
     }
 
     private static IEnumerable<HostId> ToIds(IngressState state, IEnumerable<string> names) =>
@@ -77,6 +83,39 @@ internal sealed class IngressHosts(UsedBackends usedBackends, Dictionary<PartKey
 
     private static IEnumerable<HostId> GetAliases(IngressState state) =>
         state.Mode == IngressMode.Served ? ToIds(state, state.Aliases.Select(alias => alias.Host)) : [];
+
+    private SharedHost GetSharedHost(HostId id)
+    {
+        if (sharedHosts.TryGetValue(id, out var shared))
+            return shared;
+        var withAliases = byAlias[id].Where(state => !state.GetAlias(id.Host).IsRedirect);
+        sharedHosts.Add(id, new SharedHost(id.Host, byHost[id]) { WithAliases = [.. withAliases] });
+        return sharedHosts[id];
+    }
+
+    /// <summary>
+    /// Resolves the links of the Ingresses on the changed hosts. That can move other Ingresses of their namespaces into
+    /// or out of the budgets, whose hosts then count as changed too.
+    /// </summary>
+    private void UpdateLinks()
+    {
+        var states = changedHosts.SelectMany(id => byHost[id]).Where(state => state.Links is not null).ToHashSet();
+        foreach (var state in states)
+        {
+            linkedIngresses[state.Id] = state;
+            linkLedger.Set(
+                state.Id,
+                state.Ingress.Metadata,
+                meter => state.Links!.Resolve(meter, name => GetSharedHost(new HostId(state.Class, name))),
+                readGuard: null);
+        }
+
+        var moved = linkLedger.UpdateVerdicts()
+            .Select(linkedIngresses.GetValueOrDefault).OfType<IngressState>().ToList();
+        changedHosts.UnionWith(moved.SelectMany(GetHosts));
+        foreach (var state in states.Concat(moved))
+            state.Links!.BudgetError = linkLedger.FindRejection(state.Id)?.Error;
+    }
 
     private void Update(IngressState state, Action<IngressIndex<HostId>, IEnumerable<HostId>> update)
     {

@@ -1,19 +1,15 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Distribution;
-using Clarion.Routing.Matching;
-using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>Creates the policies for the annotations of one Ingress that do not depend on other Ingresses.</summary>
 internal sealed class IngressPolicies
 {
-    /// <summary>The number of capture groups that a rewrite can use.</summary>
-    private const int MaxGroups = 9;
-
     private static readonly ProxyPolicy NoSettings = new();
 
     private readonly IngressState ingress;
@@ -42,7 +38,10 @@ internal sealed class IngressPolicies
         if (ingress.Hosts.Any(spec => spec.Paths.Exists(SkipsLogin)))
             Add(ChallengeName, "permanent-redirect or temporal-redirect", settings.Policy);
         foreach (var path in ingress.Hosts.SelectMany(spec => spec.Paths))
-            AddRewrite(settings.Rewrite, path);
+        {
+            if (ingress.Parsed.FindRewrite(path) is { } rewrite)
+                Add(GetRewriteName(path), "rewrite-target", rewrite.Policy, rewrite.Expression);
+        }
 
         // The final question mark drops the request's query.
         if (settings.Redirects.AppRoot is { } root)
@@ -111,31 +110,14 @@ internal sealed class IngressPolicies
         return hasClassPages ? null : [new ErrorPageRule(codes, new ResponseContent(""))];
     }
 
-    private void AddRewrite(NginxRewrite? rewrite, PathSpec path)
-    {
-        if (rewrite is null || path.Pattern == rewrite.Target || RegexPrefixes.Validate(path.Pattern) is not null)
-            return;
-
-        // nginx replaces a group that the path does not have with nothing.
-        var usedGroups = rewrite.Target.Split('$').Skip(1).Select(rest => rest[0] - '0').DefaultIfEmpty().Max();
-        var missingGroups = Math.Max(usedGroups - PatternParser.ParseTree(path.Pattern, MaxGroups).CaptureCount, 0);
-        var pattern = path.Pattern + string.Concat(Enumerable.Repeat("()", missingGroups));
-        Add(GetRewriteName(path), "rewrite-target", rewrite.AddTo(NoSettings, pattern));
-    }
-
     private void AddRedirect(string name, string annotation, RegexRedirectRule redirect) =>
         Add(name, annotation, new ProxyPolicy { RegexRedirect = redirect });
 
     /// <param name="annotation">The source of the policy's redirect or rewrite.</param>
-    private void Add(string name, string annotation, ProxyPolicy policy)
+    /// <param name="expression">The redirect or rewrite, if it has been parsed already.</param>
+    private void Add(string name, string annotation, ProxyPolicy policy, ParsedExpression? expression = null)
     {
-        var error = policy switch
-        {
-            { RegexRedirect: { } redirect } => RegexSubstitution.Create(redirect).Error,
-            { RegexRewrite: { } rewrite } => RegexSubstitution.Create(rewrite).Error,
-            _ => null,
-        };
-        if (error is not null)
+        if ((expression ?? ParsedExpression.Parse(policy))?.Error is { } error)
         {
             Errors.Add(RoutingReason.UnsupportedValue.ToDiagnostic(
                 $"The requests to which annotation {NginxAnnotations.Prefix}{annotation} applies are rejected.",

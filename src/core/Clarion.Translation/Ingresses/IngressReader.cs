@@ -1,18 +1,15 @@
-using Clarion.Api;
+using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Patterns;
-using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
-using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>
-/// Converts the spec of one Ingress into a spec per host, and resolves its backends. It parses no certificates and
-/// reads no endpoints, because the Ingress may be over budget.
+/// Converts the spec of one Ingress into a spec per host. The work is linear in the length of the Ingress, and the
+/// result depends on no other object, so translations share it.
 /// </summary>
 internal sealed class IngressReader
 {
@@ -21,27 +18,21 @@ internal sealed class IngressReader
     private readonly Ingress ingress;
     private readonly bool isNginxClass;
     private readonly bool usesRegex;
-    private readonly GatewayObjects references;
-    private readonly BackendResolver resolver;
     private int pathCount;
 
     /// <param name="isNginxClass">Whether the Ingress requests the class <c>nginx</c>.</param>
     /// <param name="usesRegex">Whether the Ingress declares its paths to be regular expressions.</param>
-    /// <param name="references">The source of Services.</param>
-    public IngressReader(
-        Ingress ingress, bool isNginxClass, bool usesRegex, GatewayObjects references, BackendResolver resolver)
+    public IngressReader(Ingress ingress, bool isNginxClass, bool usesRegex)
     {
         this.ingress = ingress;
         this.isNginxClass = isNginxClass;
         this.usesRegex = usesRegex;
-        this.references = references;
-        this.resolver = resolver;
         foreach (var (index, rule) in ingress.Spec.Rules.Index())
             ReadRule(rule, $"spec.rules[{index}]");
         if (ingress.Spec.DefaultBackend is { } backend)
         {
-            DefaultBackend = new PathSpec(
-                pathCount, new HttpPathMatch("PathPrefix", "/"), ResolveBackend(backend, "spec.defaultBackend"));
+            var source = AddBackend(backend, "spec.defaultBackend");
+            DefaultBackend = new PathSpec(pathCount, new HttpPathMatch("PathPrefix", "/"), source);
             Hosts.TryAdd("", new HostSpec("") { HasRule = ingress.Spec.Rules.Count == 0 });
         }
 
@@ -53,68 +44,26 @@ internal sealed class IngressReader
     /// <summary>The default backend as a path that matches every request, or null.</summary>
     public PathSpec? DefaultBackend { get; }
 
-    /// <summary>The referenced Services, including those that do not exist.</summary>
-    public HashSet<ObjectKey> Services { get; } = [];
-
-    public HashSet<Backend> Backends { get; } = [];
+    /// <summary>The backends of all paths, followed by the default backend.</summary>
+    public List<BackendSpec> Backends { get; } = [];
 
     public List<Diagnostic> Errors { get; } = [];
 
-    /// <summary>Resolves the first TCP port of a Service in the Ingress's namespace.</summary>
-    /// <param name="annotation">The complete name of the annotation that names the Service.</param>
-    /// <returns>The backend, or null after an error.</returns>
-    public Backend? ResolveFirstPort(ObjectKey key, string annotation)
-    {
-        var field = $"annotation {annotation}";
-        var port = references.FindService(key)?.Spec.Ports?.FirstOrDefault(entry => entry.Protocol is null or "TCP");
-        var (backend, error) = ResolveService(key, new IngressServicePort(Number: port?.Port), field);
-        if (error is not null)
-            Errors.Add(error.AtAnnotation(annotation));
-        return backend;
-    }
-
-    /// <summary>Resolves a port of a Service. The caller must check that the Ingress may use the Service.</summary>
-    public BackendResolution ResolveService(ObjectKey key, IngressServicePort? reference, string field)
-    {
-        Services.Add(key);
-        if (references.FindService(key) is not { } service)
-            return Fail(RoutingReason.BackendNotFound, $"Service {key} not found.", $"Create it or correct {field}.");
-
-        var port = reference?.Number;
-        if (reference?.Name is { Length: > 0 } portName)
-        {
-            port = service.Spec.Ports?.FirstOrDefault(
-                candidate => candidate.Name == portName && candidate.Protocol is null or "TCP")?.Port;
-            if (port is null)
-            {
-                var error = RoutingReason.BackendNotFound.ToDiagnostic(
-                    $"Service {key} has no TCP port named {UserText.Quote(portName)}.",
-                    $"Use one of the Service's ports in {field}.");
-                return new BackendResolution(null, error.WithRelated(Kinds.Service.Kind, key));
-            }
-        }
-
-        var referrer = ingress.Metadata with { Namespace = key.Namespace };
-        var result = resolver.Resolve(IngressNames.Kind, referrer, new BackendReference(key.Name, Port: port), field);
-        if (result.Backend is not { Name: null })
-            return result;
-        return result with
-        {
-            Error = RoutingReason.NoValidCACertificate.ToDiagnostic(
-                $"Service {key.Name} in {field} has an unusable BackendTLSPolicy.",
-                "Correct the validation settings of the policy."),
-        };
-    }
-
-    private static BackendResolution Fail(RoutingReason reason, string detail, string remedy) =>
-        new(null, reason.ToDiagnostic(detail, remedy));
-
     /// <summary>Percent-encodes the characters that a client cannot send literally in a path.</summary>
     /// <param name="isPattern">Whether a question mark is an operator.</param>
-    private static string Encode(string path, bool isPattern = false) => string.Concat(path.EnumerateRunes().Select(
-        rune => rune.Value is <= ' ' or > '~' or '#' || (rune.Value == '?' && !isPattern)
-            ? Uri.EscapeDataString(rune.ToString())
-            : rune.ToString()));
+    private static string Encode(string path, bool isPattern = false)
+    {
+        var encoded = new StringBuilder(path.Length);
+        foreach (var rune in path.EnumerateRunes())
+        {
+            if (rune.Value is <= ' ' or > '~' or '#' || (rune.Value == '?' && !isPattern))
+                encoded.Append(Uri.EscapeDataString(rune.ToString()));
+            else
+                encoded.Append((char)rune.Value);
+        }
+
+        return encoded.Length == path.Length ? path : encoded.ToString();
+    }
 
     private void ReadRule(IngressRule rule, string field)
     {
@@ -129,11 +78,11 @@ internal sealed class IngressReader
                 // only for ImplementationSpecific, so the other path types are redirected only in the class nginx.
                 var redirects = match.Value is [.., not '/', '/']
                     && (isNginxClass || match.Type == MatchTypes.StringPrefix);
-                var backend = ResolveBackend(path.Backend, $"{pathField}.backend");
+                var backend = AddBackend(path.Backend, $"{pathField}.backend");
+                var pattern = string.IsNullOrEmpty(path.Path) ? "/" : Encode(path.Path, isPattern: true);
                 Hosts[host].Paths.Add(new PathSpec(pathCount, match, backend, redirects)
                 {
-                    Pattern = string.IsNullOrEmpty(path.Path) ? "/" : Encode(path.Path, isPattern: true),
-                    Service = FindServiceKey(path.Backend),
+                    Expression = new PathExpression(pattern),
                 });
             }
 
@@ -162,22 +111,11 @@ internal sealed class IngressReader
         return new HttpPathMatch(MatchTypes.StringPrefix, Encode(value));
     }
 
-    private ObjectKey? FindServiceKey(IngressBackend? backend) =>
-        backend?.Service?.Name is { } name ? new ObjectKey(ingress.Metadata.Key.Namespace, name) : null;
-
-    /// <summary>Resolves a backend. If it is invalid, its requests fail instead of reaching another path.</summary>
-    private Backend? ResolveBackend(IngressBackend? backend, string field)
+    private BackendSpec AddBackend(IngressBackend? backend, string field)
     {
-        var (resolved, error) = FindServiceKey(backend) is { } key
-            ? ResolveService(key, backend!.Service!.Port, field)
-            : Fail(
-                RoutingReason.InvalidKind,
-                $"{field} references unsupported resource {backend?.Resource?.Kind} {backend?.Resource?.Name}.",
-                "Reference a Service.");
-        if (error is not null)
-            Errors.Add(error.AtField(field));
-        if (resolved is not null)
-            Backends.Add(resolved);
-        return resolved;
+        var ns = ingress.Metadata.Key.Namespace;
+        ObjectKey? service = backend?.Service?.Name is { } name ? new ObjectKey(ns, name) : null;
+        Backends.Add(new BackendSpec(backend, service, field));
+        return Backends[^1];
     }
 }

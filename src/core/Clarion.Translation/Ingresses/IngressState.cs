@@ -15,33 +15,33 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>
-/// Holds one version of a served Ingress. As with routes, there are two phases: the constructor reads the spec and
-/// computes the budget demand, and <see cref="ApplyVerdict"/> does the work that depends on the ledger's verdict.
+/// Holds one version of a served Ingress. The constructor does only linear work. The ledger calls <see cref="Read"/> if
+/// the namespace has steps left, and <see cref="ApplyVerdict"/> then does the work that depends on the verdict.
 /// </summary>
 internal sealed class IngressState
 {
     private readonly IngressReader spec;
     private readonly BackendResolver backends;
-    private readonly bool needsGuard;
     private readonly bool writesStatus;
+    private IngressBackends? resolved;
+    private Dictionary<string, HostAlias>? aliasesByHost;
     private AnnotationSecrets? annotationSecrets;
     private List<Diagnostic> errors = [];
 
     /// <param name="requestedClass">The class name that the Ingress requests, which can be <c>nginx</c>.</param>
     public IngressState(
-        Ingress ingress,
+        ParsedIngress parsed,
         IngressClassState ingressClass,
         string requestedClass,
-        GatewayObjects objects,
         BackendResolver backends,
         PolicyBinder binder)
     {
-        Ingress = ingress;
+        Parsed = parsed;
         Class = ingressClass;
         this.backends = backends;
         Name = IngressNames.GetName(Key);
         writesStatus = requestedClass == ingressClass.Name || ingressClass.WritesNginxStatus;
-        Settings = NginxAnnotations.Read(Key, ingress.Metadata.Annotations);
+        Settings = parsed.Settings;
 
         // A mistyped value must not publish a canary without the access controls of its main Ingress.
         IsCanary = Settings.Canary is not null || FindProblem("canary")?.Kind == AnnotationProblemKind.InvalidValue;
@@ -52,25 +52,19 @@ internal sealed class IngressState
         if (HasAccessControl && FindProblem("use-regex")?.Kind == AnnotationProblemKind.InvalidValue)
             Settings = Settings with { UsesRegex = true };
 
-        var references = objects.Ingress.References ?? objects;
-        spec = new IngressReader(
-            ingress, requestedClass == IngressClassSelector.NginxClassName, Settings.UsesRegex, references, backends);
+        ValidatesClients = Settings.ClientValidation is not null
+            || (!Settings.IsPassthrough && FindProblem("auth-tls-secret")?.FailsClosed == true);
+        spec = parsed.GetSpec(requestedClass == IngressClassSelector.NginxClassName, Settings.UsesRegex);
         Secrets = [.. Hosts.SelectMany(host => host.Secrets).Distinct()];
         if (!IsCanary)
-        {
             Aliases = HostAlias.CreateAll(Settings, Hosts);
-            if (Settings.DefaultBackend is { } service)
-                Fallback = spec.ResolveFirstPort(service, $"{NginxAnnotations.Prefix}default-backend");
-            if (Settings.ExternalAuth is { } auth)
-                AuthUrl = new IngressAuthUrl(auth, this, spec, objects, backends);
-        }
-
-        needsGuard = Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
-            || (ingress.Metadata.Annotations?.Keys ?? []).Any(IngressAnnotationPrefixes.IsKnown);
-        BudgetDemand = IngressCost.CreateDemand(this, FindBackends(), needsGuard, references, backends);
+        NeedsGuard = Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
+            || (Ingress.Metadata.Annotations?.Keys ?? []).Any(IngressAnnotationPrefixes.IsKnown);
     }
 
-    public Ingress Ingress { get; }
+    public ParsedIngress Parsed { get; }
+
+    public Ingress Ingress => Parsed.Ingress;
 
     public ObjectKey Key => Ingress.Metadata.Key;
 
@@ -81,7 +75,8 @@ internal sealed class IngressState
 
     public IngressClassState Class { get; }
 
-    public BudgetDemand BudgetDemand { get; }
+    /// <summary>Whether the Ingress may have access controls, so that it keeps its paths if it is rejected.</summary>
+    public bool NeedsGuard { get; }
 
     public NginxSettings Settings { get; }
 
@@ -98,12 +93,16 @@ internal sealed class IngressState
     public PathSpec? DefaultBackend => spec.DefaultBackend;
 
     /// <summary>The backend of the annotation <c>default-backend</c>, or null.</summary>
-    public Backend? Fallback { get; }
+    public Backend? Fallback { get; private set; }
 
-    public IngressAuthUrl? AuthUrl { get; }
+    public IngressAuthUrl? AuthUrl { get; private set; }
 
-    /// <inheritdoc cref="IngressReader.Services"/>
-    public IReadOnlyCollection<ObjectKey> Services => spec.Services;
+    /// <summary>The results that depend on other Ingresses, or null if the Ingress needs none.</summary>
+    public IngressLinks? Links { get; private set; }
+
+    /// <summary>The distinct referenced Services, including those that do not exist.</summary>
+    public IEnumerable<ObjectKey> Services => spec.Backends.Select(backend => backend.Service)
+        .Append(Settings.DefaultBackend).Append(Settings.ExternalAuth?.Url.Service).OfType<ObjectKey>().Distinct();
 
     /// <summary>The Secrets in <c>spec.tls</c>, including those that do not exist.</summary>
     public IReadOnlyList<ObjectKey> Secrets { get; }
@@ -115,8 +114,7 @@ internal sealed class IngressState
     public bool ControlsAccess => !IsUsable || HasAccessControl;
 
     /// <summary>Whether the Ingress requests client certificates, even if its settings are unusable.</summary>
-    public bool ValidatesClients => Settings.ClientValidation is not null
-        || (!Settings.IsPassthrough && FindProblem("auth-tls-secret")?.FailsClosed == true);
+    public bool ValidatesClients { get; }
 
     /// <summary>The settings for client certificates, or null if there are none or they are unusable.</summary>
     public ClientValidation? ClientValidation => Settings.Problems.Any(problem =>
@@ -151,6 +149,17 @@ internal sealed class IngressState
 
     public HostSpec GetSpec(string host) => spec.Hosts[host];
 
+    /// <summary>Returns the paths on one of the Ingress's hosts, followed by the default backend.</summary>
+    public IEnumerable<PathSpec> GetPaths(HostSpec host) =>
+        DefaultBackend is { } fallback ? host.Paths.Append(fallback) : host.Paths;
+
+    /// <summary>Returns the entry of <see cref="Aliases"/> for a hostname.</summary>
+    public HostAlias GetAlias(string host)
+    {
+        aliasesByHost ??= Aliases.ToDictionary(alias => alias.Host, StringComparer.Ordinal);
+        return aliasesByHost[host];
+    }
+
     /// <summary>Returns whether the Ingress wins conflicts with another Ingress.</summary>
     public bool IsOlderThan(IngressState other) =>
         (Ingress.Metadata.CreationTimestamp, Key).CompareTo((other.Ingress.Metadata.CreationTimestamp, other.Key)) < 0;
@@ -159,10 +168,43 @@ internal sealed class IngressState
     public Backend ApplyTls(Backend backend) =>
         IngressBackendTls.Apply(backend, Key, Settings.Backend, annotationSecrets?.BackendTls, backends);
 
-    /// <summary>Returns the backend of a path of this Ingress or its canary, with this Ingress's protocol.</summary>
-    public WeightedBackend CreateBackend(PathSpec path, int weight = 1) => path.Backend is { } backend
+    /// <summary>Returns a path's backend without the annotations' TLS settings, or null if it is invalid.</summary>
+    public Backend? FindBackend(PathSpec path) => resolved!.Find(path.Backend);
+
+    /// <summary>Returns the backend of one of this Ingress's paths, with this Ingress's protocol.</summary>
+    public WeightedBackend CreateBackend(PathSpec path, int weight = 1) => CreateBackend(FindBackend(path), weight);
+
+    /// <summary>Returns a backend of this Ingress or its canary, with this Ingress's protocol.</summary>
+    public WeightedBackend CreateBackend(Backend? backend, int weight = 1) => backend is not null
         ? new WeightedBackend(ApplyTls(backend).Name, weight, [], backend.UsesH2c || Settings.Backend.UsesHttp2)
         : new WeightedBackend(null, weight, []);
+
+    /// <summary>
+    /// Resolves the backends and parses the expressions. Whether a rejected Ingress has been read depends on earlier
+    /// translations, so the results may be used only while the Ingress is served.
+    /// </summary>
+    public void Read(WorkMeter meter, GatewayObjects objects)
+    {
+        if (!meter.TryAddSpec(Parsed.Length, objects.Budgets.GetLimit(Key.Namespace, Budget.RouteBytes)))
+            return;
+        var references = objects.Ingress.References ?? objects;
+        resolved = new IngressBackends(Ingress, references, backends);
+        foreach (var backend in meter.Visit(spec.Backends))
+            resolved.Add(backend);
+        if (!IsCanary && Settings.DefaultBackend is { } service)
+            Fallback = resolved.ResolveFirstPort(service, $"{NginxAnnotations.Prefix}default-backend");
+        if (!IsCanary && Settings.ExternalAuth is { } auth)
+            AuthUrl = new IngressAuthUrl(auth, this, resolved, objects, backends);
+        IngressCharges.Add(meter, this, references);
+        meter.Add(FindBackends().SelectMany(backends.GetCharges));
+    }
+
+    /// <summary>Charges the rules that the Ingress has in <see cref="IngressMode.Guard"/>.</summary>
+    public void ReadGuard(WorkMeter meter)
+    {
+        foreach (var host in meter.Visit(Hosts))
+            IngressCharges.AddGuard(meter, this, host);
+    }
 
     /// <param name="budgetRejection">The ledger's verdict, or null if the Ingress is within budget.</param>
     public void ApplyVerdict(BudgetRejection? budgetRejection, GatewayObjects objects)
@@ -174,13 +216,15 @@ internal sealed class IngressState
         {
             Mode = rejection.HasGuard ? IngressMode.Guard : IngressMode.Omitted;
             errors = [rejection.Error];
+            foreach (var path in Hosts.SelectMany(host => host.Paths))
+                path.Expression.ReleaseInstructions();
         }
         else
         {
             Mode = IngressMode.Served;
             errors = [.. GetAnnotationErrors()];
             ResolveAnnotations(objects);
-            errors.AddRange(spec.Errors);
+            errors.AddRange(spec.Errors.Concat(resolved!.Errors));
             if (!IsCanary)
                 ResolveCertificates(objects.Ingress.References ?? objects, objects.Now);
         }
@@ -192,6 +236,7 @@ internal sealed class IngressState
         if (IsUsable && annotationSecrets?.BackendCertificate is { } certificate)
             Parts = [.. Parts, certificate];
         Backends = IsUsable && !IsCanary ? FindBackends() : [];
+        Links = IsUsable && (IsCanary || AuthUrl is { NamesService: false }) ? new IngressLinks(this) : null;
     }
 
     /// <param name="externalErrors">The errors that result from other Ingresses and routes.</param>
@@ -240,7 +285,7 @@ internal sealed class IngressState
         Settings.Problems.FirstOrDefault(problem => problem.Annotation == NginxAnnotations.Prefix + name);
 
     private List<Backend> FindBackends() =>
-        [.. spec.Backends.Select(ApplyTls).Append(Fallback).Append(AuthUrl?.Backend).OfType<Backend>()];
+        [.. resolved!.All.Select(ApplyTls).Append(Fallback).Append(AuthUrl?.Backend).OfType<Backend>()];
 
     private void ResolveAnnotations(GatewayObjects objects)
     {
@@ -301,7 +346,7 @@ internal sealed class IngressState
         var error = RoutingReason.UnsupportedValue.ToDiagnostic(
             $"Ingress {Key} is not served because {field} cannot be read.",
             "Correct the type of that field's value.");
-        return new BudgetRejection(error, needsGuard);
+        return new BudgetRejection(error, NeedsGuard);
     }
 }
 

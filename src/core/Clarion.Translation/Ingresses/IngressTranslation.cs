@@ -17,9 +17,9 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 /// <remarks>
 /// <list type="number">
-/// <item>The constructor or <see cref="Read"/> reads the changed Ingresses (<see cref="IngressState"/>) and files their
-/// budget demands.</item>
-/// <item>The caller updates the ledger's verdicts.</item>
+/// <item>The constructor or <see cref="Read"/> adds the changed Ingresses (<see cref="IngressState"/>) to the
+/// ledger.</item>
+/// <item>The caller updates the ledger's verdicts, which has the Ingresses read as far as the budgets allow.</item>
 /// <item><see cref="Attach"/> adds the backends, certificates and policies of those Ingresses to the snapshot, and
 /// merges each affected host again (<see cref="IngressHosts"/>).</item>
 /// <item>After it has attached the routes, the caller calls <see cref="UpdateResult"/>.</item>
@@ -42,10 +42,14 @@ internal sealed class IngressTranslation
     private readonly IngressIndex<ObjectKey> certificateUsers = new();
     private readonly IngressHosts hosts;
 
+    /// <summary>The latest input. The ledger can have an Ingress read long after it was added.</summary>
+    private GatewayObjects currentObjects;
+
     // What has changed since the last result.
     private HashSet<ObjectKey> changedIngresses = [];
 
     /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
+    /// <param name="previous">The previous translation, or null. Its Ingresses are not parsed again.</param>
     public IngressTranslation(
         GatewayObjects objects,
         BackendResolver backends,
@@ -53,15 +57,17 @@ internal sealed class IngressTranslation
         PolicyBinder binder,
         UsedPolicies usedPolicies,
         RouteLedger ledger,
-        Dictionary<PartKey, SnapshotPart?> changedParts)
+        Dictionary<PartKey, SnapshotPart?> changedParts,
+        IngressTranslation? previous)
     {
+        currentObjects = objects;
         this.backends = backends;
         this.usedBackends = usedBackends;
         this.binder = binder;
         this.usedPolicies = usedPolicies;
         this.ledger = ledger;
         this.changedParts = changedParts;
-        hosts = new IngressHosts(usedBackends, changedParts);
+        hosts = new IngressHosts(usedBackends, objects.Budgets, changedParts);
         selector = new IngressClassSelector(objects.Ingress.Classes);
         classes = IngressClassService.CreateAll(objects.Ingress)
             .Select(service => new IngressClassState(service, selector, objects, binder))
@@ -78,7 +84,7 @@ internal sealed class IngressTranslation
         foreach (var certificate in classes.Values.Select(state => state.DefaultCertificate))
             TrackValidity(certificate, objects.Now);
         foreach (var ingress in objects.Ingress.Ingresses)
-            Add(ingress, objects);
+            Add(ingress, previous?.ingresses.GetValueOrDefault(ingress.Metadata.Key));
     }
 
     public IngressResults Result { get; private set; }
@@ -95,17 +101,19 @@ internal sealed class IngressTranslation
     /// <summary>Replaces the Ingresses that have changed or whose references have changed.</summary>
     public void Read(IngressChanges changes, GatewayObjects objects)
     {
+        currentObjects = objects;
         var versions = new Dictionary<ObjectKey, Ingress?>(changes.Ingresses);
         var dependents = changes.Services.SelectMany(key => serviceUsers[key])
             .Concat(changes.Secrets.SelectMany(key => secretUsers[key]));
         foreach (var state in dependents)
             versions.TryAdd(state.Key, state.Ingress);
+        var replaced = versions.Keys.ToDictionary(key => key, ingresses.GetValueOrDefault);
 
         // A shared Secret can have only one size in the ledger, so all old demands are removed first.
         foreach (var key in versions.Keys)
             Remove(key);
         foreach (var ingress in versions.Values.OfType<Ingress>())
-            Add(ingress, objects);
+            Add(ingress, replaced[ingress.Metadata.Key]);
     }
 
     /// <summary>Attaches the Ingresses that were read.</summary>
@@ -155,18 +163,20 @@ internal sealed class IngressTranslation
     private static PartKey GetCertificateKey(ObjectKey secret) =>
         new(PartKind.Certificate, IngressNames.GetName(secret));
 
-    private void Add(Ingress ingress, GatewayObjects objects)
+    /// <param name="previous">The state that the Ingress had before, or null.</param>
+    private void Add(Ingress ingress, IngressState? previous)
     {
         var requestedClass = selector.GetRequestedName(ingress);
         if (selector.Find(requestedClass) is not { } ingressClass)
             return;
-        var state = new IngressState(
-            ingress, classes[ingressClass.Metadata.Name], requestedClass!, objects, backends, binder);
+        var parsed = ReferenceEquals(previous?.Ingress, ingress) ? previous!.Parsed : new ParsedIngress(ingress);
+        var state = new IngressState(parsed, classes[ingressClass.Metadata.Name], requestedClass!, backends, binder);
         ingresses.Add(state.Key, state);
         changedIngresses.Add(state.Key);
         serviceUsers.Add(state.Services, state);
         secretUsers.Add(state.Secrets, state);
-        ledger.Set(state.Id, ingress.Metadata, state.BudgetDemand);
+        Action<WorkMeter>? readGuard = state.NeedsGuard ? state.ReadGuard : null;
+        ledger.Set(state.Id, ingress.Metadata, meter => state.Read(meter, currentObjects), readGuard);
     }
 
     private void Remove(ObjectKey key)

@@ -1,4 +1,3 @@
-using Clarion.Routing.Patterns;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses;
@@ -25,7 +24,7 @@ internal sealed class RegexPrecedences(
         if (shared.IsOfOwner(ingress))
             return path.Pattern.Length;
         var ns = ingress.Key.Namespace;
-        var literal = RegexPrefixes.GetLiteralPrefix(path.Pattern);
+        var literal = path.Expression.LiteralPrefix;
         var literalLength = literal.TrimEnd('/').Length;
         if (!lowest.TryGetValue(ns, out var previous) || literalLength <= previous.Precedence)
             lowest[ns] = (literalLength, path.Pattern);

@@ -1,4 +1,3 @@
-using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Reasons;
@@ -11,15 +10,15 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 internal static class ShadowedPaths
 {
-    /// <summary>A host with more rules is not checked, because the check compiles its expressions.</summary>
-    private const int MaxRules = 512;
-
-    /// <summary>The limit for matching all protected paths of one host.</summary>
-    private const int MaxSteps = 1_000_000;
+    /// <summary>
+    /// The limit for checking one protected path, so that the budget for rules bounds the work. The steps are not
+    /// charged, because other namespaces can add rules to the host. Beyond the limit, there is no warning.
+    /// </summary>
+    private const int MaxStepsPerPath = 2_000;
 
     public static void Report(SharedHost shared, List<HttpRule> rules)
     {
-        if (rules.Count > MaxRules || !rules.Exists(IsRegex))
+        if (!rules.Exists(IsRegex))
             return;
         var protectedIngresses = shared.WithRules.Where(state => RestrictsClients(state) && !shared.IsSolver(state))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
@@ -28,18 +27,21 @@ internal static class ShadowedPaths
         if (protectedIngresses.Count == 0 || openIngresses.Count == 0)
             return;
 
-        // A table caches the compiled expressions for the lifetime of a rule, so it receives copies.
-        var table = new PathTable([.. rules.Where(rule => rule.Matches[0].Headers is null).Select(Copy)]);
-        var meter = new MatchMeter(MaxSteps);
-        foreach (var rule in table.Rules.Where(rule => rule.Backends.Count > 0))
+        var expressions = shared.Paths.All.Where(entry => entry.Ingress.Mode == IngressMode.Served)
+            .ToLookup(entry => entry.Path.Pattern, entry => entry.Path.Expression, StringComparer.Ordinal);
+        var candidates = rules.Where(rule => rule.Matches[0].Headers is null).OrderByDescending(GetPrecedence)
+            .Select(rule => new Candidate(rule, expressions[GetPath(rule)].FirstOrDefault())).ToList();
+        foreach (var candidate in candidates.Where(entry => entry.Rule.Backends.Count > 0))
         {
-            if (!protectedIngresses.TryGetValue(rule.Route, out var ingress))
+            if (!protectedIngresses.TryGetValue(candidate.Rule.Route, out var ingress))
                 continue;
-            var path = GetPath(rule);
-            var request = new PathRequest(IsRegex(rule) ? GetLiteralText(path) : path);
-            if (request.Path is not ['/', ..] || new PathTable([rule]).Find(request, meter) is null)
+            var path = GetPath(candidate.Rule);
+            var request = IsRegex(candidate.Rule) ? candidate.Expression!.SimplePrefix : path;
+            var meter = new MatchMeter(MaxStepsPerPath);
+            if (request is not ['/', ..] || !candidate.Matches(request, meter))
                 continue;
-            if (table.Find(request, meter) is not { Backends.Count: > 0 } winner || !IsRegex(winner)
+            var first = candidates.Find(other => other.Matches(request, meter) || meter.IsExhausted);
+            if (meter.IsExhausted || first?.Rule is not { Backends.Count: > 0 } winner || !IsRegex(winner)
                 || !openIngresses.TryGetValue(winner.Route, out var rival))
                 continue;
             shared.Report(
@@ -56,27 +58,21 @@ internal static class ShadowedPaths
         || ingress.Settings is { BasicAuth: not null } or { ExternalAuth: not null }
             or { Policy.SourceRanges: not null };
 
-    private static HttpRule Copy(HttpRule rule) => rule with { };
+    /// <summary>Ranks a rule as the proxies do. A prefix of whole segments wins a tie.</summary>
+    private static (int Length, bool WinsTie) GetPrecedence(HttpRule rule) => rule.Matches[0].Path!.Type switch
+    {
+        "Exact" => (int.MaxValue, true),
+        "PathPrefix" => (GetPath(rule).TrimEnd('/').Length, true),
+        _ => (rule.PrefixPrecedence ?? GetPath(rule).Length, false),
+    };
 
     private static bool IsRegex(HttpRule rule) => rule.Matches[0].Path!.Type == MatchTypes.RegexPrefix;
 
     private static string GetPath(HttpRule rule) => rule.Matches[0].Path!.Value!;
 
-    private static string GetLiteralText(string pattern) =>
-        RegexPrefixes.IsSimple(pattern) ? pattern : RegexPrefixes.GetLiteralPrefix(pattern);
-
-    private sealed class PathRequest(string path) : IRoutableRequest
+    private sealed record Candidate(HttpRule Rule, PathExpression? Expression)
     {
-        public ReadOnlySpan<char> Host => "";
-
-        public ReadOnlySpan<char> Path => path;
-
-        public string Method => "GET";
-
-        public bool IsGrpc => false;
-
-        public string? GetHeader(string name) => null;
-
-        public string? GetQueryParameter(string name) => null;
+        public bool Matches(string path, MatchMeter meter) =>
+            PathExpression.Matches(Rule.Matches[0].Path!, Expression, path, meter);
     }
 }

@@ -47,6 +47,9 @@ internal sealed class SharedHost
 
     public Dictionary<ObjectKey, List<Diagnostic>> Errors { get; } = [];
 
+    /// <summary>The indexes for the Ingresses that search the host.</summary>
+    public HostPaths Paths => field ??= new HostPaths(this);
+
     public string Description => Host.Length == 0 ? "requests for unknown hosts" : $"host {Host}";
 
     /// <summary>The oldest Ingress of the owner's namespace that requests client certificates, or null.</summary>
@@ -89,12 +92,8 @@ internal sealed class SharedHost
     {
         if (!UsesRegex(ingress) || path == ingress.DefaultBackend)
             return path.Match;
-        var canCompile = ingress.Mode == IngressMode.Served && RegexPrefixes.Validate(path.Pattern) is null;
-        return new HttpPathMatch(
-            MatchTypes.RegexPrefix,
-            canCompile || RegexPrefixes.IsSimple(path.Pattern)
-                ? path.Pattern
-                : RegexPrefixes.GetLiteralPrefix(path.Pattern));
+        var canCompile = ingress.Mode == IngressMode.Served && path.Expression.Error is null;
+        return new HttpPathMatch(MatchTypes.RegexPrefix, canCompile ? path.Pattern : path.Expression.SimplePrefix);
     }
 
     public void Report(IngressState ingress, RoutingReason reason, string detail, string remedy) =>

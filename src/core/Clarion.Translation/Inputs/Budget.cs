@@ -10,15 +10,34 @@ public sealed class Budget
         Remedy = remedy;
     }
 
-    /// <summary>The approximate size of the proxies' configuration, in bytes.</summary>
+    /// <summary>The work of the translation, in steps of roughly 10 ns. One object can use a quarter of them.</summary>
+    public static Budget TranslationSteps { get; } =
+        new("translationSteps", 50_000_000, "Use fewer or shorter rules and regular expressions");
+
+    /// <summary>The matches of routes, the paths of Ingresses and the targets of TrafficPolicies.</summary>
+    public static Budget Rules { get; } = new("rules", 50_000, "Remove rules");
+
+    /// <summary>The hosts of each Ingress, and the hostnames of each route on each of its listeners.</summary>
+    public static Budget Hosts { get; } = new("hosts", 50_000, "Use fewer hostnames or listeners");
+
+    /// <summary>The distinct server aliases, which each copy the rules of a host.</summary>
+    public static Budget Aliases { get; } = new("aliases", 128, "Replace server aliases with rules");
+
+    /// <summary>The copies of the Secrets that annotations name. Each Secret has a limited length.</summary>
+    public static Budget AnnotationSecrets { get; } =
+        new("annotationSecrets", 256, "Use Secrets in the annotations of fewer Ingresses, hosts or paths");
+
+    /// <summary>The Secrets and ConfigMaps that TrafficPolicies name, which the controller must watch.</summary>
+    public static Budget PolicyObjects { get; } = new("policyObjects", 512, "Reference fewer Secrets and ConfigMaps");
+
+    /// <summary>The total length of the rules, settings and certificates for the proxies, in bytes.</summary>
     public static Budget ConfigBytes { get; } = new("configBytes", 16 * 1024 * 1024, "Delete or shrink objects");
 
     /// <summary>The size of one route's spec, in bytes. Each route has this limit to itself.</summary>
     public static Budget RouteBytes { get; } = new("routeBytes", 512 * 1024, "Shrink or split the route");
 
-    /// <summary>The characters and instructions of all regular expressions.</summary>
-    public static Budget RegexCompileCost { get; } =
-        new("regexCompileCost", 1_000_000, "Use fewer or simpler regular expressions");
+    /// <summary>The regular expressions that the proxies compile.</summary>
+    public static Budget Expressions { get; } = new("expressions", 20_000, "Use fewer regular expressions");
 
     /// <summary>
     /// The instructions of the regular expressions for one hostname, which is the number of steps that each character
@@ -44,8 +63,8 @@ public sealed class Budget
 
     public static IReadOnlyList<Budget> All { get; } =
     [
-        RouteBytes, ConfigBytes, RegexCompileCost, RegexMatchCost, Endpoints, DnsNames, Listeners, ProxyPorts,
-        Certificates,
+        TranslationSteps, Rules, Hosts, Aliases, Expressions, RegexMatchCost, RouteBytes, ConfigBytes, Endpoints,
+        DnsNames, Listeners, ProxyPorts, Certificates, AnnotationSecrets, PolicyObjects,
     ];
 
     /// <summary>The name in options, Helm values and messages.</summary>

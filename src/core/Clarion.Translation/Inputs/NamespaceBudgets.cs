@@ -1,4 +1,5 @@
 using System.Globalization;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Inputs;
 
@@ -15,7 +16,12 @@ public sealed class NamespaceBudgets
 
     public static NamespaceBudgets Default { get; } = new([]);
 
-    /// <summary>Limits that no object reaches, for tools that do not know the controller's options.</summary>
+    /// <summary>
+    /// The defaults, for a tool that does not know the controller's options. A rejection is then only a warning.
+    /// </summary>
+    public static NamespaceBudgets Assumed { get; } = new([]);
+
+    /// <summary>Limits that no object reaches. They are only for trusted input.</summary>
     public static NamespaceBudgets Unlimited { get; } =
         new(Budget.All.ToDictionary(budget => ("", budget), _ => MaxLimit));
 
@@ -50,4 +56,13 @@ public sealed class NamespaceBudgets
     public long GetLimit(string ns, Budget budget) => limits.TryGetValue((ns, budget), out var limit)
         ? limit
         : limits.GetValueOrDefault(("", budget), budget.DefaultLimit);
+
+    /// <summary>Creates the diagnostic for an object that does not fit into these budgets.</summary>
+    internal Diagnostic CreateError(string detail, string fix)
+    {
+        if (this != Assumed)
+            return RoutingReason.BudgetExceeded.ToDiagnostic(detail, fix);
+        detail += " This assumes the default budgets, and the rest of the object was not checked.";
+        return RoutingReason.BudgetExceeded.ToDiagnostic(detail, fix) with { Severity = DiagnosticSeverity.Warning };
+    }
 }

@@ -23,7 +23,7 @@ internal sealed class PolicyEndpoints
         var references = (
             from policy in policies
             let ns = policy.Metadata.Key.Namespace
-            from reference in PolicyCost.GetServices(policy.Spec)
+            from reference in PolicyCharges.GetServices(policy.Spec)
             select (Namespace: ns, Service: new ObjectKey(reference.Namespace ?? ns, reference.Name), reference.Port))
             .Distinct().ToList();
         servicesByNamespace = references.ToLookup(

@@ -29,7 +29,7 @@ internal sealed class TrafficPolicyState
         Age = age;
         Fields = [.. PolicyField.All.Where(entry => entry.GetValue(policy.Spec) is not null)];
         ControlsAccess = PolicyField.ControlsAccess(policy);
-        NamesObjects = PolicyCost.NamesObjects(policy.Spec);
+        NamesObjects = PolicyCharges.NamesObjects(policy.Spec);
         Errors = [RoutingReason.TargetNotFound.ToDiagnostic($"TrafficPolicy {Key} has no target that is served.")];
     }
 
@@ -74,15 +74,14 @@ internal sealed class TrafficPolicyState
         // The first charges bound the number of objects that are looked up for the second. They are kept even if the
         // content does not fit, because the controller continues to watch those objects.
         var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
-        var budgetError = account.TryAdd(context.Kind, PolicyCost.GetSpecCharges(policy));
+        var budgetError = account.TryAdd(context.Kind, meter => PolicyCharges.AddSpec(meter, policy));
         HasResolvedReferences = budgetError is null;
-        budgetError ??= account.TryAdd(context.Kind, PolicyCost.GetReferenceCharges(policy.Spec, context));
+        budgetError ??= account.TryAdd(context.Kind, meter => PolicyCharges.AddReferences(meter, policy.Spec, context));
         if (budgetError is not null)
         {
             Errors = [budgetError];
             return;
         }
-
 
         if (policy.Metadata.Unreadable is { } path)
             context.Reject(path, "cannot be read", "Correct the type of the value.");

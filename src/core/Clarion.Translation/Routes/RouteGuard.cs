@@ -1,8 +1,6 @@
-using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
 using Clarion.Translation.Validation;
@@ -25,13 +23,18 @@ internal static class RouteGuard
     /// <summary>The number of instructions of the largest expression that is kept as it is.</summary>
     private const int MaxPatternSize = 100;
 
-    /// <summary>The bytes that are charged for an expression that is kept.</summary>
-    private const int PatternBytes = 2_048;
+    /// <summary>Returns whether a route has an access control.</summary>
+    public static bool IsNeeded(IRoute route, TargetPolicies policies) =>
+        CreateStreamRules(route, policies).Count > 0 || route.GetHttpRules().Any(rule => IsNeeded(rule, policies));
+
+    /// <summary>Returns whether a rule has an access control.</summary>
+    public static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
+        policies.NeedsGuard(rule.Name) || HasAccessFilter(rule);
 
     public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
     [
         .. from rule in route.GetHttpRules().Index()
-           where policies.NeedsGuard(rule.Item.Name) || HasAccessFilter(rule.Item)
+           where IsNeeded(rule.Item, policies)
            let matches = rule.Item.Matches.DefaultIfEmpty(new HttpRouteMatch())
                .Where(match => RuleValidator.Validate(match) is null).Select(Simplify)
            select new HttpRule(route.Metadata.Key.ToString(), [], [.. matches], [], [])
@@ -45,16 +48,6 @@ internal static class RouteGuard
         route is StreamRoute && policies.All.Any(entry => entry.Policy.ControlsAccess)
             ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
             : [];
-
-    /// <summary>Returns the size of a route's guard in bytes, or 0 if the route needs none.</summary>
-    /// <param name="ruleBytes">The size of a rule without its matches.</param>
-    public static long Measure(IRoute route, TargetPolicies policies, long ruleBytes) =>
-        (CreateStreamRules(route, policies).Count * ruleBytes)
-        + CreateHttpRules(route, policies).Sum(rule => ruleBytes + rule.Matches.Sum(Measure));
-
-    private static long Measure(HttpRouteMatch match) => ConfigSize.Measure(match, ApiJson.Default.HttpRouteMatch)
-        + (RuleValidator.GetValueMatches(match).Count(value => value.Type == StringMatcher.RegularExpression)
-            * PatternBytes);
 
     /// <summary>An extension counts as an access control, because its purpose is unknown.</summary>
     private static bool HasAccessFilter(HttpRouteRule rule) => rule.Filters
@@ -76,8 +69,8 @@ internal static class RouteGuard
 
     private static HttpValueMatch Simplify(HttpValueMatch match)
     {
-        var pattern = match.Type == StringMatcher.RegularExpression ? PatternParser.Parse(match.Value).Pattern : null;
-        if (match.Value.Length <= MaxValueLength && pattern is not { Size: > MaxPatternSize })
+        var pattern = match.Type == StringMatcher.RegularExpression ? ParsedExpression.Get(match.Value) : null;
+        if (match.Value.Length <= MaxValueLength && pattern is not { InstructionCount: > MaxPatternSize })
             return match;
 
         // Half of a surrogate pair cannot be serialized.

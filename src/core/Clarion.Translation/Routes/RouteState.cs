@@ -20,13 +20,14 @@ namespace Clarion.Translation.Routes;
 /// </summary>
 /// <remarks>
 /// The work has two phases, so that nothing expensive is done for a route that may not attach or is over budget.
-/// <see cref="FindListeners"/> files the route's demand. After the ledger has updated its verdicts,
-/// <see cref="Attach"/> reads the rules.
+/// <see cref="FindListeners"/> adds the route to the ledger, which has the rules read if steps are left.
+/// <see cref="Attach"/> then applies the verdict.
 /// </remarks>
 internal sealed class RouteState
 {
     private readonly IRoute route;
     private readonly IReadOnlyList<string> hostnames;
+    private readonly MeteredRoute metered;
 
     /// <summary>The backend references, which are checked for every route.</summary>
     private readonly TranslatedRules references;
@@ -48,7 +49,6 @@ internal sealed class RouteState
 
     private BackendResolver backends;
     private TargetPolicies trafficPolicies;
-    private RouteCost? cost;
 
     /// <summary>The rules that are served. Without any, this is <see cref="references"/>.</summary>
     private TranslatedRules rules;
@@ -67,6 +67,7 @@ internal sealed class RouteState
         this.backends = backends;
         Id = new RouteId(kind, route.Metadata.Key);
         hostnames = HostnameMatcher.Normalize(route.Hostnames);
+        metered = new MeteredRoute(route, hostnames);
         outcomes = new (ObjectKey?, RoutingReason?)[route.ParentRefs.Count];
         references = RouteReferences.Read(kind, route, backends);
         rules = references;
@@ -121,7 +122,7 @@ internal sealed class RouteState
         return true;
     }
 
-    /// <summary>Finds the listeners that allow the route, and files the route's demand in the ledger.</summary>
+    /// <summary>Finds the listeners that allow the route, and adds the route to the ledger.</summary>
     public void FindListeners(RouteParents parents, GatewayObjects objects, RouteLedger ledger)
     {
         attachedListeners.Clear();
@@ -133,14 +134,18 @@ internal sealed class RouteState
             outcomes[i] = outcome;
         }
 
-        var tableCount = attachedListeners.Sum(
-            listener => hostnames.Count(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname)));
-        if (tableCount == 0)
+        if (attachedListeners.Count == 0)
             return;
+        var maxBytes = ledger.Budgets.GetLimit(Id.Key.Namespace, Budget.RouteBytes);
+        ledger.Set(Id, route.Metadata, Read, RouteGuard.IsNeeded(route, trafficPolicies) ? ReadGuard : null);
 
-        cost ??= new RouteCost(route, trafficPolicies, ledger.Budgets.GetLimit(Id.Key.Namespace, Budget.RouteBytes));
-        var backendCharges = GetBackends(references).Distinct().SelectMany(backends.GetCharges);
-        ledger.Set(Id, route.Metadata, cost.CreateDemand(tableCount, backendCharges));
+        void Read(WorkMeter meter)
+        {
+            metered.Read(meter, attachedListeners, maxBytes, new RuleReader(Id.Kind, route, backends, trafficPolicies));
+            meter.Add(meter.Visit(GetBackends(references)).Distinct().SelectMany(backends.GetCharges));
+        }
+
+        void ReadGuard(WorkMeter meter) => metered.ReadGuard(meter, attachedListeners, trafficPolicies);
     }
 
     /// <summary>Attaches the route to the listeners that were found.</summary>
@@ -243,7 +248,7 @@ internal sealed class RouteState
         }
         else if (verdict.IsAttached)
         {
-            rules = new RuleReader(Id.Kind, route, backends, trafficPolicies).Read();
+            rules = metered.Rules!;
             Backends = [.. GetBackends(rules).Where(backend => backend.Name is not null)];
         }
         else
@@ -258,11 +263,8 @@ internal sealed class RouteState
         var listeners = attachedListeners.Select(listener => listener.Id).ToArray();
         if (Part?.Route!.Listeners.SequenceEqual(listeners) == true)
             return Part;
-        return new SnapshotPart(new PartKey(PartKind.Route, $"{Id.Key} ({Id.Kind})"), Route: new RoutePart(
-            route.Metadata.CreationTimestamp,
-            listeners,
-            [.. rules.Http.Select(rule => rule with { Hostnames = hostnames })],
-            [.. rules.Streams.Select(rule => rule with { Hostnames = hostnames })]));
+        var part = rules.ToPart(route.Metadata.CreationTimestamp, listeners, hostnames);
+        return new SnapshotPart(new PartKey(PartKind.Route, $"{Id.Key} ({Id.Kind})"), Route: part);
     }
 
     private (ObjectKey? Gateway, RoutingReason? FailureReason) AttachToParent(

@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 
@@ -33,6 +34,13 @@ internal sealed record TranslatedRules(string Kind)
 
     /// <summary>Whether rules were dropped and no remaining rule has a backend or a filter.</summary>
     public bool HasNoUsableRules { get; init; }
+
+    /// <summary>Returns the rules in the form that the proxies receive.</summary>
+    public RoutePart ToPart(DateTimeOffset? createdAt, ListenerId[] listeners, IReadOnlyList<string> hostnames) => new(
+        createdAt,
+        listeners,
+        [.. Http.Select(rule => rule with { Hostnames = hostnames })],
+        [.. Streams.Select(rule => rule with { Hostnames = hostnames })]);
 }
 
 /// <summary>A backend reference of a route and the result of resolving it.</summary>

@@ -72,6 +72,10 @@ internal static class RuleValidator
         .Concat(match.QueryParams ?? [])
         .Append(new HttpValueMatch("path", match.Path?.Value ?? "/", match.Path?.Type));
 
+    /// <summary>Returns the regular expressions of a match.</summary>
+    public static IEnumerable<string> GetPatterns(HttpRouteMatch match) => GetValueMatches(match)
+        .Where(value => value.Type == StringMatcher.RegularExpression).Select(value => value.Value);
+
     /// <summary>Returns the first invalid or unsupported value in a filter, or null if the filter is valid.</summary>
     public static Diagnostic? Validate(HttpRouteFilter filter)
     {
@@ -149,7 +153,7 @@ internal static class RuleValidator
                 "Use Exact, RegularExpression or, for a path, PathPrefix.");
         }
 
-        if (StringMatcher.ValidatePattern(match.Value) is not { } cause)
+        if (ParsedExpression.Get(match.Value).Error is not { } cause)
             return null;
         return RuleDiagnostics.Create(
             $"has regular expression {UserText.Quote(match.Value)}, which {cause}",

@@ -126,7 +126,7 @@ public sealed class AccessAnnotationTests : AnnotationTest
     [Fact]
     public async Task Secret_of_an_Ingress_that_is_over_budget_is_not_read()
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("configBytes=10000");
+        Cluster.Budgets = NamespaceBudgets.Parse("annotationSecrets=0");
         PutSite("auth-type=basic", "auth-secret=users");
 
         Assert.Equal("500", await GetOutcomeAsync(Shop, LogIn));

@@ -91,16 +91,16 @@ public sealed class AliasTests : AnnotationTest
     }
 
     [Fact]
-    public void Each_alias_is_charged_once_for_the_most_that_it_can_copy()
+    public void Each_alias_is_charged_once()
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("configBytes=300000");
+        Cluster.Budgets = NamespaceBudgets.Parse("aliases=2");
         PutSite("server-alias=one,two");
         Put("a/api", "Prefix /api api", "server-alias=one,two");
         Assert.Empty(Cluster.GetProblems("a/site").Concat(Cluster.GetProblems("a/api")));
 
         Put("a/api", "Prefix /api api", "server-alias=three");
 
-        AssertProblem("a/api", "of the configBytes budget");
+        AssertProblem("a/api", "of the aliases budget");
         Assert.Empty(Cluster.GetProblems("a/site"));
     }
 

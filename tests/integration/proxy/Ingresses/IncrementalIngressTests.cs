@@ -31,7 +31,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         "canary=true use-regex=true allowlist-source-range=::1",
 
         // This value is too large for an alias to copy.
-        $"session-cookie-name={new string('a', 70_000)}",
+        $"affinity=cookie session-cookie-name={new string('a', 70_000)}",
     ];
 
     /// <summary>Changing an Ingress that has one of these needs a full translation.</summary>
@@ -54,9 +54,10 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     [InlineData(1, "")]
     [InlineData(2, "endpoints=1")]
     [InlineData(3, "certificates=1")]
-    [InlineData(4, "configBytes=4000")]
-    [InlineData(5, "configBytes=150000")]
-    [InlineData(6, "regexCompileCost=2500")]
+    [InlineData(4, "configBytes=2500")]
+    [InlineData(5, "aliases=1,annotationSecrets=1")]
+    [InlineData(6, "expressions=3")]
+    [InlineData(7, "translationSteps=16000")]
     public void Incremental_translation_matches_a_full_translation_after_random_changes(int seed, string budgets)
     {
         const int Steps = 150;

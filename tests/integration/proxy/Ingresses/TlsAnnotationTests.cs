@@ -211,7 +211,7 @@ public sealed class TlsAnnotationTests : AnnotationTest
     [InlineData("proxy-ssl-verify=off", 10, false)]
     public void Backend_CA_is_charged_for_each_backend_that_can_have_a_copy(string settings, int count, bool isRejected)
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("configBytes=300000");
+        Cluster.Budgets = NamespaceBudgets.Parse("annotationSecrets=4");
         var paths = Enumerable.Range(0, count).Select(index => $"Prefix /p{index} web");
 
         Cluster.PutIngress(

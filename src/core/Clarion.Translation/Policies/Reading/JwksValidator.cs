@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using static Clarion.Routing.Snapshots.JwksLimits;
 
@@ -9,8 +10,12 @@ namespace Clarion.Translation.Policies.Reading;
 /// </summary>
 internal static class JwksValidator
 {
+    private static readonly ConditionalWeakTable<string, string?> ProblemsByText = [];
+
     /// <returns>The rest of a sentence about the key set, or null if it is usable.</returns>
-    public static string? Validate(string json)
+    public static string? Validate(string json) => ProblemsByText.GetValue(json, Parse);
+
+    private static string? Parse(string json)
     {
         if (json.Length > MaxBytes)
             return $"is longer than {MaxBytes} characters";

@@ -99,14 +99,14 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
     public string? ReadConfigMap(PolicyConfigMapReference reference, string field) =>
         ReadEntry("ConfigMap", GetKey(reference.Namespace, reference.Name), field, [reference.Key]);
 
-    /// <summary>Returns the number of characters in a Secret, or 0 if it is not available.</summary>
-    public long MeasureSecret(PolicySecretReference reference) =>
-        Find("Secret", GetKey(reference.Namespace, reference.Name)).Content.Size;
+    /// <summary>Returns the values in a Secret, or nothing if it is not available. It records no error.</summary>
+    public IEnumerable<string> PeekSecret(PolicySecretReference reference) =>
+        Find("Secret", GetKey(reference.Namespace, reference.Name)).Content.Entries?.Values ?? [];
 
-    /// <summary>Returns the number of characters in a ConfigMap entry, or 0 if it is not available.</summary>
-    public long MeasureConfigMapEntry(PolicyConfigMapReference reference) =>
+    /// <summary>Returns a ConfigMap entry, or an empty string if it is not available. It records no error.</summary>
+    public string PeekConfigMap(PolicyConfigMapReference reference) =>
         Find("ConfigMap", GetKey(reference.Namespace, reference.Name)).Content.Entries?
-            .GetValueOrDefault(reference.Key)?.Length ?? 0;
+            .GetValueOrDefault(reference.Key) ?? "";
 
     /// <summary>Returns the charges for a backend, or nothing if it cannot be resolved.</summary>
     public IEnumerable<Charge> GetBackendCharges(PolicyServiceReference reference) =>

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Clarion.Api.Gateways;
 using Clarion.Api.Policies;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Policies.Reading;
 
@@ -27,7 +27,7 @@ internal sealed class TransformReader(PolicyContext context)
     {
         const string Field = "spec.regexRewrite.replacement";
         var rule = new RegexRewriteRule(rewrite.Pattern, rewrite.Replacement);
-        if (RegexSubstitution.Create(rule).Error is { } error)
+        if (ParsedExpression.Get(rewrite).Error is { } error)
             context.Reject("spec.regexRewrite", "is invalid", error);
         context.CheckPathAndQuery(rewrite.Replacement, Field);
         return rule;
@@ -42,7 +42,7 @@ internal sealed class TransformReader(PolicyContext context)
         if (status is not (301 or 302 or 303 or 307 or 308))
             context.RejectValue("spec.regexRedirect.statusCode", $"{status}", "Use 301, 302, 303, 307 or 308.");
         var rule = new RegexRedirectRule(redirect.Pattern, redirect.Location, status);
-        if (RegexSubstitution.Create(rule).Error is { } error)
+        if (ParsedExpression.Get(redirect).Error is { } error)
             context.Reject("spec.regexRedirect", "is invalid", error);
         return rule;
     }
