@@ -25,8 +25,10 @@ public static class SpellingSuggestions
         var closestDistance = int.MaxValue;
         foreach (var candidate in candidates)
         {
-            var distance = GetEditDistance(word.ToUpperInvariant(), candidate.ToUpperInvariant());
             var isPrefix = allowedDistance > 0 && candidate.StartsWith(word, StringComparison.OrdinalIgnoreCase);
+            var distance = isPrefix
+                ? candidate.Length - word.Length
+                : GetEditDistance(word, candidate, allowedDistance);
             if ((distance <= allowedDistance || isPrefix) && distance < closestDistance)
             {
                 closest = candidate;
@@ -39,29 +41,31 @@ public static class SpellingSuggestions
 
     /// <summary>
     /// Computes the optimal string alignment distance: the Levenshtein distance in which swapping two adjacent
-    /// characters also counts as one edit.
+    /// characters also counts as one edit. The limit keeps the time linear, because tenants can choose the words.
     /// </summary>
-    private static int GetEditDistance(string source, string target)
+    /// <returns>The distance, ignoring case, or any larger number than the limit if the distance exceeds it.</returns>
+    private static int GetEditDistance(ReadOnlySpan<char> source, ReadOnlySpan<char> target, int limit)
     {
-        // distances[i][j] is the distance between the first i characters of source and the first j of target.
-        var distances = new int[source.Length + 1][];
-        distances[0] = [.. Enumerable.Range(0, target.Length + 1)];
-        for (var i = 1; i <= source.Length; i++)
+        if (Math.Abs(source.Length - target.Length) > limit)
+            return limit + 1;
+        while (!source.IsEmpty && !target.IsEmpty && AreEqual(source[0], target[0]))
         {
-            distances[i] = new int[target.Length + 1];
-            distances[i][0] = i;
-            for (var j = 1; j <= target.Length; j++)
-            {
-                var substitution = distances[i - 1][j - 1] + (source[i - 1] == target[j - 1] ? 0 : 1);
-                var insertionOrDeletion = Math.Min(distances[i][j - 1], distances[i - 1][j]) + 1;
-                distances[i][j] = Math.Min(substitution, insertionOrDeletion);
-
-                var isSwap = i > 1 && j > 1 && source[i - 1] == target[j - 2] && source[i - 2] == target[j - 1];
-                if (isSwap)
-                    distances[i][j] = Math.Min(distances[i][j], distances[i - 2][j - 2] + 1);
-            }
+            source = source[1..];
+            target = target[1..];
         }
 
-        return distances[source.Length][target.Length];
+        if (source.IsEmpty || target.IsEmpty)
+            return source.Length + target.Length;
+        if (limit == 0)
+            return 1;
+        var afterSubstitution = GetEditDistance(source[1..], target[1..], limit - 1);
+        var afterDeletion = GetEditDistance(source[1..], target, limit - 1);
+        var afterInsertion = GetEditDistance(source, target[1..], limit - 1);
+        var rest = Math.Min(afterSubstitution, Math.Min(afterDeletion, afterInsertion));
+        if (source.Length > 1 && target.Length > 1 && AreEqual(source[0], target[1]) && AreEqual(source[1], target[0]))
+            rest = Math.Min(rest, GetEditDistance(source[2..], target[2..], limit - 1));
+        return 1 + rest;
     }
+
+    private static bool AreEqual(char left, char right) => char.ToUpperInvariant(left) == char.ToUpperInvariant(right);
 }

@@ -245,6 +245,29 @@ public sealed class IngressCommandTests
         Assert.DoesNotContain("Not checked", output);
     }
 
+    [Theory]
+    [InlineData("", "problem +Ingress/shop/large .*regexMatchCost")]
+    [InlineData("shop/translationSteps=100000", "problem +Ingress/shop/large .*25,000 steps")]
+    [InlineData("shop/regexMatchCost=30000", "^(?!.*budget)")]
+    [InlineData("ofAnotherVersion=1", "notice +Ingress/shop/large .*assumes the default budgets")]
+    public async Task Ingress_is_checked_against_the_budgets_of_the_gateway_controller(string budgets, string expected)
+    {
+        await using var api = await StartAsync();
+        var paths = Enumerable.Range(0, 25).Select(number => $"Prefix /{number}x{{1000}} web");
+        api.Add($$"""
+            kind: Ingress
+            metadata: {name: large, namespace: shop}
+            spec: {ingressClassName: clarion, rules: [{{IngressCluster.Rule("large.example", [.. paths])}}]}
+            """);
+        api.Modify(
+            "Pod", "gateway-controller-7c",
+            pod => pod["spec"]!["containers"]![0]!["args"]!.AsArray().Insert(1, $"--budgets={budgets}"));
+
+        var output = (await RecordedCli.RunAsync(api, "warnings")).Output;
+
+        Assert.Matches(expected, string.Join(' ', output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)));
+    }
+
     [Fact]
     public async Task Budget_Event_of_an_Ingress_is_a_notice()
     {
