@@ -11,30 +11,30 @@ public sealed class CapacityTests
     private const int Capacity = 1_000;
 
     [Theory]
-    [InlineData(false, false, 667)]
-    [InlineData(false, true, 800)]
-    [InlineData(true, true, 889)]
+    [InlineData(false, false, 708)]
+    [InlineData(false, true, 825)]
+    [InlineData(true, true, 903)]
     public void One_namespace_cannot_fill_the_capacity(bool hasManyBackends, bool hasManyClients, int expected)
     {
-        var limiter = new RequestLimiter(Capacity);
+        var quota = new Quota(Capacity);
         var admitted = Enumerable.Range(1, 2 * Capacity).Count(request =>
         {
             var backend = hasManyBackends ? $"{request}" : "a";
             var client = new IPAddress(hasManyClients ? request : 1);
-            return limiter.TryAcquire("noisy/a", backend, client, 1, out _);
+            return quota.TryAcquire("noisy/a", backend, client, 1, out _);
         });
         Assert.InRange(admitted, expected - 5, expected + 5);
-        Assert.True(limiter.TryAcquire("quiet/a", "b", IPAddress.Loopback, 1, out _));
+        Assert.True(quota.TryAcquire("quiet/a", "b", IPAddress.Loopback, 1, out _));
     }
 
     [Fact]
     public void One_IPv6_prefix_cannot_fill_the_capacity_across_namespaces()
     {
-        var limiter = new RequestLimiter(Capacity);
+        var quota = new Quota(Capacity);
         var admitted = Enumerable.Range(1, 2 * Capacity)
-            .Count(i => limiter.TryAcquire($"{i}/a", "a", GetKey($"2001:db8::{i}:0:0:1"), 1, out _));
-        Assert.InRange(admitted, 795, 805);
-        Assert.True(limiter.TryAcquire("1/a", "a", GetKey("2001:db8:0:1::1"), 1, out _));
+            .Count(i => quota.TryAcquire($"{i}/a", "a", GetKey($"2001:db8::{i}:0:0:1"), 1, out _));
+        Assert.InRange(admitted, 820, 830);
+        Assert.True(quota.TryAcquire("1/a", "a", GetKey("2001:db8:0:1::1"), 1, out _));
 
         static IPAddress GetKey(string address) => new ClientAddress(IPAddress.Parse(address)).Key;
     }
@@ -46,16 +46,65 @@ public sealed class CapacityTests
     public void Client_that_uses_several_namespaces_cannot_lock_out_the_other_clients_of_a_site(
         long capacityMebibytes, int bytes)
     {
-        var limiter = new RequestLimiter(capacityMebibytes * 1024 * 1024);
+        var quota = new Quota(capacityMebibytes * 1024 * 1024);
         var attacker = IPAddress.Parse("192.0.2.1");
         foreach (var owner in (string[])["victim/www", "a/www", "b/www", "c/www", "d/www"])
         {
-            while (limiter.TryAcquire(owner, "web", attacker, bytes, out _))
+            while (quota.TryAcquire(owner, "web", attacker, bytes, out _))
                 continue;
         }
 
-        Assert.True(limiter.TryAcquire("victim/www", "web", IPAddress.Loopback, bytes, out _));
-        Assert.True(limiter.TryAcquire("quiet/www", "web", IPAddress.Parse("192.0.2.2"), bytes, out _));
+        Assert.True(quota.TryAcquire("victim/www", "web", IPAddress.Loopback, bytes, out _));
+        Assert.True(quota.TryAcquire("quiet/www", "web", IPAddress.Parse("192.0.2.2"), bytes, out _));
+    }
+
+    [Fact]
+    public void One_address_gets_almost_as_much_capacity_as_sixteen()
+    {
+        Assert.InRange(CountAdmitted(addresses: 1), CountAdmitted(addresses: 16) * 0.85, Capacity);
+
+        static int CountAdmitted(int addresses)
+        {
+            var quota = new Quota(Capacity);
+            return Enumerable.Range(0, Capacity)
+                .Count(i => quota.TryAcquire("a/www", "web", new IPAddress(i % addresses), 1, out _));
+        }
+    }
+
+    [Fact]
+    public void Concurrent_permits_return_all_capacity_and_all_shares()
+    {
+        var quota = new Quota(Capacity);
+        var expected = FillAndRelease();
+
+        Parallel.For(0, 200, _ => FillAndRelease());
+
+        Assert.Equal(0, quota.Used);
+        Assert.Equal(expected, FillAndRelease());
+
+        int FillAndRelease()
+        {
+            var permits = new List<Quota.Permit>();
+            while (quota.TryAcquire("a/www", "web", IPAddress.Loopback, 1, out var permit))
+                permits.Add(permit);
+            permits.ForEach(permit => permit.Dispose());
+            return permits.Count;
+        }
+    }
+
+    [Fact]
+    public void Counter_keeps_a_small_change_on_its_core_and_bounds_the_error()
+    {
+        const int Limit = 192 << 20;
+        const int Total = 10_000 * MemoryCosts.Request;
+        var counter = new PerCoreCounter(Limit);
+        counter.Add(MemoryCosts.Request);
+        Assert.Equal(0, counter.Estimate);
+
+        Parallel.For(1, 10_000, _ => counter.Add(MemoryCosts.Request));
+
+        Assert.Equal(Total, counter.Sum);
+        Assert.InRange(counter.Estimate, Total - (Limit / 64), Total);
     }
 
     [Fact]

@@ -70,7 +70,8 @@ internal sealed class HostileTraffic : IDisposable
 
     public void Dispose() => sockets.ForEach(socket => socket.Close(timeout: 0));
 
-    private static byte[] CreatePayload(Attack attack, string host)
+    /// <summary>Returns the bytes that an attack sends on each connection.</summary>
+    public static byte[] CreatePayload(Attack attack, string host)
     {
         if (attack == Attack.IncompleteRequestLine)
             return Encoding.ASCII.GetBytes($"GET /{new string('a', 60_000)}");

@@ -60,7 +60,7 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
             $"(out_of_memory), most recently from client {Attacker}", string.Concat(Logs.Warnings),
             StringComparison.Ordinal);
         await Proxy.ApplySnapshotAsync(RoutingSnapshot.Empty);
-        await WaitUntilAsync(() => Capacity.Connections.Budget.UsedBytes == 0 && Capacity.UsedRequestBytes == 0);
+        await WaitUntilAsync(() => Capacity.Connections.Budget.UsedBytes == 0 && Capacity.Requests.Used == 0);
     }
 
     [Fact]
@@ -93,12 +93,12 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
         }
 
         await WaitUntilAsync(() => Logs.Lines.Any(line => line.Contains("Overloaded", StringComparison.Ordinal)));
-        Assert.InRange(Capacity.UsedRequestBytes, 0, Capacity.Limits.RequestBytes * 85 / 100);
+        Assert.InRange(Capacity.Requests.Used, 0, Capacity.Limits.RequestBytes * 85 / 100);
         using var client = LoopbackClient.CreateHttpClient(scenario == "source NAT" ? Attacker : Innocent, Port);
         using var response = await client.GetAsync("http://a/", Cancellation);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         sockets.ForEach(socket => socket.Dispose());
-        await WaitUntilAsync(() => Capacity.UsedRequestBytes == 0);
+        await WaitUntilAsync(() => Capacity.Requests.Used == 0);
     }
 
     [Fact]
@@ -142,8 +142,8 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
 
             return Statistics.Capacity.ShedCounts.Count > 0;
         });
-        Assert.Equal(0, Capacity.UsedRequestBytes);
-        Assert.InRange(Capacity.UdpSessions.UsedBytes, 1, Capacity.Limits.RequestBytes / 4);
+        Assert.Equal(0, Capacity.Requests.Used);
+        Assert.InRange(Capacity.UdpSessions.Used, 1, Capacity.Limits.RequestBytes / 4);
         Assert.Equal(["too_many_sessions"], Statistics.Capacity.ShedCounts.Keys);
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
     }

@@ -16,9 +16,19 @@ public sealed class SchedulingTests : IDisposable
     private readonly Socket socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
     private readonly MemoryBudget budget = new(long.MaxValue / 2, _ => { }, null);
     private readonly Pipe pipe = new();
+    private readonly LagMonitor lag;
+    private readonly CpuAccount account;
+    private Task nextProbe = Task.CompletedTask;
 
-    /// <summary>Accounts are shared by the whole process, so each test uses a different Gateway name.</summary>
-    private readonly CpuAccount account = new($"test/{TestContext.Current.Test!.UniqueID}", IPAddress.Loopback);
+    public SchedulingTests()
+    {
+        lag = new LagMonitor(() => nextProbe);
+        // Accounts are shared by the whole process, so each test uses a different Gateway name.
+        account = new CpuAccount($"test/{TestContext.Current.Test!.UniqueID}", IPAddress.Loopback, lag);
+    }
+
+    /// <summary>A time whose effects last however slowly the test runs.</summary>
+    private static long InOneHour => TimeProvider.System.GetTimestamp() + (3_600_000 * TicksPerMillisecond);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -83,14 +93,67 @@ public sealed class SchedulingTests : IDisposable
         async () => await new ReadPacer { IsInTlsHandshake = true }.PaceAsync(ValueTask.FromResult(0)));
 
     [Fact]
-    public async Task Input_of_a_busy_client_moves_to_the_scheduler()
+    public async Task Busy_client_takes_no_turns_while_the_proxy_has_spare_capacity()
     {
         var reader = await CreateReaderAsync(CancellationToken.None);
+        var delayedReads = 0;
+
+        for (var i = 0; i < 1_000; i++)
+        {
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            account.Add(1, InOneHour);
+            var read = ReadAsync(reader);
+            delayedReads += read.IsCompleted ? 0 : 1;
+            await read;
+        }
+
+        await Task.Yield();
+        Assert.Equal(0, delayedReads);
+    }
+
+    [Fact]
+    public async Task Proxy_has_no_spare_capacity_from_a_late_probe_until_the_hold_time_ends()
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var start = InOneHour;
+        var probe = new TaskCompletionSource();
+        nextProbe = probe.Task;
+
+        Assert.True(HasSpareCapacityAt(0));
+        Assert.True(HasSpareCapacityAt(19));
+        Assert.False(HasSpareCapacityAt(21));
+        Assert.False(HasSpareCapacityAt(1_000));
+        probe.SetResult();
+        Assert.False(HasSpareCapacityAt(1_249));
+        Assert.True(HasSpareCapacityAt(1_251));
+
+        bool HasSpareCapacityAt(int millis) => lag.HasSpareCapacity(start + (millis * TicksPerMillisecond));
+    }
+
+    [Fact]
+    public async Task Thread_that_the_probe_does_not_reach_has_no_spare_capacity()
+    {
+        using var probe = new ThreadProbe();
+        await FairScheduler.Shared.WaitForTurn(null);
+        var probing = probe.RunAsync();
+        var hasSpareCapacity = lag.HasSpareCapacity(InOneHour);
+        await Task.Yield();
+
+        await probing.WaitAsync(Cancellation);
+        Assert.False(hasSpareCapacity);
+    }
+
+    [Fact]
+    public async Task Input_of_a_busy_client_moves_to_the_scheduler_while_the_proxy_lags()
+    {
+        var reader = await CreateReaderAsync(CancellationToken.None);
+        nextProbe = new TaskCompletionSource().Task;
+        lag.HasSpareCapacity(InOneHour);
+        lag.HasSpareCapacity(InOneHour + (1_000 * TicksPerMillisecond));
 
         await AssertReachesSchedulerAsync(() =>
         {
-            // The charge lies in the future, so that the client stays busy however slowly the test runs.
-            account.Add(1, TimeProvider.System.GetTimestamp() + (3_600_000 * TicksPerMillisecond));
+            account.Add(1, InOneHour);
             Assert.False(reader.TryRead(out _));
             return ReadAsync(reader);
         });

@@ -20,16 +20,18 @@ internal sealed class ClientConnection
     /// <summary>The offset of <c>tcpi_last_data_recv</c>, in milliseconds, in <c>struct tcp_info</c>.</summary>
     private const int LastDataReceivedOffset = 52;
 
+    /// <summary>The charge of a connection that has ended. It stays negative whatever is charged later.</summary>
+    private const long Released = long.MinValue / 2;
+
     private static readonly AsyncLocal<ClientConnection?> CurrentConnection = new();
 
     private readonly Action<ClientConnection, string> onClosed;
     private readonly List<IRequestInFlight> requests = [];
 
-    /// <summary>Guards the charge. Pipes take it while they hold their own locks, so it is a leaf lock.</summary>
-    private readonly Lock chargeGate = new();
+    /// <summary>Guards the requests and the header meter.</summary>
+    private readonly Lock gate = new();
 
     private long chargedBytes;
-    private bool isReleased;
     private string? closedReason;
     private Action? abort;
 
@@ -41,7 +43,7 @@ internal sealed class ClientConnection
         Budget = budget;
         this.onClosed = onClosed;
         Client = new ClientAddress(((IPEndPoint)socket.RemoteEndPoint!).Address);
-        Headers = new HeaderMeter(this);
+        Headers = new HeaderMeter(this, gate);
     }
 
     /// <summary>
@@ -72,7 +74,7 @@ internal sealed class ClientConnection
     public bool IsEstablished { get; set; }
 
     /// <summary>The memory that the connection occupies, in bytes.</summary>
-    public long ChargedBytes => Volatile.Read(ref chargedBytes);
+    public long ChargedBytes => Math.Max(0, Volatile.Read(ref chargedBytes));
 
     /// <summary>The <see cref="CloseReason"/>, or null if the proxy has not closed the connection.</summary>
     public string? ClosedReason => Volatile.Read(ref closedReason);
@@ -82,7 +84,7 @@ internal sealed class ClientConnection
     {
         get
         {
-            lock (requests)
+            lock (gate)
                 return requests.Count > 0;
         }
     }
@@ -90,25 +92,14 @@ internal sealed class ClientConnection
     /// <summary>Adds bytes to the connection and to the budget, or releases them if the number is negative.</summary>
     public void Charge(long bytes)
     {
-        lock (chargeGate)
-        {
-            if (isReleased)
-                return;
-            chargedBytes += bytes;
+        if (Interlocked.Add(ref chargedBytes, bytes) >= 0)
             Budget.Charge(bytes);
-        }
     }
 
     /// <summary>Releases all charges and ignores later ones. Call it when the connection has ended.</summary>
     public void ReleaseCharges()
     {
-        lock (chargeGate)
-        {
-            Budget.Charge(-chargedBytes);
-            chargedBytes = 0;
-            isReleased = true;
-        }
-
+        Budget.Charge(-Math.Max(0, Interlocked.Exchange(ref chargedBytes, Released)));
         // A timer that has captured Current must not keep Kestrel's state alive through this action.
         Volatile.Write(ref abort, null);
     }
@@ -140,26 +131,23 @@ internal sealed class ClientConnection
     public void AddRequest(IRequestInFlight request)
     {
         IsEstablished = true;
-        int count;
-        lock (requests)
+        lock (gate)
         {
             requests.Add(request);
-            count = requests.Count;
+            Headers.OnRequestStarted(request.HeaderBytes, requests.Count);
         }
-
-        Headers.OnRequestStarted(request.HeaderBytes, count);
     }
 
     public void RemoveRequest(IRequestInFlight request)
     {
-        lock (requests)
+        lock (gate)
             requests.Remove(request);
     }
 
     /// <summary>Calls an action for each request in flight. Kestrel does not reuse its context meanwhile.</summary>
     public void VisitRequests(Action<IRequestInFlight> visit)
     {
-        lock (requests)
+        lock (gate)
         {
             // An action that aborts a request can end other requests on the same thread.
             foreach (var request in requests.ToArray().Where(requests.Contains))
@@ -171,7 +159,7 @@ internal sealed class ClientConnection
     /// <param name="period">The time since the previous call.</param>
     public void ExpireHeaders(TimeSpan period)
     {
-        lock (requests)
+        lock (gate)
         {
             if (requests.Count == 0 || requests[0].Elapsed < period)
                 Headers.Expire();

@@ -1,21 +1,17 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Capacity;
 
 /// <summary>
-/// Admits work to backends, and reports the load that the proxy sheds in metrics and in the log. It is thread-safe.
+/// Divides the proxy's capacity, and reports the load that it sheds in metrics and in the log. It is thread-safe.
 /// </summary>
+/// <remarks>Work that a response can do without has its own quota, so that it never displaces a request.</remarks>
 internal sealed partial class ProxyCapacity : IDisposable
 {
-    /// <summary>Mirrored requests get this fraction of <see cref="ProxyLimits.RequestBytes"/> in addition.</summary>
-    private const int MirrorDivisor = 8;
-
-    /// <summary>UDP sessions get this fraction of <see cref="ProxyLimits.RequestBytes"/> in addition.</summary>
-    private const int UdpSessionDivisor = 4;
-
     /// <summary>The minimum time between two log lines with the same reason.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
@@ -23,7 +19,7 @@ internal sealed partial class ProxyCapacity : IDisposable
     private readonly RequestStatistics statistics;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private readonly RequestLimiter limiter;
+    private readonly ThreadProbe threadProbe = new();
 
     public ProxyCapacity(ProxyLimits limits, RequestStatistics statistics, TimeProvider time, ILogger logger)
     {
@@ -31,51 +27,57 @@ internal sealed partial class ProxyCapacity : IDisposable
         this.time = time;
         this.logger = logger;
         Limits = limits;
-        limiter = new RequestLimiter(limits.RequestBytes);
-        Mirrors = new RequestLimiter(limits.RequestBytes / MirrorDivisor);
-        UdpSessions = new RequestLimiter(UdpSessionLimitBytes);
+        Lag = new LagMonitor(threadProbe.RunAsync);
+        Requests = CreateQuota(limits.RequestBytes, "too_many_requests");
+        Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
+        Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");
+        Pages = CreateQuota(limits.RequestBytes / 8, "too_many_page_requests");
+        var udpSessionBytes = limits.RequestBytes / 4;
+        UdpSessions = new Quota(udpSessionBytes);
         Connections = new ClientConnections(limits, time, OnConnectionClosed);
-        statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, UdpSessionLimitBytes);
+        statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, udpSessionBytes);
         statistics.Capacity.GetUsage =
-            () => new BudgetSizes(Connections.Budget.UsedBytes, UsedRequestBytes, UdpSessions.UsedBytes);
+            () => new BudgetSizes(Connections.Budget.UsedBytes, Requests.Used, UdpSessions.Used);
     }
 
     public ProxyLimits Limits { get; }
 
     public ClientConnections Connections { get; }
 
-    /// <summary>A separate limiter for mirrored requests, so that copies never displace real requests.</summary>
-    public RequestLimiter Mirrors { get; }
+    /// <summary>Determines whether the proxy has spare CPU time.</summary>
+    public LagMonitor Lag { get; }
+
+    /// <summary>The memory for requests and relayed connections in flight to backends.</summary>
+    public Quota Requests { get; }
+
+    /// <summary>The memory for mirrored requests.</summary>
+    public Quota Mirrors { get; }
+
+    /// <summary>The memory for compressing responses.</summary>
+    public Quota Encoders { get; }
+
+    /// <summary>The memory for error pages and direct responses that are fetched from a backend.</summary>
+    public Quota Pages { get; }
 
     /// <summary>
-    /// A separate limiter for UDP sessions. Their source addresses can be spoofed, so the share of one client does not
+    /// The memory for UDP sessions. Their source addresses can be spoofed, so the share of one client does not
     /// bound them, and they must not displace requests.
     /// </summary>
-    public RequestLimiter UdpSessions { get; }
+    public Quota UdpSessions { get; }
 
-    /// <summary>The capacity of <see cref="UdpSessions"/>, in bytes.</summary>
-    public long UdpSessionLimitBytes => Limits.RequestBytes / UdpSessionDivisor;
-
-    /// <summary>The part of <see cref="ProxyLimits.RequestBytes"/> that is in use.</summary>
-    public long UsedRequestBytes => limiter.UsedBytes;
-
-    /// <summary>Calls <see cref="RequestLimiter.TryAcquire"/>, and reports a rejection.</summary>
-    public bool TryAcquire(string owner, string? backend, IPAddress client, long bytes, out Permit permit)
+    public void Dispose()
     {
-        if (limiter.TryAcquire(owner, backend, client, bytes, out permit))
-            return true;
-        ReportShedding("too_many_requests", client, owner);
-        return false;
+        Connections.Dispose();
+        threadProbe.Dispose();
     }
-
-    public void Release(in Permit permit) => limiter.Release(permit);
-
-    public void Dispose() => Connections.Dispose();
 
     [LoggerMessage(1530, LogLevel.Warning,
         "The proxy is at its capacity and sheds load ({Reason}), most recently from client {Client} for {Owner}. If "
         + "the traffic is legitimate and its backend is responding, raise the proxy's memory limit")]
     private static partial void LogShedding(ILogger logger, string reason, IPAddress client, string owner);
+
+    private Quota CreateQuota(long bytes, string sheddingReason) =>
+        new Quota(bytes, (client, owner) => ReportShedding(sheddingReason, client, owner));
 
     private void OnConnectionClosed(ClientConnection connection, string reason)
     {

@@ -8,7 +8,7 @@ namespace Clarion.Proxy.Capacity;
 /// <param name="MemoryBytes">
 /// The memory budget for all traffic, in bytes. It includes native TLS memory and kernel socket buffers.
 /// </param>
-/// <param name="RequestBytes">The part of the budget for requests in flight. See <see cref="RequestLimiter"/>.</param>
+/// <param name="RequestBytes">The part of the budget for requests in flight. See <see cref="Quota"/>.</param>
 internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long RequestBytes)
 {
     /// <summary>The upper bound for the default connection limit.</summary>

@@ -22,7 +22,7 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     public ClientAddress Peer => Connection.Client;
 
     /// <summary>The CPU time that the client uses on this Gateway, across all its connections.</summary>
-    public CpuAccount CpuAccount { get; } = new(Gateway, Connection.Client.Key);
+    public CpuAccount CpuAccount { get; init; }
 
     /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
     public ClientHello? Hello { get; init; }

@@ -62,7 +62,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public long HeaderBytes { get; set; }
 
     /// <summary>The capacity that the request holds. It is the default value until the request is admitted.</summary>
-    public Permit Permit { get; set; }
+    public Quota.Permit Permit { get; set; }
 
     /// <summary>
     /// The request body size limit, in bytes. It is <see cref="long.MaxValue"/> if there is no limit.

@@ -51,7 +51,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     /// <summary>Releases everything that a request holds.</summary>
     public void End(Exchange exchange)
     {
-        Release(exchange);
+        exchange.Permit.Dispose();
         exchange.Downstream.Connection.RemoveRequest(exchange);
         // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
         // they would otherwise take bytes from the header meter that belong to another stream.
@@ -73,27 +73,19 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
 
     private bool TryAdmit(Exchange exchange, string owner, string? backend, long bytes)
     {
-        Release(exchange);
+        exchange.Permit.Dispose();
+        exchange.Permit = default;
         var connection = exchange.Downstream.Connection;
         connection.Owner = owner;
-        if (!capacity.TryAcquire(owner, backend, exchange.Client.Key, bytes + exchange.HeaderBytes, out var permit))
+        var totalBytes = bytes + exchange.HeaderBytes;
+        if (!capacity.Requests.TryAcquire(owner, backend, exchange.Client.Key, totalBytes, out var permit))
         {
             exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
             return false;
         }
 
-        exchange.Permit = permit;
         // The header meter has already charged the connection for the headers.
-        connection.Charge(bytes);
+        exchange.Permit = permit.ChargeTo(connection, bytes);
         return true;
-    }
-
-    private void Release(Exchange exchange)
-    {
-        if (exchange.Permit == default)
-            return;
-        capacity.Release(exchange.Permit);
-        exchange.Downstream.Connection.Charge(exchange.HeaderBytes - exchange.Permit.Bytes);
-        exchange.Permit = default;
     }
 }

@@ -33,7 +33,7 @@ internal sealed class FilterPipeline : IDisposable
     private readonly AccessState access;
     private readonly MatchQueue matchQueue;
     private readonly ContentSender content;
-    private readonly ContentCapacity encoders;
+    private readonly Quota encoders;
     private readonly RequestAdmission admission;
     private readonly RetryingForwarder forwarder;
     private readonly ForwardFilter forward;
@@ -45,8 +45,8 @@ internal sealed class FilterPipeline : IDisposable
     {
         this.access = access;
         this.matchQueue = matchQueue;
-        content = new ContentSender(ContentCapacity.CreateForPages(capacity));
-        encoders = ContentCapacity.CreateForEncoders(capacity);
+        content = new ContentSender(capacity.Pages);
+        encoders = capacity.Encoders;
         this.admission = admission;
         forwarder = new RetryingForwarder(mirrors, capacity.Limits.IdleUpstreamBytes, time);
         forward = new ForwardFilter(forwarder, getSnapshot);

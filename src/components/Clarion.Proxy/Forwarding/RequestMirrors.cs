@@ -64,17 +64,14 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
             name => !ProtocolUpgrade.IsHttp1Header(name));
         LoopDetection.AddHop(pool, exchange, message);
         if (capacity.Mirrors.TryAcquire(exchange.Rule!.Route, mirror.Name, exchange.Client.Key, bytes, out var permit))
-        {
             _ = SendAsync(exchange.Rule, mirror, pool, upstream, message, permit);
-            return;
-        }
-
-        capacity.ReportShedding("too_many_mirrored_requests", exchange.Client.Value, exchange.Rule.Route);
-        message.Dispose();
+        else
+            message.Dispose();
     }
 
     private async Task SendAsync(
-        HttpRule rule, Mirror mirror, EndpointPool pool, Upstream upstream, EndpointRequest message, Permit permit)
+        HttpRule rule, Mirror mirror, EndpointPool pool, Upstream upstream, EndpointRequest message,
+        Quota.Permit permit)
     {
         try
         {
@@ -99,7 +96,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         finally
         {
             message.Dispose();
-            capacity.Mirrors.Release(permit);
+            permit.Dispose();
         }
     }
 

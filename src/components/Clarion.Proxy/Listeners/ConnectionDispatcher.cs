@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
@@ -124,6 +125,7 @@ internal sealed class ConnectionDispatcher(
             return false;
         var downstream = new DownstreamConnection(port, gateway.Gateway, connection)
         {
+            CpuAccount = new CpuAccount(gateway.Gateway, connection.Client.Key, capacity.Lag),
             Hello = hello,
             DestinationPort = proxyHeader.DestinationPort ?? gateway.Port,
             Scheme = gateway.Protocol == PortProtocol.Tls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp,
@@ -145,18 +147,12 @@ internal sealed class ConnectionDispatcher(
         }
 
         // The route stands in for its backends, because the relay has not selected one yet.
-        if (!capacity.TryAcquire(rule.Route, rule.Route, connection.Client.Key, MemoryCosts.Request, out var permit))
+        var client = connection.Client.Key;
+        if (!capacity.Requests.TryAcquire(rule.Route, rule.Route, client, MemoryCosts.Request, out var permit))
             return;
-        try
-        {
-            // If the proxy terminates TLS, it may also use TLS to the backend.
-            connection.Charge(MemoryCosts.Request + (terminatesTls ? 2 * MemoryCosts.Tls : 0));
+        // If the proxy terminates TLS, it may also use TLS to the backend.
+        using (permit.ChargeTo(connection, MemoryCosts.Request + (terminatesTls ? 2 * MemoryCosts.Tls : 0)))
             await relay();
-        }
-        finally
-        {
-            capacity.Release(permit);
-        }
     }
 
     /// <returns>The PROXY header. If the connection has none, the result contains no client address.</returns>

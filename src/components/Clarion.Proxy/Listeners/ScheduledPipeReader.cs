@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Clarion.Proxy.Listeners;
 
 /// <summary>
-/// Passes a client's input to Kestrel. During a TLS handshake, and while the client uses much CPU time, each read waits
-/// for a turn of the <see cref="FairScheduler"/>.
+/// Passes a client's input to Kestrel. During a TLS handshake, and while the client uses much CPU time and the proxy
+/// has none to spare, each read waits for a turn of the <see cref="FairScheduler"/>.
 /// </summary>
 /// <remarks>
 /// Kestrel parses between a read and the call of <c>AdvanceTo</c>, so that time is charged to the client's
@@ -57,7 +57,7 @@ internal sealed class ScheduledPipeReader(
             ChargeElapsedTime();
         var result = await input.ReadAsync(cancellationToken);
         var now = RealTime.Clock.GetTimestamp();
-        if (IsInTlsHandshake || account.IsBusy(now))
+        if (IsInTlsHandshake || account.MustTakeTurns(now))
         {
             await FairScheduler.Shared.WaitForTurn(connection);
             now = RealTime.Clock.GetTimestamp();
@@ -81,7 +81,7 @@ internal sealed class ScheduledPipeReader(
         readAt = RealTime.Clock.GetTimestamp();
         // Kestrel discards an unread body in a loop of these calls. Without data, it falls back to ReadAsync.
         result = default;
-        return !account.IsBusy(readAt) && input.TryRead(out result);
+        return !account.MustTakeTurns(readAt) && input.TryRead(out result);
     }
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);

@@ -223,19 +223,19 @@ internal sealed class DatagramProxy : IAsyncDisposable
     }
 
     /// <summary>Acquires capacity for a new session, and evicts another session if necessary.</summary>
-    private bool TryAdmit(string route, string backend, IPAddress client, out Permit permit)
+    private bool TryAdmit(string route, string backend, IPAddress client, out Quota.Permit permit)
     {
         permit = default;
         int clientSessions;
         lock (sessionCountsByClient)
             clientSessions = sessionCountsByClient.GetValueOrDefault(client);
-        var limiter = capacity.UdpSessions;
+        var quota = capacity.UdpSessions;
         var isPortFull = clientSessions >= SessionsPerFreeSlot * (maxSessions - sessions.Count);
-        if (isPortFull || !limiter.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
+        if (isPortFull || !quota.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
         {
             statistics.CountError("too_many_sessions");
             capacity.ReportShedding("too_many_sessions", client, route);
-            if (!TryEvict() || !limiter.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
+            if (!TryEvict() || !quota.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
                 return false;
         }
 
@@ -244,9 +244,9 @@ internal sealed class DatagramProxy : IAsyncDisposable
         return true;
     }
 
-    private void Release(IPAddress client, Permit permit)
+    private void Release(IPAddress client, Quota.Permit permit)
     {
-        capacity.UdpSessions.Release(permit);
+        permit.Dispose();
         lock (sessionCountsByClient)
         {
             if (--sessionCountsByClient[client] == 0)

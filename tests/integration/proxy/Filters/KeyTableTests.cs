@@ -1,4 +1,5 @@
 using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Routing.Snapshots;
@@ -17,7 +18,7 @@ public sealed class KeyTableTests
     [Fact]
     public void Invented_keys_neither_reset_a_limit_nor_lock_out_other_networks()
     {
-        var budget = new NamespaceBudget(1_000_000);
+        var budget = new Quota(1_000_000);
         using var buckets = new TokenBuckets(1, TimeSpan.FromHours(1), 1, "a", budget, time);
         Assert.True(buckets.TryTake(new LimitedClient(0, Attacker), out _));
         for (var key = 1u; key < 3 * KeyTable.MaxKeys; key++)
@@ -34,7 +35,7 @@ public sealed class KeyTableTests
     [Fact]
     public void Client_gets_no_new_burst_when_the_table_has_room_again()
     {
-        var budget = new NamespaceBudget(1);
+        var budget = new Quota(1);
         using var buckets = new TokenBuckets(1, TimeSpan.FromHours(1), 1, "a", budget, time);
         Assert.True(budget.TryAcquire("b"));
         Assert.True(buckets.TryTake(new LimitedClient(7, 7), out _));
@@ -46,7 +47,7 @@ public sealed class KeyTableTests
     [Fact]
     public void Namespace_cannot_take_the_whole_budget()
     {
-        var budget = new NamespaceBudget(100);
+        var budget = new Quota(100);
         Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => budget.TryAcquire("a")));
         Assert.Equal(25, Enumerable.Range(0, 200).Count(_ => budget.TryAcquire("b")));
     }
@@ -54,7 +55,7 @@ public sealed class KeyTableTests
     [Fact]
     public void Connection_limit_is_enforced_without_room_in_the_table()
     {
-        using var counters = new ConcurrencyCounters("a", new NamespaceBudget(0));
+        using var counters = new ConcurrencyCounters("a", new Quota(0));
         var client = new LimitedClient(7, 7);
         var lease = counters.TryAcquire(client, 1);
         counters.Sweep();

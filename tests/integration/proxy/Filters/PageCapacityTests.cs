@@ -21,11 +21,11 @@ public sealed class PageCapacityTests() : ContentFilterTest(MemoryBytes, new Man
             return context.Response.WriteAsync(new string('a', length), context.RequestAborted);
         });
 
-        foreach (var length in (int[])[100_000, 500_000, 100_000, 100_000, 100_000, 100_000])
+        foreach (var length in (int[])[100_000, 520_000, 100_000, 100_000, 100_000, 100_000])
         {
             using var response = await GetAsync($"/{length}");
             Assert.Equal(HttpStatusCode.Gone, response.StatusCode);
-            Assert.Equal(length == 500_000 ? 0 : length, (await ReadAsync(response)).Length);
+            Assert.Equal(length == 520_000 ? 0 : length, (await ReadAsync(response)).Length);
         }
 
         await WaitForLogAsync("too_many_page_requests");

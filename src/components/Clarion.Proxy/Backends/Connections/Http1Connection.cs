@@ -109,11 +109,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         unreadEnd = 0;
         HasReceivedData = false;
         InformationalResponseCount = 0;
-        lock (gate)
-        {
-            deadline = requestDeadline;
-            clientDisconnected = disconnectToken;
-        }
+        // Only EndRequest needs the lock, so that the reaper never applies these values to a later request.
+        clientDisconnected = disconnectToken;
+        Volatile.Write(ref deadline, requestDeadline);
     }
 
     /// <summary>Removes the deadline. The timeouts of a rule do not apply to an upgraded connection.</summary>

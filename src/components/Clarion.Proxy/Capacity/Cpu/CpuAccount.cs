@@ -6,7 +6,9 @@ namespace Clarion.Proxy.Capacity.Cpu;
 /// Tracks the CPU time that one client uses on one Gateway, across its connections. It is a leaky bucket that drains at
 /// a quarter of a core. Concurrent updates can be lost, which only delays the detection of a busy client.
 /// </summary>
-internal readonly struct CpuAccount
+/// <param name="gateway">The NAMESPACE/NAME of the Gateway.</param>
+/// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
+internal readonly struct CpuAccount(string gateway, IPAddress client, LagMonitor lag)
 {
     /// <summary>The number of buckets. Accounts are hashed into them, so that the table cannot grow.</summary>
     private const int BucketCount = 1 << 14;
@@ -23,12 +25,11 @@ internal readonly struct CpuAccount
     /// <summary>The timestamp at which each bucket is empty.</summary>
     private static readonly long[] EmptyAt = new long[BucketCount];
 
-    private readonly int index;
+    private readonly int index = HashCode.Combine(gateway, client) & (BucketCount - 1);
 
-    /// <param name="gateway">The NAMESPACE/NAME of the Gateway.</param>
-    /// <param name="client">The client's key. See <see cref="Connections.ClientAddress.Key"/>.</param>
-    public CpuAccount(string gateway, IPAddress client) =>
-        index = HashCode.Combine(gateway, client) & (BucketCount - 1);
+    /// <summary>Returns whether the client's work must wait for the <see cref="FairScheduler"/>.</summary>
+    /// <param name="now">The current time, in <see cref="RealTime.Clock"/> timestamp ticks.</param>
+    public bool MustTakeTurns(long now) => IsBusy(now) && !lag.HasSpareCapacity(now);
 
     /// <param name="now">The current time, in <see cref="RealTime.Clock"/> timestamp ticks.</param>
     public bool IsBusy(long now) => Volatile.Read(ref EmptyAt[index]) - now > BurstTicks;

@@ -11,7 +11,7 @@ namespace Clarion.Proxy.Capacity.Cpu;
 /// Ordinary requests run directly on the socket threads. These kinds of work wait for a turn:
 /// <list type="bullet">
 /// <item>Each step of a TLS handshake, because a few bytes of input cause a signature or a certificate check.</item>
-/// <item>The input of a client that uses much CPU time (<c>ScheduledPipeReader</c>).</item>
+/// <item>The input of a busy client while the proxy lags (<see cref="CpuAccount.MustTakeTurns"/>).</item>
 /// <item>Reads from a peer that sends faster than the proxy reads (<see cref="ReadPacer"/>).</item>
 /// </list>
 /// A turn lasts until the code awaits an incomplete operation. Each socket waits for at most one turn, so the limits on
@@ -41,7 +41,7 @@ internal sealed class FairScheduler
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
     public void Enqueue(string owner, IPAddress client, Action work)
     {
-        var ns = RequestLimiter.GetNamespace(owner).ToString();
+        var ns = Quota.GetNamespace(owner).ToString();
         lock (gate)
         {
             namespaces.GetOrAdd(ns).GetOrAdd(client).Enqueue(work);

@@ -68,7 +68,7 @@ internal static class EvictionPolicy
         List<Func<Candidate, object>> attributes =
         [
             candidate => candidate.Connection.Client.Key,
-            candidate => RequestLimiter.GetNamespace(candidate.Owner).ToString(),
+            candidate => Quota.GetNamespace(candidate.Owner).ToString(),
             candidate => candidate.Owner,
         ];
         while (attributes.Count > 0 && candidates.Count > 0)

@@ -32,8 +32,14 @@ internal sealed class HeaderMeter
     /// <summary>The pending bytes that a connection can have even while the proxy is out of memory.</summary>
     private const int GuaranteedBytes = 32 * 1024;
 
+    /// <summary>
+    /// The pending bytes that <see cref="MemoryCosts.Connection"/> includes. An ordinary request stays below them, so
+    /// decoding its headers causes no charge.
+    /// </summary>
+    private const int PrepaidBytes = 4 * 1024;
+
     private readonly ClientConnection connection;
-    private readonly Lock gate = new();
+    private readonly Lock gate;
     private long pendingBytes;
     private long olderPendingBytes;
     private int peakRequests;
@@ -41,8 +47,12 @@ internal sealed class HeaderMeter
     private long largestRequestBytes;
     private long chargedBytes;
 
-    public HeaderMeter(ClientConnection connection)
+    /// <param name="gate">
+    /// The connection's lock. Callers of <see cref="OnRequestStarted"/> and <see cref="Expire"/> hold it.
+    /// </param>
+    public HeaderMeter(ClientConnection connection, Lock gate)
     {
+        this.gate = gate;
         this.connection = connection;
         Encoding = new MeteredEncoding(this);
     }
@@ -71,12 +81,11 @@ internal sealed class HeaderMeter
     /// </exception>
     public void OnHeaderDecoded(int length)
     {
-        long pending;
-        lock (gate)
+        var pending = Interlocked.Add(ref pendingBytes, BytesPerHeader + (length * sizeof(char)));
+        if (pending > PrepaidBytes)
         {
-            pendingBytes += BytesPerHeader + (length * sizeof(char));
-            pending = pendingBytes;
-            UpdateCharge();
+            lock (gate)
+                UpdateCharge();
         }
 
         // Decompression is faster than eviction, so it must stop by itself.
@@ -90,35 +99,28 @@ internal sealed class HeaderMeter
     /// <param name="concurrentRequests">The number of requests in flight on the connection, including this one.</param>
     public void OnRequestStarted(long bytes, int concurrentRequests)
     {
-        lock (gate)
-        {
-            var consumed = Math.Min(bytes, pendingBytes);
-            pendingBytes -= consumed;
-            olderPendingBytes -= Math.Min(bytes - consumed, olderPendingBytes);
-            peakRequests = Math.Max(peakRequests, concurrentRequests);
-            largestRequestBytes = Math.Max(largestRequestBytes, bytes);
-            UpdateCharge();
-        }
+        var consumed = Math.Min(bytes, Volatile.Read(ref pendingBytes));
+        Interlocked.Add(ref pendingBytes, -consumed);
+        olderPendingBytes -= Math.Min(bytes - consumed, olderPendingBytes);
+        peakRequests = Math.Max(peakRequests, concurrentRequests);
+        largestRequestBytes = Math.Max(largestRequestBytes, bytes);
+        UpdateCharge();
     }
 
     /// <summary>Ends a period. Call it only if no request has been in flight for the whole period.</summary>
     public void Expire()
     {
-        lock (gate)
-        {
-            olderPendingBytes = pendingBytes;
-            pendingBytes = 0;
-            olderPeakRequests = peakRequests;
-            // The connection's parser keeps buffers that fit its largest request.
-            peakRequests = 1;
-            UpdateCharge();
-        }
+        olderPendingBytes = Interlocked.Exchange(ref pendingBytes, 0);
+        olderPeakRequests = peakRequests;
+        // The connection's parser keeps buffers that fit its largest request.
+        peakRequests = 1;
+        UpdateCharge();
     }
 
     private void UpdateCharge()
     {
         var retainedBytes = Math.Max(peakRequests, olderPeakRequests) * (MemoryCosts.Stream + largestRequestBytes);
-        var bytes = pendingBytes + olderPendingBytes + retainedBytes;
+        var bytes = Math.Max(0, Volatile.Read(ref pendingBytes) - PrepaidBytes) + olderPendingBytes + retainedBytes;
         if (bytes != chargedBytes)
             connection.Charge(bytes - chargedBytes);
         chargedBytes = bytes;

@@ -20,7 +20,7 @@ internal sealed class MemoryBudget : IDisposable
     private readonly Action<long> evict;
     private readonly string? statisticsFile;
     private readonly Thread thread;
-    private long chargedBytes;
+    private readonly PerCoreCounter chargedBytes;
     private long socketBytes;
     private int isSignaled;
 
@@ -30,6 +30,7 @@ internal sealed class MemoryBudget : IDisposable
     public MemoryBudget(long limit, Action<long> evict, string? statisticsFile)
     {
         Limit = limit;
+        chargedBytes = new PerCoreCounter(limit);
         this.evict = evict;
         this.statisticsFile = statisticsFile;
         // Eviction has a dedicated thread, because the traffic that exceeds the budget also saturates the thread pool.
@@ -41,18 +42,19 @@ internal sealed class MemoryBudget : IDisposable
     public long Limit { get; }
 
     /// <summary>The charged memory and the kernel's socket buffers, in bytes.</summary>
-    public long UsedBytes => Volatile.Read(ref chargedBytes) + Volatile.Read(ref socketBytes);
+    public long UsedBytes => chargedBytes.Sum + Volatile.Read(ref socketBytes);
 
     /// <summary>
     /// Whether eviction has fallen behind by an eighth of the limit. The proxy then stops taking on more memory.
     /// </summary>
-    public bool IsExhausted => Volatile.Read(ref chargedBytes) > Limit + (Limit / 8);
+    public bool IsExhausted => chargedBytes.Estimate > Limit + (Limit / 8);
 
     /// <summary>Adds bytes, or releases them if the number is negative. It never blocks.</summary>
     public void Charge(long bytes)
     {
-        Interlocked.Add(ref chargedBytes, bytes);
-        if (bytes > 0 && UsedBytes > Limit && !stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
+        chargedBytes.Add(bytes);
+        var isExceeded = bytes > 0 && chargedBytes.Estimate + Volatile.Read(ref socketBytes) > Limit;
+        if (isExceeded && !stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
             exceeded.Release();
     }
 

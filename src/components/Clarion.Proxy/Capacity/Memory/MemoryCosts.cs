@@ -6,7 +6,7 @@ namespace Clarion.Proxy.Capacity.Memory;
 /// </summary>
 internal static class MemoryCosts
 {
-    /// <summary>The socket, pipes and protocol state of a client connection.</summary>
+    /// <summary>The socket, pipes, protocol state and first decoded headers of a client connection.</summary>
     public const int Connection = 16 * 1024;
 
     /// <summary>The state and record buffers of a TLS session. OpenSSL allocates most of it natively.</summary>

@@ -19,9 +19,16 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
     /// <summary>The limit on unused blocks. They occupy up to 4 MiB, which no connection is charged for.</summary>
     private const int MaxIdleBlocks = 1024;
 
+    /// <summary>The limit on the unused blocks that each thread keeps in addition.</summary>
+    private const int MaxThreadBlocks = 8;
+
     /// <summary>Every request rents several blocks, so their leases are reused along with their buffers.</summary>
     private static readonly DefaultObjectPool<Block> Blocks =
         new DefaultObjectPool<Block>(new DefaultPooledObjectPolicy<Block>(), MaxIdleBlocks);
+
+    /// <summary>The blocks that this thread reuses first, so that a small request needs no shared pool.</summary>
+    [ThreadStatic]
+    private static Stack<Block>? threadBlocks;
 
     /// <summary>There is no maximum, because a pipe would bypass the pool for larger buffers.</summary>
     public override int MaxBufferSize => Array.MaxLength;
@@ -30,7 +37,8 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
     {
         if (minBufferSize > BlockLength)
             return new LargeLease(connection, minBufferSize);
-        var block = Blocks.Get();
+        if (threadBlocks is not { } cached || !cached.TryPop(out var block))
+            block = Blocks.Get();
         block.ChargeTo(connection);
         return block;
     }
@@ -50,7 +58,8 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
     }
 
     /// <summary>
-    /// Sets a property that ASP.NET Core 10 does not expose. If a later version renames it, every HTTP test fails.
+    /// Sets a property that ASP.NET Core 10 does not expose. No public setting reaches the socket's pipes (decision
+    /// 1130). <c>KestrelMeteringTests</c> fails if a later version takes their buffers from elsewhere.
     /// </summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_MemoryPoolFactory")]
     private static extern void SetMemoryPoolFactory(
@@ -74,7 +83,11 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
             if (Interlocked.Exchange(ref owner, null) is not { } connection)
                 return;
             connection.Charge(-BlockLength);
-            Blocks.Return(this);
+            var cached = threadBlocks ??= new Stack<Block>(MaxThreadBlocks);
+            if (cached.Count < MaxThreadBlocks)
+                cached.Push(this);
+            else
+                Blocks.Return(this);
         }
     }
 

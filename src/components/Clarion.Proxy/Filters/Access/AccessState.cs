@@ -48,14 +48,14 @@ internal sealed class AccessState : IDisposable
 
     public ILogger Logger { get; }
 
-    public NamespaceBudget LimitKeys { get; } = new(MaxLimitKeys);
+    public Quota LimitKeys { get; } = new(MaxLimitKeys);
 
-    public NamespaceBudget CachedCredentials { get; } = new(MaxCachedCredentials);
+    public Quota CachedCredentials { get; } = new(MaxCachedCredentials);
 
-    public NamespaceBudget PendingPasswords { get; } = new(MaxPendingPasswords);
+    public Quota PendingPasswords { get; } = new(MaxPendingPasswords);
 
     /// <summary>Returns the namespace of a key in <see cref="RoutingSnapshot.Policies"/>.</summary>
-    public static string GetNamespace(string policy) => RequestLimiter.GetNamespace(policy).ToString();
+    public static string GetNamespace(string policy) => Quota.GetNamespace(policy).ToString();
 
     /// <summary>Returns the buckets of a rate limit. A limit with another rate starts with full buckets.</summary>
     /// <param name="index">The position of the rule in <see cref="ProxyPolicy.RateLimits"/>.</param>

@@ -1,3 +1,5 @@
+using Clarion.Proxy.Capacity;
+
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace Clarion.Proxy.Filters.Access;
 /// each request. It is thread-safe.
 /// </summary>
 /// <param name="idleTimeout">The time after which an unused digest is removed.</param>
-internal sealed class DigestCache(TimeSpan idleTimeout, string ns, NamespaceBudget budget, TimeProvider time)
+internal sealed class DigestCache(TimeSpan idleTimeout, string ns, Quota budget, TimeProvider time)
     : KeyTable(ns, budget)
 {
     private readonly long startTimestamp = time.GetTimestamp();

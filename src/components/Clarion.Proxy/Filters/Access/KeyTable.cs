@@ -1,3 +1,5 @@
+using Clarion.Proxy.Capacity;
+
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Clarion.Proxy.Filters.Access;
 /// </summary>
 /// <param name="ns">The namespace that is charged for the entries.</param>
 /// <param name="budget">The limit on the entries of all tables.</param>
-internal abstract class KeyTable(string ns, NamespaceBudget budget) : IPolicyState
+internal abstract class KeyTable(string ns, Quota budget) : IPolicyState
 {
     /// <summary>The limit on the entries of one table. A full table occupies about 1 MB.</summary>
     public const int MaxKeys = 16_384;

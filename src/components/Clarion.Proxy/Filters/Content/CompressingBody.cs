@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding.Http1;
@@ -18,7 +19,7 @@ namespace Clarion.Proxy.Filters.Content;
 /// </remarks>
 /// <param name="owner">The NAMESPACE/NAME of the route or Gateway that causes the work.</param>
 internal sealed class CompressingBody(
-    Exchange exchange, IHttpResponseBodyFeature original, string coding, string owner, ContentCapacity capacity)
+    Exchange exchange, IHttpResponseBodyFeature original, string coding, string owner, Quota encoders)
     : PipeWriter, IHttpResponseBodyFeature, IDisposable
 {
     /// <summary>The largest input that is compressed on a socket thread. It takes less than 0.1 ms.</summary>
@@ -31,7 +32,7 @@ internal sealed class CompressingBody(
     private byte[] buffer = [];
     private int pendingBytes;
     private BodyEncoder? encoder;
-    private IDisposable? reservation;
+    private Quota.Permit reservation;
 
     /// <summary>The bytes that the original <c>Content-Length</c> still promises, or null if it had none.</summary>
     private long? remainingBytes;
@@ -57,9 +58,9 @@ internal sealed class CompressingBody(
     {
         if (state != State.Undecided)
             return false;
-        reservation = capacity.TryReserve(exchange, owner, exchange.Backend, BodyEncoder.MemoryBytes);
-        if (reservation is null)
+        if (!encoders.TryAcquire(owner, exchange.Backend, exchange.Client.Key, BodyEncoder.MemoryBytes, out var permit))
             return false;
+        reservation = permit.ChargeTo(exchange.Downstream.Connection, BodyEncoder.MemoryBytes);
         remainingBytes = exchange.Context.Response.ContentLength;
         state = State.Compressing;
         return true;
@@ -137,8 +138,8 @@ internal sealed class CompressingBody(
         ReturnBuffer();
         encoder?.Dispose();
         encoder = null;
-        reservation?.Dispose();
-        reservation = null;
+        reservation.Dispose();
+        reservation = default;
     }
 
     private async ValueTask<FlushResult> SendAsync(bool isFinal, CancellationToken cancellationToken)
@@ -159,7 +160,7 @@ internal sealed class CompressingBody(
         if (state == State.Compressing && (pendingBytes > 0 || isFinal))
         {
             var account = exchange.Downstream.CpuAccount;
-            if (pendingBytes > MaxInlineBytes || account.IsBusy(RealTime.Clock.GetTimestamp()))
+            if (pendingBytes > MaxInlineBytes || account.MustTakeTurns(RealTime.Clock.GetTimestamp()))
                 await FairScheduler.Shared.WaitForTurn(owner, exchange.Client.Key);
             Encode(isFinal || remainingBytes == 0);
         }

@@ -1,3 +1,4 @@
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -10,9 +11,9 @@ namespace Clarion.Proxy.Filters.Content;
 /// last and decides on the final headers.
 /// </summary>
 /// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
-internal sealed class CompressionFilter(CompressionRule rule, string owner, ContentCapacity encoders) : IFilter
+internal sealed class CompressionFilter(CompressionRule rule, string owner, Quota encoders) : IFilter
 {
-    public static CompressionFilter? Create(EffectivePolicy policy, FilterScope scope, ContentCapacity encoders) =>
+    public static CompressionFilter? Create(EffectivePolicy policy, FilterScope scope, Quota encoders) =>
         policy.Find(entry => entry.Compression) is { } rule ? new CompressionFilter(rule, scope.Owner, encoders) : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)

@@ -5,6 +5,7 @@ using System.Text;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
@@ -19,7 +20,7 @@ namespace Clarion.Proxy.Filters.Content;
 /// Sends the body of an error page or a direct response. A body from a backend is buffered, so that any failure leaves
 /// the client with the status code and an empty body instead of a truncated page.
 /// </summary>
-internal sealed class ContentSender(ContentCapacity capacity)
+internal sealed class ContentSender(Quota pages)
 {
     /// <summary>The size limit for a body from a backend.</summary>
     internal const int MaxFetchedBytes = 512 * 1024;
@@ -144,9 +145,9 @@ internal sealed class ContentSender(ContentCapacity capacity)
         var requestBytes = MemoryCosts.Request + exchange.HeaderBytes
             + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0)
             + (content.UsesHttp2 ? MemoryCosts.Http2Response : 0);
-        using var reservation = capacity.TryReserve(exchange, owner, backend, requestBytes);
-        if (reservation is null)
+        if (!pages.TryAcquire(owner, backend, exchange.Client.Key, requestBytes, out var permit))
             return;
+        using var reservation = permit.ChargeTo(exchange.Downstream.Connection, requestBytes);
         using var timeoutSource = new TimeoutSource(FetchTimeout, exchange.Time, context.RequestAborted);
         BackendEndpoint? endpoint = null;
         try
@@ -163,9 +164,9 @@ internal sealed class ContentSender(ContentCapacity capacity)
             LoopDetection.AddHop(pool, exchange, message);
             using var response = await upstream.Http.SendAsync(message, timeoutSource.Token);
             var maxLength = ValidateResponse(response, context.Response.StatusCode);
-            using var bodyReservation = capacity.TryReserve(exchange, owner, backend, maxLength);
-            if (bodyReservation is null)
+            if (!pages.TryAcquire(owner, backend, exchange.Client.Key, maxLength, out var bodyPermit))
                 return;
+            using var bodyReservation = bodyPermit.ChargeTo(exchange.Downstream.Connection, maxLength);
             using var buffer = MemoryPool<byte>.Shared.Rent(maxLength);
             var length = await ReadBodyAsync(response, buffer.Memory[..maxLength], timeoutSource.Token);
             context.Response.ContentType = response.Content.Headers.ContentType?.ToString();

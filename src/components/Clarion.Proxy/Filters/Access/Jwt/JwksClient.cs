@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Capacity;
 
 namespace Clarion.Proxy.Filters.Access.Jwt;
 
@@ -34,7 +35,7 @@ internal sealed class JwksClient : IDisposable
         http = new Lazy<HttpClient>(CreateHttpClient);
     }
 
-    public NamespaceBudget Downloads { get; } = new(MaxDownloads);
+    public Quota Downloads { get; } = new(MaxDownloads);
 
     /// <returns>The keys, or a set with the cause of the failure.</returns>
     public async Task<SigningKeySet> DownloadAsync(string? url)

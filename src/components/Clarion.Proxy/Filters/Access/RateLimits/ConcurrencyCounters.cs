@@ -1,7 +1,9 @@
+using Clarion.Proxy.Capacity;
+
 namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>Counts the requests and connections that each client has in flight. It is thread-safe.</summary>
-internal sealed class ConcurrencyCounters(string ns, NamespaceBudget budget) : KeyTable(ns, budget)
+internal sealed class ConcurrencyCounters(string ns, Quota budget) : KeyTable(ns, budget)
 {
     private OverflowCounters? overflow;
 

@@ -1,3 +1,5 @@
+using Clarion.Proxy.Capacity;
+
 namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>
@@ -21,7 +23,7 @@ internal sealed class TokenBuckets : KeyTable
 
     /// <param name="tokens">The number of tokens that are added during each period.</param>
     /// <param name="burst">The capacity of a bucket.</param>
-    public TokenBuckets(int tokens, TimeSpan period, int burst, string ns, NamespaceBudget budget, TimeProvider time)
+    public TokenBuckets(int tokens, TimeSpan period, int burst, string ns, Quota budget, TimeProvider time)
         : base(ns, budget)
     {
         this.time = time;
