@@ -93,6 +93,26 @@ public sealed class CapacityTests
     }
 
     [Fact]
+    public async Task Canceled_and_failed_tasks_return_their_places_in_the_queue()
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        var queue = new NamespaceQueue(slotsPerNamespace: 1, totalSlots: 1, maxWaiting: 1);
+        var result = new TaskCompletionSource<int>();
+        using var abortSource = new CancellationTokenSource();
+        var running = queue.RunAsync("a", () => result.Task, cancellation);
+        var canceled = queue.RunAsync("a", () => Task.FromResult(1), abortSource.Token);
+        Assert.Null(await queue.RunAsync("a", () => Task.FromResult(2), cancellation));
+
+        await abortSource.CancelAsync();
+        Assert.Null(await canceled);
+        var next = queue.RunAsync("a", () => Task.FromResult(3), cancellation);
+        result.SetException(new IOException());
+
+        await Assert.ThrowsAsync<IOException>(() => running);
+        Assert.Equal(3, await next);
+    }
+
+    [Fact]
     public void Counter_keeps_a_small_change_on_its_core_and_bounds_the_error()
     {
         const int Limit = 192 << 20;

@@ -44,8 +44,7 @@ public sealed class MatchCostTests : ProxyTest
     [Fact]
     public async Task Expensive_match_leaves_the_calling_thread_and_a_cheap_match_does_not()
     {
-        using var queue = new MatchQueue();
-        var selector = new RuleSelector(queue);
+        var selector = new RuleSelector(RuleSelector.CreateQueue());
         var table = new RouteTable(CreatePort(CreateExpensiveRule()));
         var cheap = CreateExchange("/a");
         var expensive = CreateExchange($"/{new string('a', 1_000)}");
@@ -65,8 +64,7 @@ public sealed class MatchCostTests : ProxyTest
     [Fact]
     public async Task Full_match_queue_rejects_only_the_requests_of_its_namespace()
     {
-        using var queue = new MatchQueue();
-        var selector = new RuleSelector(queue);
+        var selector = new RuleSelector(RuleSelector.CreateQueue());
         using var release = new ManualResetEventSlim();
         var path = $"/{new string('a', 1_000)}";
         var table = new RouteTable(CreatePort(CreateExpensiveRule()));

@@ -12,7 +12,6 @@ using Clarion.Proxy.Filters.Content;
 using Clarion.Proxy.Filters.Rewriting;
 using Clarion.Proxy.Filters.Selection;
 using Clarion.Proxy.Forwarding;
-using Clarion.Proxy.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters;
@@ -31,7 +30,7 @@ internal sealed class FilterPipeline : IDisposable
     private readonly ConditionalWeakTable<ServedSnapshot, ConcurrentDictionary<FilterScope, FilterChain>> chains = [];
 
     private readonly AccessState access;
-    private readonly MatchQueue matchQueue;
+    private readonly NamespaceQueue matchQueue;
     private readonly ContentSender content;
     private readonly Quota encoders;
     private readonly RequestAdmission admission;
@@ -41,7 +40,7 @@ internal sealed class FilterPipeline : IDisposable
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     public FilterPipeline(
         Func<ServedSnapshot> getSnapshot, ProxyCapacity capacity, RequestAdmission admission, RequestMirrors mirrors,
-        AccessState access, MatchQueue matchQueue, TimeProvider time)
+        AccessState access, NamespaceQueue matchQueue, TimeProvider time)
     {
         this.access = access;
         this.matchQueue = matchQueue;

@@ -1,4 +1,5 @@
 using Clarion.Proxy.Backends;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -9,9 +10,15 @@ namespace Clarion.Proxy.HealthChecks;
 /// <summary>Checks all endpoints of one target in rounds, and logs the changes.</summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 internal sealed partial class HealthCheckLoop(
-    HealthCheckTarget target, ProbeSlots slots, Func<ServedSnapshot> getSnapshot, TimeProvider time, ILogger logger)
+    HealthCheckTarget target, NamespaceQueue queue, Func<ServedSnapshot> getSnapshot, TimeProvider time, ILogger logger)
     : IDisposable
 {
+    /// <summary>The limit on the concurrent checks of one namespace.</summary>
+    public const int SlotsPerNamespace = 16;
+
+    /// <summary>The minimum time for which a check holds its slot, which allows 160 checks per second.</summary>
+    private static readonly TimeSpan MinHoldTime = TimeSpan.FromMilliseconds(100);
+
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan MaxInterval = TimeSpan.FromDays(1);
@@ -24,6 +31,10 @@ internal sealed partial class HealthCheckLoop(
     private long? loggedAt;
 
     public BackendHealth Health { get; } = new(target.Rule);
+
+    /// <summary>Creates the queue that all loops share. Each loop limits its own waiting checks.</summary>
+    public static NamespaceQueue CreateQueue() =>
+        new NamespaceQueue(SlotsPerNamespace, totalSlots: 256, maxWaiting: int.MaxValue);
 
     public void Start()
     {
@@ -58,24 +69,23 @@ internal sealed partial class HealthCheckLoop(
     {
         var pool = getSnapshot().GetEndpoints(target.Backend);
         await pool.Resolution.WaitAsync(stopToken);
-        var probes = new List<Task>();
-        foreach (var endpoint in pool.Endpoints)
-        {
-            probes.RemoveAll(probe => probe.IsCompleted);
-            probes.Add(await slots.StartAsync(() => ProbeAsync(endpoint.Address), stopToken));
-        }
-
-        await Task.WhenAll(probes);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = SlotsPerNamespace, CancellationToken = stopToken };
+        await Parallel.ForEachAsync(pool.Endpoints, options, async (endpoint, token) =>
+            await queue.RunAsync(target.Namespace, () => ProbeAsync(endpoint.Address), token));
         Health.RemoveMissing(pool);
         LogChange(pool.Endpoints.Length);
     }
 
-    private async Task ProbeAsync(string address)
+    /// <returns>True if the check has succeeded.</returns>
+    private async Task<bool> ProbeAsync(string address)
     {
+        var hold = Task.Delay(MinHoldTime, time);
         var failure = await HealthProbe.RunAsync(target, getSnapshot(), address, time);
         // A lack of sockets in the proxy is no evidence about the endpoint.
         if (failure?.Cause != FailureCause.OutOfSockets)
             Health.Record(address, failure);
+        await hold;
+        return failure is null;
     }
 
     private void LogChange(int endpointCount)

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Clarion.Proxy.Backends;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -24,10 +24,7 @@ internal sealed partial class HealthChecker : IDisposable
     private readonly HealthCheckIndex index = new();
     private readonly ConcurrentDictionary<HealthCheckTarget, HealthCheckLoop> loops = new();
     private readonly Dictionary<string, NamespaceState> namespaces = [];
-
-    [SuppressMessage("Usage", "CA2213", Justification = "Checks in progress release their slots after disposal.")]
-    private readonly SemaphoreSlim proxySlots = new(ProbeSlots.SlotsPerProxy);
-
+    private readonly NamespaceQueue queue = HealthCheckLoop.CreateQueue();
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly TimeProvider time;
     private readonly ILogger logger;
@@ -58,8 +55,7 @@ internal sealed partial class HealthChecker : IDisposable
     {
         foreach (var changes in index.Update(snapshot).GroupBy(change => change.Target.Namespace))
         {
-            var state = namespaces.GetValueOrDefault(changes.Key)
-                ?? new NamespaceState(new ProbeSlots(proxySlots, time));
+            var state = namespaces.GetValueOrDefault(changes.Key) ?? new NamespaceState();
             var waitingBefore = state.Waiting.Count;
             foreach (var (target, isUsed) in changes)
             {
@@ -94,7 +90,7 @@ internal sealed partial class HealthChecker : IDisposable
         {
             state.Waiting.Remove(target);
             state.RunningCount++;
-            loops[target] = new HealthCheckLoop(target, state.Slots, getSnapshot, time, logger);
+            loops[target] = new HealthCheckLoop(target, queue, getSnapshot, time, logger);
             loops[target].Start();
         }
     }
@@ -114,10 +110,8 @@ internal sealed partial class HealthChecker : IDisposable
         + "Check fewer backends, or use the same settings for all routes of a backend")]
     private static partial void LogTooManyTargets(ILogger logger, string @namespace, int limit, int count);
 
-    private sealed class NamespaceState(ProbeSlots slots)
+    private sealed class NamespaceState
     {
-        public ProbeSlots Slots => slots;
-
         public HashSet<HealthCheckTarget> Waiting { get; } = [];
 
         public int RunningCount { get; set; }

@@ -1,3 +1,4 @@
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
@@ -13,13 +14,17 @@ namespace Clarion.Proxy.Matching;
 /// starts again on the thread pool with a larger limit. Each namespace matches one such request at a time, so it cannot
 /// occupy more than one thread.
 /// </remarks>
-internal sealed class RuleSelector(MatchQueue queue)
+internal sealed class RuleSelector(NamespaceQueue queue)
 {
     /// <summary>The limit on a socket thread, in <see cref="MatchMeter"/> steps.</summary>
     internal const int MaxInlineSteps = 50_000;
 
     /// <summary>The limit on the thread pool, in <see cref="MatchMeter"/> steps.</summary>
     internal const int MaxSteps = 5_000_000;
+
+    /// <summary>Creates the queue for the matches that exceed <see cref="MaxInlineSteps"/>.</summary>
+    public static NamespaceQueue CreateQueue() =>
+        new NamespaceQueue(slotsPerNamespace: 1, totalSlots: int.MaxValue, maxWaiting: 128);
 
     /// <summary>Sets <see cref="Exchange.Rule"/> and <see cref="Exchange.ForwardedTarget"/>.</summary>
     /// <returns>A completed task, unless matching is expensive.</returns>
@@ -50,9 +55,13 @@ internal sealed class RuleSelector(MatchQueue queue)
         return isSafe ? RuleSelection.Selected : RuleSelection.UnsafePath;
     }
 
-    private ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange, RouteTable table) => queue.RunAsync(
-        exchange, exchange.MatchMeter.ExhaustingRoute!, () => Select(exchange, table, MaxSteps),
-        RuleSelection.QueueFull);
+    private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange, RouteTable table)
+    {
+        var ns = Quota.GetNamespace(exchange.MatchMeter.ExhaustingRoute ?? exchange.Port.Gateway).ToString();
+        var selection = await queue.RunAsync(
+            ns, () => Task.Run(() => Select(exchange, table, MaxSteps)), exchange.Context.RequestAborted);
+        return selection ?? RuleSelection.QueueFull;
+    }
 }
 
 /// <summary>The result of <see cref="RuleSelector.SelectAsync"/>.</summary>

@@ -40,7 +40,6 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly TimeProvider time;
     private readonly RequestRecorder recorder;
-    private readonly MatchQueue matchQueue = new();
     private readonly RuleSelector ruleSelector;
     private readonly RequestAdmission admission;
 
@@ -50,6 +49,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         TimeProvider time, RequestRecorder recorder)
     {
         admission = new RequestAdmission(capacity);
+        var matchQueue = RuleSelector.CreateQueue();
         Filters = new FilterPipeline(getSnapshot, capacity, admission, mirrors, access, matchQueue, time);
         ruleSelector = new RuleSelector(matchQueue);
         this.getSnapshot = getSnapshot;
@@ -64,11 +64,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 
     public FilterPipeline Filters { get; }
 
-    public void Dispose()
-    {
-        Filters.Dispose();
-        matchQueue.Dispose();
-    }
+    public void Dispose() => Filters.Dispose();
 
     public RequestChannel CreateContext(IFeatureCollection contextFeatures)
     {

@@ -99,21 +99,18 @@ public sealed class EndpointSelectionTests : ProxyTest
     [Fact]
     public async Task Stalled_checks_of_one_namespace_leave_slots_for_another()
     {
-        using var proxySlots = new SemaphoreSlim(ProbeSlots.SlotsPerProxy);
-        var hostile = new ProbeSlots(proxySlots, TimeProvider.System);
+        var queue = HealthCheckLoop.CreateQueue();
         var started = 0;
         for (var i = 0; i < 1_000; i++)
-            _ = hostile.StartAsync(StallAsync, Cancellation);
+            _ = queue.RunAsync("hostile", StallAsync, Cancellation);
 
-        await await new ProbeSlots(proxySlots, TimeProvider.System)
-            .StartAsync(() => Task.CompletedTask, Cancellation);
+        Assert.True(await queue.RunAsync("quiet", () => Task.FromResult(true), Cancellation));
+        Assert.Equal(HealthCheckLoop.SlotsPerNamespace, started);
 
-        Assert.Equal(ProbeSlots.SlotsPerNamespace, started);
-
-        Task StallAsync()
+        Task<bool> StallAsync()
         {
             Interlocked.Increment(ref started);
-            return new TaskCompletionSource().Task;
+            return new TaskCompletionSource<bool>().Task;
         }
     }
 

@@ -1,3 +1,4 @@
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
@@ -14,7 +15,7 @@ namespace Clarion.Proxy.Filters.Rewriting;
 /// </summary>
 /// <param name="substitution">The compiled rule, or null if it is invalid. Every request then fails with 500.</param>
 /// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
-internal abstract class RegexFilter(RegexSubstitution? substitution, string owner, MatchQueue queue) : IFilter
+internal abstract class RegexFilter(RegexSubstitution? substitution, string owner, NamespaceQueue queue) : IFilter
 {
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
@@ -52,8 +53,9 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
 
     private async Task SubstituteOnThreadPoolAsync(Exchange exchange, FilterChain next)
     {
-        var result = await queue.RunAsync<SubstitutionResult?>(
-            exchange, owner, () => Substitute(exchange, RuleSelector.MaxSteps), resultIfFull: null);
+        var result = await queue.RunAsync(
+            Quota.GetNamespace(owner).ToString(), () => Task.Run(() => Substitute(exchange, RuleSelector.MaxSteps)),
+            exchange.Context.RequestAborted);
         if (result is null)
             exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull);
         else

@@ -1,19 +1,20 @@
 using System.Runtime.CompilerServices;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Matching;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>Implements a policy's <c>regexRedirect</c>.</summary>
-internal sealed class RegexRedirectFilter(RegexSubstitution? substitution, int status, string owner, MatchQueue queue)
+internal sealed class RegexRedirectFilter(
+    RegexSubstitution? substitution, int status, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
     /// <summary>Shares each compiled rule between chains and snapshots for as long as the rule is alive.</summary>
     private static readonly ConditionalWeakTable<RegexRedirectRule, RegexSubstitution?> Cache = [];
 
-    public static RegexRedirectFilter? Create(EffectivePolicy policy, FilterScope scope, MatchQueue queue)
+    public static RegexRedirectFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue)
     {
         if (policy.Find(entry => entry.RegexRedirect) is not { } rule)
             return null;

@@ -1,19 +1,19 @@
 using System.Runtime.CompilerServices;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Matching;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
 /// <summary>Implements a policy's <c>regexRewrite</c>. <see cref="PathGuard"/> has normalized the path.</summary>
-internal sealed class RegexRewriteFilter(RegexSubstitution? substitution, string owner, MatchQueue queue)
+internal sealed class RegexRewriteFilter(RegexSubstitution? substitution, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
     /// <summary>Shares each compiled rule between chains and snapshots for as long as the rule is alive.</summary>
     private static readonly ConditionalWeakTable<RegexRewriteRule, RegexSubstitution?> Cache = [];
 
-    public static RegexRewriteFilter? Create(EffectivePolicy policy, FilterScope scope, MatchQueue queue)
+    public static RegexRewriteFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue)
     {
         if (policy.Find(entry => entry.RegexRewrite) is not { } rule)
             return null;
