@@ -2552,6 +2552,9 @@ spec:
               headers:
                 type: object
                 properties:
+                  allowUnderscores:
+                    type: boolean
+                    description: "Whether clients can send header names with underscores, or with other punctuation than hyphens. By default, these headers are dropped. For Gateways and listeners only."
                   hsts:
                     type: object
                     properties:

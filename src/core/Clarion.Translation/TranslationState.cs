@@ -197,7 +197,11 @@ internal sealed class TranslationState
         changedRoutes.UnionWith(byIsIngress[false]);
         foreach (var id in changedRoutes.Where(routes.ContainsKey))
         {
-            Diagnostic?[] policyWarnings = [AuthenticationConflicts.Find(routes[id]), healthChecks.FindWarning(id)];
+            Diagnostic?[] policyWarnings =
+            [
+                AuthenticationConflicts.Find(routes[id]), DroppedHeaderMatches.Find(routes[id]),
+                healthChecks.FindWarning(id),
+            ];
             routeStatuses[id] =
                 routes[id].GetStatuses(parents, shadowedStreams, [.. policyWarnings.OfType<Diagnostic>()]);
             SetDiagnostics(id.Kind, id.Key, routes[id].Diagnostics);

@@ -130,8 +130,8 @@ public sealed class ExternalAuthTests : ProxyTest
         var response = await SendRawAsync(
             "GET / HTTP/1.0\r\nHost: a\r\nX-Secret: 1\r\nX-User: forged\r\nX-Groups: a\r\n\r\n");
         Assert.StartsWith("HTTP/1.1 200", response, StringComparison.Ordinal);
-        Assert.Contains("\nX-User: ann\n", response, StringComparison.Ordinal);
-        Assert.Contains("\nX-Groups: a,b\n", response, StringComparison.Ordinal);
+        Assert.Contains("\nx-user: ann\n", response, StringComparison.Ordinal);
+        Assert.Contains("\nx-groups: a,b\n", response, StringComparison.Ordinal);
         Assert.Contains("\nHost: a\n", response, StringComparison.Ordinal);
         Assert.DoesNotContain("X-Secret", response, StringComparison.Ordinal);
         Assert.Contains("Set-Cookie: a=1\r\n", response, StringComparison.OrdinalIgnoreCase);

@@ -46,16 +46,6 @@ public sealed class HostileClientTests : ProxyTest
         Assert.DoesNotContain("forged", response, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Client_cannot_forge_proxy_headers_with_underscores()
-    {
-        await ServeAsync(CreateRule());
-        var response = await SendRawAsync(
-            "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nX_Forwarded_For: forged\r\nX_Any: mine\r\n\r\n");
-        Assert.Contains("X_Any: mine", response, StringComparison.Ordinal);
-        Assert.DoesNotContain("forged", response, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("Content-Length: 4\r\nTransfer-Encoding: chunked", 200)]
     [InlineData("Transfer-Encoding: chunked\r\nTransfer-Encoding: identity", 400)]

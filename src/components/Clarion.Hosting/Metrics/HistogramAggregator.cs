@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
@@ -10,9 +11,10 @@ namespace Clarion.Hosting.Metrics;
 /// </summary>
 internal sealed class HistogramAggregator
 {
-    private readonly Lock gate = new();
     private readonly double[] upperBounds;
-    private readonly Dictionary<string, Series> seriesByLabels = new(StringComparer.Ordinal);
+
+    /// <summary>Each series has one counter per bucket, followed by the sum.</summary>
+    private readonly ConcurrentDictionary<string, StripedCounters> seriesByLabels = new(StringComparer.Ordinal);
 
     public HistogramAggregator(Histogram<double> instrument)
     {
@@ -30,48 +32,31 @@ internal sealed class HistogramAggregator
     {
         var index = upperBounds.AsSpan().BinarySearch(value);
         var bucket = index < 0 ? ~index : index;
-        lock (gate)
-        {
-            if (!seriesByLabels.TryGetValue(labels, out var series))
-            {
-                series = new Series(upperBounds.Length);
-                seriesByLabels.Add(labels, series);
-            }
-
-            series.BucketCounts[bucket]++;
-            series.Sum += value;
-        }
+        var series = seriesByLabels.GetOrAdd(
+            labels, static (_, bucketCount) => new StripedCounters(bucketCount + 1), upperBounds.Length);
+        series.Add(bucket, 1);
+        series.Add(upperBounds.Length, value);
     }
 
     /// <summary>Appends the cumulative <c>_bucket</c> samples, <c>_sum</c> and <c>_count</c> of each series.</summary>
     public void AppendTo(StringBuilder text)
     {
-        lock (gate)
+        foreach (var (labels, series) in seriesByLabels.ToArray().OrderBy(entry => entry.Key, StringComparer.Ordinal))
         {
-            foreach (var (labels, series) in seriesByLabels)
+            var separator = labels.Length > 0 ? "," : "";
+            var count = 0.0;
+            for (var bucket = 0; bucket < upperBounds.Length; bucket++)
             {
-                var separator = labels.Length > 0 ? "," : "";
-                var count = 0L;
-                for (var bucket = 0; bucket < upperBounds.Length; bucket++)
-                {
-                    count += series.BucketCounts[bucket];
-                    var bucketLabels = $"{labels}{separator}le=\"{FormatBound(upperBounds[bucket])}\"";
-                    MetricsText.AppendSample(text, $"{Instrument.Name}_bucket", bucketLabels, count);
-                }
-
-                MetricsText.AppendSample(text, $"{Instrument.Name}_sum", labels, series.Sum);
-                MetricsText.AppendSample(text, $"{Instrument.Name}_count", labels, count);
+                count += series.Read(bucket);
+                var bucketLabels = $"{labels}{separator}le=\"{FormatBound(upperBounds[bucket])}\"";
+                MetricsText.AppendSample(text, $"{Instrument.Name}_bucket", bucketLabels, count);
             }
+
+            MetricsText.AppendSample(text, $"{Instrument.Name}_sum", labels, series.Read(upperBounds.Length));
+            MetricsText.AppendSample(text, $"{Instrument.Name}_count", labels, count);
         }
     }
 
     private static string FormatBound(double bound) =>
         double.IsPositiveInfinity(bound) ? "+Inf" : bound.ToString(CultureInfo.InvariantCulture);
-
-    private sealed class Series(int bucketCount)
-    {
-        public long[] BucketCounts { get; } = new long[bucketCount];
-
-        public double Sum { get; set; }
-    }
 }

@@ -1,6 +1,6 @@
-using System.Globalization;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Protocols.Tls;
 
 namespace Clarion.Proxy.Exchanges;
@@ -32,8 +32,8 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     /// </summary>
     public int DestinationPort { get; init; }
 
-    /// <summary>The cached string form of <see cref="DestinationPort"/>, which every request needs.</summary>
-    public string DestinationPortText => field ??= DestinationPort.ToString(CultureInfo.InvariantCulture);
+    /// <summary>The <see cref="ForwardedHeaders"/> that all requests share, or null before the first request.</summary>
+    public RequestHeader[]? PreparedHeaders { get; set; }
 
     /// <summary>The scheme of the connection, <c>http</c> or <c>https</c>.</summary>
     public string Scheme { get; init; } = Uri.UriSchemeHttp;

@@ -27,6 +27,23 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The request target as the client sent it, with one character per byte (Latin-1).</summary>
     public string RawTarget => channel.Request.RawTarget;
 
+    /// <summary>The headers as the client sent them. Rules and filters must use <see cref="Headers"/>.</summary>
+    public IHeaderDictionary ReceivedHeaders { get; } = channel.Request.Headers;
+
+    /// <summary>The sanitized headers. They replace the received headers in <see cref="Context"/>.</summary>
+    public RequestHeaders Headers
+    {
+        get;
+        set
+        {
+            field = value;
+            channel.Request.Headers = value;
+        }
+    } = null!;
+
+    /// <summary>The received headers that need <see cref="GatewayPort.AllowsUnderscores"/>, or null.</summary>
+    public List<RequestHeader>? UnderscoreHeaders { get; set; }
+
     /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>
     public RequestFraming Framing { get; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
 

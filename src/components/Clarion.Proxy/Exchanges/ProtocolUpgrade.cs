@@ -45,7 +45,8 @@ internal sealed class ProtocolUpgrade
     public Failure? Failure { get; private set; }
 
     /// <summary>Returns the upgrade that a request asks for, or null if it offers no permitted protocol.</summary>
-    public static ProtocolUpgrade? Read(HttpContext context)
+    /// <param name="received">The request headers, including the hop-by-hop headers.</param>
+    public static ProtocolUpgrade? Read(HttpContext context, IHeaderDictionary received)
     {
         var request = context.Request;
         if (request.Protocol == "HTTP/2")
@@ -58,12 +59,12 @@ internal sealed class ProtocolUpgrade
         }
 
         // A server must ignore the Upgrade header of an HTTP/1.0 request.
-        if (request.Headers.Upgrade.Count == 0 || request.Protocol != "HTTP/1.1" || !IsHandshake(context))
+        if (received.Upgrade.Count == 0 || request.Protocol != "HTTP/1.1" || !IsHandshake(context))
             return null;
-        var protocols = ParseProtocols(request.Headers.Upgrade).Where(IsPermitted).ToArray();
+        var protocols = ParseProtocols(received.Upgrade).Where(IsPermitted).ToArray();
         return protocols.Length == 0
             ? null
-            : new ProtocolUpgrade(context, protocols, request.Headers.SecWebSocketKey.ToString());
+            : new ProtocolUpgrade(context, protocols, received.SecWebSocketKey.ToString());
     }
 
     /// <summary>Returns whether the request is an HTTP/2 extended CONNECT for a WebSocket.</summary>

@@ -13,12 +13,8 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     /// <summary>The size above which a finished request's headers are not kept for the next request.</summary>
     private const int MaxReusedHeaderBytes = 8 * 1024;
 
-    /// <summary>Registers a request with its connection.</summary>
-    public static void Begin(Exchange exchange)
-    {
-        exchange.HeaderBytes = HeaderMeter.Measure(exchange.RawTarget, exchange.Context.Request.Headers);
-        exchange.Downstream.Connection.AddRequest(exchange);
-    }
+    /// <summary>Registers a request with its connection, after its headers have been measured.</summary>
+    public static void Begin(Exchange exchange) => exchange.Downstream.Connection.AddRequest(exchange);
 
     /// <summary>
     /// Admits a request to the authorization servers of its listener or policies, before it has a backend.
@@ -56,7 +52,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
         // they would otherwise take bytes from the header meter that belong to another stream.
         if (exchange.HeaderBytes > MaxReusedHeaderBytes)
-            exchange.Context.Request.Headers.Clear();
+            exchange.ReceivedHeaders.Clear();
     }
 
     /// <summary>Returns the size of the copies of the headers and the body that authorization servers get.</summary>

@@ -97,8 +97,8 @@ internal static class HttpClientForwarder
     {
         foreach (var (name, values) in context.Request.Headers)
         {
-            // HTTP/2 pseudo-headers start with a colon. The HTTP client derives the framing headers from the content.
-            if (name[0] != ':' && !HeaderRules.IsFramingHeader(name) && headerFilter?.Invoke(name) != false
+            // The HTTP client derives the framing headers from the content.
+            if (!HeaderRules.IsFramingHeader(name) && headerFilter?.Invoke(name) != false
                 && !message.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
                 message.Content?.Headers.TryAddWithoutValidation(name, values.AsEnumerable());
         }

@@ -1,65 +1,50 @@
 using System.Net;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Requests;
 
 /// <summary>
-/// Reads the client address from a header other than <c>X-Forwarded-For</c>: either <c>Forwarded</c> (RFC 7239) or a
-/// header with one address, such as <c>CF-Connecting-IP</c>.
+/// Reads the client address that a trusted proxy reports in <c>X-Forwarded-For</c>, in <c>Forwarded</c> (RFC 7239) or
+/// in a header with one address, such as <c>CF-Connecting-IP</c>.
 /// </summary>
 internal static class ClientIPHeader
 {
     /// <summary>
-    /// Replaces <c>X-Forwarded-For</c> with the address in the configured header, and removes the copies of that header
-    /// that a client could have forged.
+    /// Reads the port's client IP header and the scheme. No other header is accepted, because a proxy may pass other
+    /// headers through from its client unchanged.
     /// </summary>
-    /// <param name="trustedProxies">The trusted ranges, or null if the peer is not a trusted proxy.</param>
-    public static void Convert(IHeaderDictionary headers, string name, IReadOnlyList<Prefix>? trustedProxies)
+    /// <returns>The values for <c>X-Forwarded-For</c> and <c>X-Forwarded-Proto</c>. Each can be empty.</returns>
+    public static (string Chain, string Scheme) Read(IHeaderDictionary received, GatewayPort port)
     {
-        if (name.Equals(ForwardedHeaders.ForHeader, StringComparison.OrdinalIgnoreCase))
-            return;
-        var normalizedName = HeaderRules.NormalizeName(name);
-        foreach (var (candidate, _) in HeaderRules.CopyToBuffer(headers))
-        {
-            var isTrusted = trustedProxies is not null && candidate.Equals(name, StringComparison.OrdinalIgnoreCase);
-            if (!isTrusted
-                && HeaderRules.NormalizeName(candidate).Equals(normalizedName, StringComparison.OrdinalIgnoreCase))
-                headers.Remove(candidate);
-        }
-
-        if (trustedProxies is null)
-            return;
-        // A proxy that sets another header may pass its client's X-Forwarded-For through unchanged.
-        headers.Remove(ForwardedHeaders.ForHeader);
-        var value = headers[name].ToString();
+        var name = port.ClientIPHeader ?? ForwardedHeaders.For.Text;
+        var value = received[name].ToString();
         if (name.Equals("Forwarded", StringComparison.OrdinalIgnoreCase))
-            ConvertForwarded(headers, value, trustedProxies);
-        else if (value.Length > 0)
-            headers[ForwardedHeaders.ForHeader] = ParseAddress(value).ToString();
+            return ParseForwarded(value, port.TrustedProxies!);
+        var isChain = value.Length == 0 || name.Equals(ForwardedHeaders.For.Text, StringComparison.OrdinalIgnoreCase);
+        return (isChain ? value : ParseAddress(value).ToString(), received[ForwardedHeaders.Proto.Text].ToString());
     }
 
     /// <summary>
     /// Takes the address and the scheme from the rightmost element with an untrusted address. The value is parsed from
     /// the right, so that an open quote from the client cannot hide the elements of the trusted proxies.
     /// </summary>
-    private static void ConvertForwarded(
-        IHeaderDictionary headers, ReadOnlySpan<char> elements, IReadOnlyList<Prefix> trustedProxies)
+    private static (string Address, string Scheme) ParseForwarded(
+        ReadOnlySpan<char> elements, IReadOnlyList<Prefix> trustedProxies)
     {
-        headers.Remove(ForwardedHeaders.ProtoHeader);
         while (elements.Length > 0)
         {
             var element = TakeLast(ref elements, ',');
             var address = ParseAddress(FindParameter(element, "for="));
             if (elements.Length > 0 && SourceRanges.IsAllowed(trustedProxies, address))
                 continue;
-            headers[ForwardedHeaders.ForHeader] = address.ToString();
-            if (FindParameter(element, "proto=").ToString().ToLowerInvariant() is ("http" or "https") and var scheme)
-                headers[ForwardedHeaders.ProtoHeader] = scheme;
-            return;
+            var scheme = FindParameter(element, "proto=").ToString().ToLowerInvariant();
+            return (address.ToString(), scheme is "http" or "https" ? scheme : "");
         }
+
+        return ("", "");
     }
 
     /// <returns>The value without quotes, or an empty span if the parameter is missing or repeated.</returns>

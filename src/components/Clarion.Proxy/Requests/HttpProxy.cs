@@ -73,6 +73,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (container is not null)
             container.HostContext = channel;
         channel.Exchange = new Exchange(channel, time);
+        RequestSanitizer.ReadHeaders(channel.Exchange);
         RequestAdmission.Begin(channel.Exchange);
         return channel;
     }
@@ -93,6 +94,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         recorder.Record(exchange);
         RequestSpans.End(exchange);
         admission.End(exchange);
+        channel.Request.Headers = exchange.ReceivedHeaders;
     }
 
     public Task ProcessRequestAsync(RequestChannel channel)
@@ -111,7 +113,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         }
 
         var rawTarget = exchange.RawTarget;
-        if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(context.Request))
+        if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(exchange))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
         exchange.Target = RequestTarget.Normalize(exchange.ForwardedTarget);

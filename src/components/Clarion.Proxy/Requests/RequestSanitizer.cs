@@ -1,55 +1,110 @@
 using Clarion.Api.Policies;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Proxy.Requests;
 
 /// <summary>Prepares the headers of a request that has just arrived, before any rule or filter sees them.</summary>
 internal static class RequestSanitizer
 {
+    /// <summary>The room for the headers that the proxy adds to every request.</summary>
+    private const int AddedHeaderCount = 5;
+
+    [ThreadStatic]
+    private static KeyValuePair<string, StringValues>[]? headerBuffer;
+
     /// <summary>
     /// Returns whether all parties agree on where the request body ends, which prevents request smuggling. Only
     /// <c>chunked</c> over HTTP/1.1 is accepted: HTTP/1.0 and HTTP/2 have no transfer codings, and a recipient cannot
     /// find the end of an unknown coding (RFC 9112, section 6.1; RFC 9113, section 8.2.2).
     /// </summary>
-    public static bool HasUnambiguousFraming(HttpRequest request) => request.Headers.TransferEncoding.Count == 0
-        || (request.Protocol == "HTTP/1.1" && string.Equals(
-            request.Headers.TransferEncoding, "chunked", StringComparison.OrdinalIgnoreCase));
+    public static bool HasUnambiguousFraming(Exchange exchange) => exchange.ReceivedHeaders.TransferEncoding switch
+    {
+        [] => true,
+        [var coding] => exchange.Context.Request.Protocol == "HTTP/1.1"
+            && string.Equals(coding, "chunked", StringComparison.OrdinalIgnoreCase),
+        _ => false,
+    };
 
     /// <summary>
-    /// Removes hop-by-hop, invalid and spoofed headers from a request, and sets the <see cref="ForwardedHeaders"/>.
+    /// Measures the received headers and copies them to <see cref="Exchange.Headers"/>, in one pass. It leaves out
+    /// hop-by-hop, invalid and reserved headers, and names that are not canonical.
     /// </summary>
-    public static void Sanitize(Exchange exchange)
+    public static void ReadHeaders(Exchange exchange)
     {
-        var headers = exchange.Context.Request.Headers;
-        exchange.Upgrade = ProtocolUpgrade.Read(exchange.Context);
-        var isTrusted = exchange.Port.TrustedProxies is { } trustedProxies
-            && !ClientIPPolicy.NoHeader.Equals(exchange.Port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
-            && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
-        if (exchange.Port.ClientIPHeader is { } clientIPHeader)
-            ClientIPHeader.Convert(headers, clientIPHeader, isTrusted ? exchange.Port.TrustedProxies : null);
-        var connectionOptions = headers.Connection is [] or ["keep-alive"]
-            ? HeaderRules.NoConnectionOptions
-            : HeaderRules.ParseConnectionOptions(headers.Connection);
-        foreach (var (name, values) in HeaderRules.CopyToBuffer(headers))
+        var received = CopyToBuffer(exchange.ReceivedHeaders);
+        var connectionOptions = ReadConnectionOptions(exchange);
+        var headers = new RequestHeaders(received.Length + AddedHeaderCount);
+        var bytes = HeaderMeter.MeasureRequestLine(exchange.RawTarget);
+        foreach (var (text, values) in received)
         {
+            bytes += HeaderMeter.MeasureHeader(text, values);
             // The entries count even if the Connection header lists them, which a filter of the previous hop can cause.
-            if (name.Equals(LoopDetection.HeaderName, StringComparison.OrdinalIgnoreCase))
+            if (text.Equals(LoopDetection.HeaderName, StringComparison.OrdinalIgnoreCase))
                 exchange.LoopEntries = values;
-            var normalizedName = HeaderRules.NormalizeName(name);
-            var isSpoofed = ForwardedHeaders.IsReserved(normalizedName)
-                && !(isTrusted && ForwardedHeaders.IsAcceptedFromTrustedProxy(name));
-            // Kestrel renames Content-Length to X-Content-Length if the request is also chunked.
-            var isConflictingLength = normalizedName.Equals("X-Content-Length", StringComparison.OrdinalIgnoreCase);
-            var isForwardable = HeaderRules.IsEndToEnd(name, connectionOptions) && HeaderRules.IsValidName(name);
-            if (!isForwardable || isSpoofed || isConflictingLength)
-                headers.Remove(name);
+            var name = HeaderName.Get(text);
+            if (!name.IsAcceptedFromClients || connectionOptions?.Contains(text) == true)
+                continue;
+            // Kestrel has already merged the names that differ only in case.
+            if (name.IsCanonical)
+                headers.AddNew(new RequestHeader(name, values));
+            else if (!name.IsHandledByProxy)
+                (exchange.UnderscoreHeaders ??= []).Add(new RequestHeader(name, values));
         }
 
+        exchange.HeaderBytes = bytes;
+        exchange.Headers = headers;
+    }
+
+    /// <summary>Applies the settings of the request's port, and adds the <see cref="ForwardedHeaders"/>.</summary>
+    public static void Sanitize(Exchange exchange)
+    {
+        var port = exchange.Port;
+        var headers = exchange.Headers;
+        if (port.AllowsUnderscores && exchange.UnderscoreHeaders is { } underscoreHeaders)
+        {
+            foreach (var header in underscoreHeaders)
+                headers.TryAdd(header.Name.Text, header.Values);
+        }
+
+        exchange.Upgrade = ProtocolUpgrade.Read(exchange.Context, exchange.ReceivedHeaders);
         exchange.Upgrade?.SetRequestHeaders();
-        ForwardedHeaders.Set(exchange, isTrusted);
+        var isTrusted = port.TrustedProxies is { } trustedProxies
+            && !ClientIPPolicy.NoHeader.Equals(port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
+            && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
+        // A trusted proxy overwrites only the exact spelling, and passes its client's other spellings through.
+        if (port.ClientIPHeader is { } name && HeaderName.Get(name).IsAcceptedFromClients)
+            headers[name] = isTrusted ? exchange.ReceivedHeaders[name] : default;
+        ForwardedHeaders.Add(exchange);
+        if (isTrusted)
+        {
+            var (chain, scheme) = ClientIPHeader.Read(exchange.ReceivedHeaders, port);
+            ForwardedHeaders.AppendToChain(exchange, chain, scheme);
+        }
+    }
+
+    /// <summary>Returns the names that the <c>Connection</c> header lists, or null if it lists no header.</summary>
+    private static IReadOnlySet<string>? ReadConnectionOptions(Exchange exchange)
+    {
+        var values = exchange.ReceivedHeaders.Connection;
+        return values is [] or ["keep-alive"] ? null : HeaderRules.ParseConnectionOptions(values);
+    }
+
+    /// <summary>
+    /// Copies the headers into a thread-local buffer, which avoids allocating an enumerator. The result is valid until
+    /// the next call on the same thread.
+    /// </summary>
+    private static ReadOnlySpan<KeyValuePair<string, StringValues>> CopyToBuffer(IHeaderDictionary headers)
+    {
+        var count = headers.Count;
+        if (headerBuffer is null || headerBuffer.Length <= count)
+            headerBuffer = new KeyValuePair<string, StringValues>[2 * (count + 1)];
+        headers.CopyTo(headerBuffer, 0);
+        return headerBuffer.AsSpan(0, count);
     }
 }

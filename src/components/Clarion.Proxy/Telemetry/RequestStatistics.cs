@@ -14,12 +14,16 @@ internal sealed class RequestStatistics : IDisposable
 
     private const string OverflowRoute = "others";
 
+    /// <summary>The highest status class, 5xx. Nonstandard codes above it are counted with it.</summary>
+    private const int MaxStatusClass = 5;
+
     /// <summary>The upper bounds of the duration buckets, in seconds.</summary>
     private static readonly double[] DurationBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-    private readonly ConcurrentDictionary<string, long[]> countsByRoute = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, StripedCounters> countsByRoute = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> errors = new(StringComparer.Ordinal);
     private readonly Histogram<double> durations;
+    private StripedCounters? overflowCounts;
 
     public RequestStatistics(TimeProvider time)
     {
@@ -54,24 +58,38 @@ internal sealed class RequestStatistics : IDisposable
     public void RecordRequest(string route, int status, TimeSpan duration)
     {
         if (!countsByRoute.TryGetValue(route, out var counts))
-            counts = countsByRoute.GetOrAdd(countsByRoute.Count < MaxRoutes ? route : OverflowRoute, _ => new long[6]);
-        Interlocked.Increment(ref counts[Math.Clamp(status / 100, 0, 5)]);
+            counts = overflowCounts ?? AddRoute(route);
+        counts.Add(Math.Clamp(status / 100, 0, MaxStatusClass), 1);
         durations.Record(duration.TotalSeconds);
     }
 
     public void Dispose() => Meter.Dispose();
+
+    /// <summary>Creates the counters of a route. Counting the routes takes all locks of the dictionary.</summary>
+    private StripedCounters AddRoute(string route)
+    {
+        var isFull = countsByRoute.Count >= MaxRoutes;
+        var counts = countsByRoute.GetOrAdd(isFull ? OverflowRoute : route, new StripedCounters(MaxStatusClass + 1));
+        if (isFull)
+            overflowCounts = counts;
+        return counts;
+    }
+
+    private IEnumerable<Measurement<long>> MeasureRequests() =>
+        from route in countsByRoute
+        from statusClass in Enumerable.Range(0, MaxStatusClass + 1)
+        let count = (long)route.Value.Read(statusClass)
+        where count > 0
+        select new Measurement<long>(
+            count, new KeyValuePair<string, object?>("route", route.Key),
+            new KeyValuePair<string, object?>("code", $"{statusClass}xx"));
 
     private Meter CreateMeter()
     {
         var meter = new Meter("Clarion.Gateway.Proxy");
         meter.CreateObservableCounter(
             "clarion_gateway_requests_total",
-            () => countsByRoute.SelectMany(route => route.Value.Index()
-                .Where(statusClass => statusClass.Item > 0)
-                .Select(statusClass => new Measurement<long>(
-                    statusClass.Item,
-                    new KeyValuePair<string, object?>("route", route.Key),
-                    new KeyValuePair<string, object?>("code", $"{statusClass.Index}xx")))),
+            MeasureRequests,
             null, "HTTP requests by route and status class, including requests that got a local reply.");
         meter.CreateObservableCounter(
             "clarion_gateway_connection_errors_total",

@@ -70,8 +70,13 @@ public sealed record ResponseBodySource(
 /// <param name="Request">The changes to the headers of requests to backends.</param>
 /// <param name="Response">The changes to the headers of responses to clients.</param>
 /// <param name="Hsts">Sets the Strict-Transport-Security response header (HSTS).</param>
+/// <param name="AllowUnderscores">
+/// Whether clients can send header names with underscores, or with other punctuation than hyphens. By default, these
+/// headers are dropped. For Gateways and listeners only.
+/// </param>
 public sealed record HeadersPolicy(
-    HeaderChanges? Request = null, HeaderChanges? Response = null, HstsPolicy? Hsts = null);
+    HeaderChanges? Request = null, HeaderChanges? Response = null, HstsPolicy? Hsts = null,
+    bool? AllowUnderscores = null);
 
 /// <summary>The changes to the headers of a message.</summary>
 /// <param name="Set">The headers to set. Existing values are replaced.</param>

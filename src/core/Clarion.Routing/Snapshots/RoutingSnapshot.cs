@@ -113,6 +113,10 @@ public sealed record GatewayPort(
     /// The maximum size in bytes of the request line and of the request headers, or null for the proxy's default.
     /// </summary>
     public int? MaxHeaderBytes { get; init; }
+
+    /// <summary>Whether request headers are accepted if their names have other punctuation than hyphens.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowsUnderscores { get; init; }
 }
 
 /// <summary>The outermost protocol that clients use on a port.</summary>

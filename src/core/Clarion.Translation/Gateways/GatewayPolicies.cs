@@ -93,6 +93,8 @@ internal sealed class GatewayPolicies
             ClientIPHeader = clientIP?.ClientIPHeader,
             ProxyProtocol = clientIP?.ProxyProtocol ?? ProxyProtocolMode.Optional,
             MaxHeaderBytes = FindPortSettings(port.Port, port.Protocol, PolicyField.HeaderSize)?.MaxHeaderBytes,
+            AllowsUnderscores =
+                FindPortSettings(port.Port, port.Protocol, PolicyField.AllowUnderscores)?.AllowsUnderscores == true,
             DefaultCertificate = FindDefaultCertificate(port.Port, port.Protocol)?.Name,
         };
     }

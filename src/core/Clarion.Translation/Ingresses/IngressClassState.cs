@@ -110,6 +110,7 @@ internal sealed class IngressClassState
             ClientIPHeader = clientIP?.ClientIPHeader,
             ProxyProtocol = clientIP?.ProxyProtocol ?? ProxyProtocolMode.Optional,
             MaxHeaderBytes = FindPortSettings(PolicyField.HeaderSize)?.MaxHeaderBytes,
+            AllowsUnderscores = FindPortSettings(PolicyField.AllowUnderscores)?.AllowsUnderscores == true,
             Addresses = serviceAddresses,
         });
         yield return new SnapshotPart(new PartKey(PartKind.Gateway, Gateway), [.. ports]);

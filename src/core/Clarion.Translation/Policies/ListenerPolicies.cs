@@ -14,6 +14,9 @@ internal sealed record ListenerPolicies(IReadOnlyList<PolicyBinding> Inherited, 
     /// <summary>Whether the listener has an access control that the Gateway's other listeners may lack.</summary>
     public bool HasOwnControls => Own.Any(binding => binding.Policy.ControlsAccess);
 
+    public bool AllowsUnderscores =>
+        PolicyBinding.FindWinner(All, PolicyField.AllowUnderscores)?.PortSettings?.AllowsUnderscores == true;
+
     private IEnumerable<PolicyBinding> All => Inherited.Concat(Own);
 
     /// <summary>Returns the error for a listener whose protocol cannot have the required authentication.</summary>

@@ -12,6 +12,9 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     public static PolicyField HeaderSize { get; } =
         new("limits.headerSize", Http | Port, spec => spec.Limits?.HeaderSize);
 
+    public static PolicyField AllowUnderscores { get; } =
+        new("headers.allowUnderscores", Http | Port, spec => spec.Headers?.AllowUnderscores);
+
     public static PolicyField ClientIP { get; } = new("clientIP", Tcp | Port, spec => spec.ClientIP);
 
     public static PolicyField MinVersion { get; } = new("tls.minVersion", TlsTermination, spec => spec.Tls?.MinVersion);
@@ -41,7 +44,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         CreateAccessControl("connectionLimit", Tcp, spec => spec.ConnectionLimit is { Header: null } ? spec : null),
         CreateAccessControl("connectionLimit", Http, spec => spec.ConnectionLimit?.Header),
         new PolicyField("limits.bodySize", Http, spec => spec.Limits?.BodySize) { IsCumulative = true },
-        new PolicyField("headers", Http, spec => spec.Headers) { IsCumulative = true },
+        new PolicyField("headers", Http, FindHeaderChanges) { IsCumulative = true },
         new PolicyField("compression", Http, spec => spec.Compression),
         new PolicyField("regexRewrite", Http, spec => spec.RegexRewrite),
         new PolicyField("regexRedirect", Http, spec => spec.RegexRedirect),
@@ -54,7 +57,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         new PolicyField("upstream.reuseConnections", Http, spec => spec.Upstream?.ReuseConnections),
         new PolicyField("upstream.healthCheck", Tcp, spec => spec.Upstream?.HealthCheck),
         new PolicyField("upstream.hashBy", Http, spec => spec.Upstream?.HashBy) { AppliesToStreams = HashesClientIP },
-        HeaderSize, ClientIP, MinVersion, CipherSuites, DefaultCertificate, ForwardClientCertificate,
+        HeaderSize, AllowUnderscores, ClientIP, MinVersion, CipherSuites, DefaultCertificate, ForwardClientCertificate,
         ExternalTrafficPolicy, LoadBalancerClass,
     ];
 
@@ -81,6 +84,9 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     public static bool ControlsAccess(TrafficPolicy policy) => policy.Metadata.Unreadable is not null
         || policy.Spec is { Limits: not null } or { ClientIP: not null } or { DirectResponse: not null }
         || All.Any(entry => entry.IsAccessControl && entry.GetValue(policy.Spec) is not null);
+
+    private static HeadersPolicy? FindHeaderChanges(TrafficPolicySpec spec) =>
+        spec.Headers is { Request: null, Response: null, Hsts: null } ? null : spec.Headers;
 
     private static bool HashesClientIP(TrafficPolicySpec spec) => spec.Upstream?.HashBy is [{ Source: "ClientIP" }];
 

@@ -7,6 +7,7 @@ namespace Clarion.Translation.Policies;
 /// <param name="TrustedProxies">The ranges of the trusted proxies, or null if there are none.</param>
 internal sealed record PortSettings(
     int? MaxHeaderBytes,
+    bool AllowsUnderscores,
     IReadOnlyList<Prefix>? TrustedProxies,
     string? ClientIPHeader,
     ProxyProtocolMode ProxyProtocol,

@@ -43,6 +43,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("Listener", $"{Https}.allowedRoutes", "{namespaces: {from: All, selector: {}}}", "not Selector")]
     [InlineData("Listener", "gateways.spec.listeners.1.tls.certificateRefs", "[{name: web}]", "Passthrough")]
     [InlineData("HTTPRoute", $"{Rule}.retry", "{attempts: 11}", "only 10 retries")]
+    [InlineData("HTTPRoute", $"{Rule}.matches", "[{headers: [{name: x_role, value: a}]}]", "allowUnderscores")]
     [InlineData("HTTPRoute", $"{Rule}.timeouts", "{request: 721h}", "timeouts.request")]
     [InlineData("HTTPRoute", $"{Rule}.filters", $"[{Redirect}, {Auth}]", "the ExternalAuth filter has no effect")]
     [InlineData("GRPCRoute", "grpcroutes.spec.useDefaultGateways", "All", "useDefaultGateways")]

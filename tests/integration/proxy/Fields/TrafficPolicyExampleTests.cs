@@ -47,7 +47,7 @@ public sealed class TrafficPolicyExampleTests
     [InlineData("regex-redirect", "regexRedirect:{pattern:^/old/(.*),location:https://new.example/$1,statusCode:308}")]
     [InlineData("error-pages", "[404],content:{body:Gone,contentType:text/html,", "backend:a/web:80,path:/sorry")]
     [InlineData("direct-response", "directResponse:{statusCode:503,content:{body:Back soon,")]
-    [InlineData("headers", "requestHeaders:{add:[{name:X-Edge,value:front}]}",
+    [InlineData("headers", "requestHeaders:{add:[{name:X-Edge,value:front}]}", "allowsUnderscores:true",
         "{name:Strict-Transport-Security,value:max-age=600; includeSubDomains; preload}],remove:[Server]")]
     [InlineData("limits", "maxBodyBytes:10485760", "maxHeaderBytes:131072")]
     [InlineData("client-ip", "trustedProxies:[10.0.5.0/24],clientIPHeader:CF-Connecting-IP,proxyProtocol:2")]

@@ -1,6 +1,5 @@
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
-using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Proxy.Capacity.Memory;
 
@@ -23,8 +22,8 @@ namespace Clarion.Proxy.Capacity.Memory;
 /// </remarks>
 internal sealed class HeaderMeter
 {
-    /// <summary>The size of two string objects and a dictionary entry, without the characters.</summary>
-    private const int BytesPerHeader = 96;
+    /// <summary>The size of the objects and collection entries for one header, without the characters.</summary>
+    private const int BytesPerHeader = 160;
 
     /// <summary>An allowance for the request line, or for the pseudo-headers except the path.</summary>
     private const int RequestLineBytes = 512;
@@ -59,19 +58,17 @@ internal sealed class HeaderMeter
 
     public MeteredEncoding Encoding { get; }
 
-    /// <summary>Returns the memory that a request's line and headers occupy, in bytes.</summary>
-    public static long Measure(string target, IHeaderDictionary headers)
-    {
-        long bytes = RequestLineBytes + (target.Length * sizeof(char));
-        foreach (var (name, values) in HeaderRules.CopyToBuffer(headers))
-        {
-            // Over HTTP/2, each cookie is a separate header, and Kestrel joins them (RFC 9113, section 8.2.3).
-            var fields = values.Count + (name == "Cookie" ? values.ToString().AsSpan().Count(';') : 0);
-            bytes += fields * (BytesPerHeader + (name.Length * sizeof(char)));
-            foreach (var value in values)
-                bytes += (value?.Length ?? 0) * sizeof(char);
-        }
+    /// <summary>Returns the memory that a request line occupies, in bytes.</summary>
+    public static long MeasureRequestLine(string target) => RequestLineBytes + (target.Length * sizeof(char));
 
+    /// <summary>Returns the memory that a header occupies, in bytes.</summary>
+    public static long MeasureHeader(string name, StringValues values)
+    {
+        // Over HTTP/2, each cookie is a separate header, and Kestrel joins them (RFC 9113, section 8.2.3).
+        long fields = values.Count + (name == "Cookie" ? values.ToString().AsSpan().Count(';') : 0);
+        var bytes = fields * (BytesPerHeader + (name.Length * sizeof(char)));
+        foreach (var value in values)
+            bytes += (value?.Length ?? 0) * sizeof(char);
         return bytes;
     }
 
@@ -95,7 +92,7 @@ internal sealed class HeaderMeter
             throw new InvalidOperationException($"The proxy closed the connection: {reason}.");
     }
 
-    /// <param name="bytes">The result of <see cref="Measure"/>.</param>
+    /// <param name="bytes">The memory that the request line and the headers occupy.</param>
     /// <param name="concurrentRequests">The number of requests in flight on the connection, including this one.</param>
     public void OnRequestStarted(long bytes, int concurrentRequests)
     {

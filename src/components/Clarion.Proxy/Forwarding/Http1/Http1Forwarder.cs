@@ -69,8 +69,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         connection.BeginRequest(attempt.Deadline, attempt.ClientDisconnected);
         try
         {
-            var length = RequestHeaderWriter.Write(
-                connection, context.Request, attempt.Endpoint.Address, attempt.Target, attempt.Framing);
+            var length = RequestHeaderWriter.Write(connection, attempt);
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
             if (body is not null)
                 bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, attempt.Framing));

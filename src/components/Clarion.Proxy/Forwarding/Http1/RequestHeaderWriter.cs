@@ -2,9 +2,7 @@ using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Clarion.Proxy.Backends.Connections;
-using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
@@ -14,43 +12,27 @@ internal static class RequestHeaderWriter
     /// <summary>The number of digits in <see cref="long.MaxValue"/>.</summary>
     private const int MaxNumberLength = 19;
 
-    /// <param name="endpointAddress">
-    /// The endpoint's address, which is used if the request has no <c>Host</c> header.
-    /// </param>
-    /// <param name="target">The path and query.</param>
-    /// <param name="framing">The body that follows. It is the only source of the framing headers.</param>
+    /// <summary>Writes the request. <see cref="Attempt.Framing"/> is the only source of the framing headers.</summary>
     /// <returns>The number of bytes written to the connection's buffer.</returns>
     /// <exception cref="IOException">A value contains CR, LF or NUL.</exception>
-    public static int Write(
-        Http1Connection connection, HttpRequest request, string endpointAddress, string target, RequestFraming framing)
+    public static int Write(Http1Connection connection, Attempt attempt)
     {
+        var headers = attempt.Exchange.Headers;
+        var framing = attempt.Framing;
         var writer = new Writer(connection);
-        writer.Add(request.Method);
+        writer.Add(attempt.Context.Request.Method);
         writer.Add(" "u8);
-        writer.Add(target);
-        writer.Add(" HTTP/1.1\r\n"u8);
+        writer.Add(attempt.Target);
+        writer.Add(" HTTP/1.1\r\nHost: "u8);
         // An HTTP/1.0 request may have no Host header.
-        if (string.IsNullOrEmpty(request.Headers.Host))
+        writer.Add(headers.Host.ToString() is { Length: > 0 } host ? host : attempt.Endpoint.Address);
+        writer.Add("\r\n"u8);
+        foreach (var header in headers.Entries)
         {
-            writer.Add("Host: "u8);
-            writer.Add(endpointAddress);
-            writer.Add("\r\n"u8);
-        }
-
-        foreach (var (name, values) in HeaderRules.CopyToBuffer(request.Headers))
-        {
-            // Skip HTTP/2 pseudo-headers, and skip Expect because the proxy itself sends 100 Continue.
-            if (name[0] == ':' || name.Equals("Expect", StringComparison.OrdinalIgnoreCase)
-                || (name.Equals("Host", StringComparison.OrdinalIgnoreCase) && values is [null or ""])
-                || HeaderRules.IsFramingHeader(name))
-                continue;
-            foreach (var value in values)
-            {
-                writer.Add(name);
-                writer.Add(": "u8);
-                writer.Add(value ?? "");
-                writer.Add("\r\n"u8);
-            }
+            if (header.Line is { } line)
+                writer.Add(line);
+            else if (!header.Name.IsHandledByProxy && !header.Name.IsSameHeader(HeaderName.Host))
+                writer.Add(header);
         }
 
         if (framing.IsChunked)
@@ -84,6 +66,17 @@ internal static class RequestHeaderWriter
         {
             bytes.CopyTo(GetSpan(bytes.Length));
             Length += bytes.Length;
+        }
+
+        public void Add(RequestHeader header)
+        {
+            foreach (var value in header.Values)
+            {
+                Add(header.Name.Text);
+                Add(": "u8);
+                Add(value ?? "");
+                Add("\r\n"u8);
+            }
         }
 
         public void Add(long number)

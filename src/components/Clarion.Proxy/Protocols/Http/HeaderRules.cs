@@ -13,9 +13,6 @@ internal static class HeaderRules
     private static readonly SearchValues<char> TokenCharacters = SearchValues.Create(
         "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
-    private static readonly SearchValues<char> PlainNameCharacters = SearchValues.Create(
-        "-:0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
-
     /// <summary>Hop-by-hop headers, which apply to a single connection (RFC 9110, section 7.6.1).</summary>
     private static readonly FrozenSet<string> HopByHop = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
@@ -24,9 +21,6 @@ internal static class HeaderRules
 
     /// <summary>The connection options of a message that has no <c>Connection</c> header.</summary>
     public static readonly IReadOnlySet<string> NoConnectionOptions = ImmutableHashSet<string>.Empty;
-
-    [ThreadStatic]
-    private static KeyValuePair<string, StringValues>[]? headerBuffer;
 
     /// <summary>Returns whether a header is end-to-end, and is therefore forwarded.</summary>
     /// <param name="connectionOptions">The header names that the message's <c>Connection</c> header lists.</param>
@@ -38,8 +32,8 @@ internal static class HeaderRules
     /// routing or message framing.
     /// </summary>
     public static bool IsAccessibleToAuthServer(string name) =>
-        !HopByHop.Contains(name) && IsValidName(name) && name[0] != ':'
-        && !name.Equals("Host", StringComparison.OrdinalIgnoreCase) && !IsFramingHeader(name);
+        HeaderName.Get(name) is { IsValid: true, Canonical: var canonical } && !HopByHop.Contains(canonical)
+        && !canonical.Equals("Host", StringComparison.OrdinalIgnoreCase) && !IsFramingHeader(canonical);
 
     /// <summary>
     /// Sets a header on the endpoint's response. <c>Set-Cookie</c> is added alongside the endpoint's cookies.
@@ -64,25 +58,6 @@ internal static class HeaderRules
         .Where(name => !name.Equals("Host", StringComparison.OrdinalIgnoreCase))
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>
-    /// Copies the headers into a thread-local buffer, which avoids allocating an enumerator. The result is valid until
-    /// the next call on the same thread.
-    /// </summary>
-    public static ReadOnlySpan<KeyValuePair<string, StringValues>> CopyToBuffer(IHeaderDictionary headers)
-    {
-        var count = headers.Count;
-        if (headerBuffer is null || headerBuffer.Length <= count)
-            headerBuffer = new KeyValuePair<string, StringValues>[2 * (count + 1)];
-        headers.CopyTo(headerBuffer, 0);
-        return headerBuffer.AsSpan(0, count);
-    }
-
-    /// <summary>
-    /// Returns whether a header name is valid. An HTTP/2 name can contain characters that start a new line in HTTP/1.1,
-    /// which would allow request smuggling (RFC 9113, section 10.3).
-    /// </summary>
-    public static bool IsValidName(string name) => name[0] == ':' || IsToken(name);
-
     /// <summary>Returns whether a header determines where a message ends.</summary>
     public static bool IsFramingHeader(string name) =>
         name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)
@@ -92,14 +67,6 @@ internal static class HeaderRules
     public static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);
 
     private static bool IsSetCookie(string name) => name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>
-    /// Replaces underscores and other punctuation with hyphens. CGI and PHP backends convert header names to variable
-    /// names, in which these characters are indistinguishable.
-    /// </summary>
-    public static string NormalizeName(string name) => name.AsSpan().ContainsAnyExcept(PlainNameCharacters)
-        ? string.Concat(name.Select(character => PlainNameCharacters.Contains(character) ? character : '-'))
-        : name;
 
     /// <summary>
     /// Applies a <c>RequestHeaderModifier</c> or <c>ResponseHeaderModifier</c> filter. A null filter does nothing.

@@ -209,6 +209,11 @@ internal sealed class NginxConfigConverter(
         if (reader.TakeList("hide-headers") is { Length: > 0 } hidden)
             headers.GetOrAddObject("response")["remove"] = MigrationContext.ToArray(hidden);
 
+        var allowsUnderscores = reader.TakeBoolean("enable-underscores-in-headers") == true;
+        var allowsPunctuation = reader.TakeBoolean("ignore-invalid-headers") == false;
+        if (allowsUnderscores || allowsPunctuation)
+            headers["allowUnderscores"] = true;
+
         var isEnabled = reader.TakeBoolean("hsts");
         var maxAge = reader.TakeNumber("hsts-max-age");
         var includesSubdomains = reader.TakeBoolean("hsts-include-subdomains");

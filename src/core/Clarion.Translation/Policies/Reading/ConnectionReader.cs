@@ -43,6 +43,7 @@ internal static class ConnectionReader
         var certificate = spec.Tls?.DefaultCertificateRef;
         return new PortSettings(
             (int?)headerBytes,
+            spec.Headers?.AllowUnderscores == true,
             trustedProxies?.Count > 0 ? trustedProxies : null,
             clientIP?.Header,
             context.ReadEnum<ProxyProtocolMode>(clientIP?.ProxyProtocol ?? "Optional", "spec.clientIP.proxyProtocol"),

@@ -18,8 +18,7 @@ internal static class CheckRequest
         var http = new ProtobufWriter().Add(2, request.Method);
         foreach (var (name, values) in request.Headers)
         {
-            if (name[0] != ':'
-                && (allowedHeaders.Count == 0 || allowedHeaders.Contains(name, StringComparer.OrdinalIgnoreCase)))
+            if (allowedHeaders.Count == 0 || allowedHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
                 http.Add(3, new ProtobufWriter().Add(1, name.ToLowerInvariant()).Add(2, string.Join(',', [.. values])));
         }
 

@@ -5,6 +5,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -29,10 +30,10 @@ internal sealed class HttpAuth : IAuthProtocol
     public static void RemoveSpoofedHeaders(
         IHeaderDictionary headers, ExternalAuthSettings? settings, HashSet<string> trustedHeaders)
     {
-        var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).Select(HeaderRules.NormalizeName);
+        var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).Select(CanonicalHeaderName.Create);
         foreach (var name in headers.Keys.ToList())
         {
-            var normalizedName = HeaderRules.NormalizeName(name);
+            var normalizedName = CanonicalHeaderName.Create(name);
             var isIdentityHeader = allowedResponseHeaders.Contains(normalizedName, StringComparer.OrdinalIgnoreCase)
                 || IdentityHeaderPrefixes.Any(
                     prefix => normalizedName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));

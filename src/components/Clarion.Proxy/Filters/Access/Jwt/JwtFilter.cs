@@ -21,9 +21,6 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
             .Where(claim => HeaderRules.IsToken(claim.Header) && HeaderRules.IsAccessibleToAuthServer(claim.Header)),
     ];
 
-    private HashSet<string> NormalizedClaimHeaders => field ??=
-        claims.Select(claim => HeaderRules.NormalizeName(claim.Header)).ToHashSet(StringComparer.OrdinalIgnoreCase);
-
     public static JwtFilter? Create(EffectivePolicy policy, AccessState state, RequestAdmission admission)
     {
         var policies = policy.GetAll(entry => entry.Jwt)
@@ -35,8 +32,8 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
     {
         var headers = exchange.Context.Request.Headers;
         var token = AuthHeaders.FindCredentials(headers, Scheme);
-        if (claims.Count > 0)
-            RemoveClaimHeaders(headers);
+        foreach (var claim in claims)
+            headers.Remove(claim.Header);
         return token is null
             ? ChallengeAsync(exchange, policies[0].Rule, error: null)
             : AuthenticateAsync(exchange, token, next);
@@ -58,15 +55,6 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
             return ChallengeAsync(exchange, rule, result.Error);
         exchange.Failure = result.Failure;
         return exchange.RejectAsync(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.JwksUnavailable);
-    }
-
-    private void RemoveClaimHeaders(IHeaderDictionary headers)
-    {
-        foreach (var (name, _) in HeaderRules.CopyToBuffer(headers))
-        {
-            if (NormalizedClaimHeaders.Contains(HeaderRules.NormalizeName(name)))
-                headers.Remove(name);
-        }
     }
 
     private async Task AuthenticateAsync(Exchange exchange, string text, FilterChain next)

@@ -1,0 +1,97 @@
+using System.Collections.Frozen;
+using System.Text;
+using Clarion.Routing.Matching;
+
+namespace Clarion.Proxy.Protocols.Http;
+
+/// <summary>One spelling of a request header's name, with its canonical form and its meaning. It is immutable.</summary>
+internal sealed class HeaderName
+{
+    /// <summary>The number of names that each thread caches.</summary>
+    private const int MaxCachedNames = 1_024;
+
+    private const int MaxCachedLength = 64;
+
+    /// <summary>
+    /// The headers that applications trust because this proxy, ingress-nginx or a common nginx or HAProxy configuration
+    /// sets or removes them. A CGI program would use <c>Proxy</c> as its HTTP proxy (CVE-2016-5385). Kestrel renames
+    /// <c>Content-Length</c> to <c>X-Content-Length</c> if the request is also chunked.
+    /// </summary>
+    private static readonly FrozenSet<string> ReservedNames = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase,
+        "Forwarded", "X-Real-IP", "Client-Cert", "Client-Cert-Chain", "X-Client-Verify", "X-Client-DN", "X-Scheme",
+        "X-Original-URI", "X-Original-URL", "X-Original-Method", "X-Sent-From", "Proxy", "X-Content-Length");
+
+    /// <summary>The prefixes of further reserved headers, including those of Envoy and Traefik.</summary>
+    private static readonly string[] ReservedPrefixes =
+        ["X-Forwarded-", "X-Original-Forwarded-", "X-Envoy-", "SSL-Client-", "X-SSL-", "X-Client-Cert"];
+
+    /// <summary>Recently used names. Nearly all requests have the same few names, so each is classified once.</summary>
+    [ThreadStatic]
+    private static Dictionary<string, HeaderName>? cache;
+
+    private HeaderName(string text)
+    {
+        Text = text;
+        Canonical = CanonicalHeaderName.Create(text);
+        Hash = Canonical.GetHashCode(StringComparison.OrdinalIgnoreCase);
+        IsValid = HeaderRules.IsToken(text);
+        IsHandledByProxy =
+            HeaderRules.IsFramingHeader(Canonical) || Canonical.Equals("Expect", StringComparison.OrdinalIgnoreCase);
+        IsAcceptedFromClients =
+            IsValid && HeaderRules.IsEndToEnd(Canonical, HeaderRules.NoConnectionOptions) && !IsReserved(Canonical);
+    }
+
+    public static HeaderName Host { get; } = new("Host");
+
+    /// <summary>The spelling that the backend receives.</summary>
+    public string Text { get; }
+
+    /// <summary>The form that identifies the header, apart from its case (<see cref="CanonicalHeaderName"/>).</summary>
+    public string Canonical { get; }
+
+    /// <summary>The case-insensitive hash of <see cref="Canonical"/>. Its seed is random.</summary>
+    public int Hash { get; }
+
+    /// <summary>Whether the spelling has only letters, digits and hyphens.</summary>
+    public bool IsCanonical => ReferenceEquals(Text, Canonical);
+
+    /// <summary>
+    /// Whether the name is a token. An HTTP/2 name can contain characters that start a new line in HTTP/1.1, which
+    /// would allow request smuggling (RFC 9113, section 10.3).
+    /// </summary>
+    public bool IsValid { get; }
+
+    /// <summary>Whether the header is valid, end-to-end, and not reserved for proxies.</summary>
+    public bool IsAcceptedFromClients { get; }
+
+    /// <summary>
+    /// Whether the header is never copied to an HTTP/1.1 backend, because the proxy derives the framing from the body
+    /// and sends 100 Continue itself.
+    /// </summary>
+    public bool IsHandledByProxy { get; }
+
+    public static HeaderName Get(string text)
+    {
+        if (text.Length > MaxCachedLength)
+            return new HeaderName(text);
+        var names = cache ??= [];
+        if (names.TryGetValue(text, out var name))
+            return name;
+        if (names.Count == MaxCachedNames)
+            names.Clear();
+        name = new HeaderName(text);
+        names.Add(text, name);
+        return name;
+    }
+
+    /// <summary>Returns whether both spellings name the same header.</summary>
+    public bool IsSameHeader(HeaderName other) => Canonical.Equals(other.Canonical, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Creates a header that is serialized only once, for all the requests that it is added to.</summary>
+    /// <param name="value">A value that the proxy has generated. It is not checked for line breaks.</param>
+    public RequestHeader Prepare(string value) => new(this, value, Encoding.Latin1.GetBytes($"{Text}: {value}\r\n"));
+
+    private static bool IsReserved(string name) => ReservedNames.Contains(name)
+        || Array.Exists(ReservedPrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+}

@@ -1,0 +1,132 @@
+using System.Collections;
+using System.Runtime.InteropServices;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+using Pair = System.Collections.Generic.KeyValuePair<string, Microsoft.Extensions.Primitives.StringValues>;
+
+namespace Clarion.Proxy.Protocols.Http;
+
+/// <summary>
+/// The headers of one request as rules, filters and backends see them. There is at most one entry for each canonical
+/// name, so reading, setting or removing a header affects every spelling of its name.
+/// </summary>
+/// <param name="capacity">The expected number of headers.</param>
+internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
+{
+    private readonly List<RequestHeader> entries = new(capacity);
+
+    /// <summary>The hash of each entry's name. A vectorized search is cheaper than building a hash table.</summary>
+    private readonly List<int> hashes = new(capacity);
+
+    /// <summary>The headers in order. The result is valid until the next change.</summary>
+    public ReadOnlySpan<RequestHeader> Entries => CollectionsMarshal.AsSpan(entries);
+
+    public int Count => entries.Count;
+
+    public bool IsReadOnly => false;
+
+    public ICollection<string> Keys => entries.ConvertAll(entry => entry.Name.Text);
+
+    public ICollection<StringValues> Values => entries.ConvertAll(entry => entry.Values);
+
+    public StringValues Host { get => this[HeaderName.Host]; set => this[HeaderName.Host] = value; }
+
+    public long? ContentLength
+    {
+        get => HeaderUtilities.TryParseNonNegativeInt64(this[HeaderNames.ContentLength].ToString(), out var length)
+            ? length
+            : null;
+        set => this[HeaderNames.ContentLength] =
+            value is { } length ? HeaderUtilities.FormatNonNegativeInt64(length) : null;
+    }
+
+    public StringValues this[string key] { get => this[HeaderName.Get(key)]; set => this[HeaderName.Get(key)] = value; }
+
+    /// <summary>The values of a header, or no values if it is missing. Setting them also sets the spelling.</summary>
+    public StringValues this[HeaderName name]
+    {
+        get => IndexOf(name) is >= 0 and var index ? entries[index].Values : default;
+        set
+        {
+            if (value.Count == 0)
+                Remove(name);
+            else if (IndexOf(name) is >= 0 and var index)
+                entries[index] = new RequestHeader(name, value);
+            else
+                AddNew(new RequestHeader(name, value));
+        }
+    }
+
+    /// <summary>Adds a header without a search. The caller must know that no spelling of it is present.</summary>
+    public void AddNew(in RequestHeader header)
+    {
+        entries.Add(header);
+        hashes.Add(header.Name.Hash);
+    }
+
+    public void Add(string key, StringValues value)
+    {
+        if (ContainsKey(key))
+            throw new ArgumentException($"The request already has the header {key}.", nameof(key));
+        this[key] = value;
+    }
+
+    public void Add(Pair item) => Add(item.Key, item.Value);
+
+    public bool TryGetValue(string key, out StringValues value)
+    {
+        value = this[key];
+        return value.Count > 0;
+    }
+
+    public bool ContainsKey(string key) => TryGetValue(key, out _);
+
+    public bool Contains(Pair item) => TryGetValue(item.Key, out var values) && values == item.Value;
+
+    public bool Remove(string key) => Remove(HeaderName.Get(key));
+
+    public bool Remove(Pair item) => Contains(item) && Remove(item.Key);
+
+    public void Clear()
+    {
+        entries.Clear();
+        hashes.Clear();
+    }
+
+    public void CopyTo(Pair[] array, int arrayIndex)
+    {
+        foreach (var pair in this)
+            array[arrayIndex++] = pair;
+    }
+
+    public IEnumerator<Pair> GetEnumerator() =>
+        entries.Select(entry => new Pair(entry.Name.Text, entry.Values)).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>Moves the last entry into the gap. The order of different headers has no meaning (RFC 9110).</summary>
+    private bool Remove(HeaderName name)
+    {
+        var index = IndexOf(name);
+        if (index < 0)
+            return false;
+        entries[index] = entries[^1];
+        hashes[index] = hashes[^1];
+        entries.RemoveAt(entries.Count - 1);
+        hashes.RemoveAt(hashes.Count - 1);
+        return true;
+    }
+
+    private int IndexOf(HeaderName name)
+    {
+        var index = CollectionsMarshal.AsSpan(hashes).IndexOf(name.Hash);
+        while (index >= 0 && !entries[index].Name.IsSameHeader(name))
+            index = hashes.IndexOf(name.Hash, index + 1);
+        return index;
+    }
+}
+
+/// <summary>An entry of <see cref="RequestHeaders"/>.</summary>
+/// <param name="Line">The header as an HTTP/1.1 line, or null unless <see cref="HeaderName.Prepare"/> made it.</param>
+internal readonly record struct RequestHeader(HeaderName Name, StringValues Values, byte[]? Line = null);
