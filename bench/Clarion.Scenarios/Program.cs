@@ -25,6 +25,7 @@ var scenarios = new Dictionary<string, Func<CancellationToken, Task<IEnumerable<
     ["flows-cost"] = FlowScenarios.MeasureCostAsync,
     ["spread"] = FlowScenarios.MeasureSpreadAsync,
     ["gateway"] = ProxyCostScenario.MeasureAsync,
+    ["gateway-small"] = cancellation => ProxyCostScenario.MeasureSmallAsync(options.BaselineExecutable, cancellation),
     ["gateway-scale"] = GatewayScaleScenario.MeasureAsync,
     ["gateway-filters"] = cancellation => FilterCostScenario.MeasureAsync(options.BaselineExecutable, cancellation),
     ["ingress-scale"] = IngressScaleScenario.MeasureAsync,

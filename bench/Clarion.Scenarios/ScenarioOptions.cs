@@ -17,7 +17,7 @@ internal sealed record ScenarioOptions
     /// <summary>Gets the seed that selects the faults of the soak run (<c>--seed</c>).</summary>
     public int Seed { get; private init; } = 1;
 
-    /// <summary>Gets the executable that the gateway-filters scenario compares with (<c>--baseline</c>).</summary>
+    /// <summary>Gets the executable that gateway-filters and gateway-small compare with (<c>--baseline</c>).</summary>
     public string? BaselineExecutable { get; private init; }
 
     /// <summary>Reads a setting of a scenario from an environment variable.</summary>

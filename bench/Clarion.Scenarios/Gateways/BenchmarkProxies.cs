@@ -98,12 +98,14 @@ internal sealed class BenchmarkProxies : IDisposable
               ssl_certificate {{Folder}}/site; ssl_certificate_key {{Folder}}/site.key; ssl_protocols TLSv1.3;
               location / {
                 proxy_pass http://pods; proxy_http_version 1.1; proxy_set_header Connection "";
-                proxy_set_header Host $host:80; proxy_set_header X-Forwarded-For $remote_addr;
-                proxy_set_header X-Forwarded-Proto $scheme; proxy_set_header X-Forwarded-Host $host;
+                {{FormatNginxHeaders("proxy_set_header")}}
               }
               server_name bench;
             }
-            server { listen 127.0.0.1:{{GrpcPort}} http2; location / { grpc_pass grpc://grpc; } }
+            server {
+              listen 127.0.0.1:{{GrpcPort}} http2;
+              location / { grpc_pass grpc://grpc; {{FormatNginxHeaders("grpc_set_header")}} }
+            }
             """), cancellation);
 
     public Task<RunningCommand> StartHAProxyAsync(CancellationToken cancellation)
@@ -221,7 +223,10 @@ internal sealed class BenchmarkProxies : IDisposable
         $"{Http2Port}", $"{TlsPort}", $"{Folder}/site", $"{Folder}/site.key",
     ], cancellation);
 
-    public Task<RunningCommand> StartClarionAsync(CancellationToken cancellation)
+    public Task<RunningCommand> StartClarionAsync(CancellationToken cancellation) =>
+        StartClarionAsync(SourceTree.Program, cancellation);
+
+    public Task<RunningCommand> StartClarionAsync(string executable, CancellationToken cancellation)
     {
         var rule = new HttpRule("a/www", [""], [new()], [], [new WeightedBackend("pods", 1, [])]);
         var httpListener = new GatewayListener("http", "", [rule]);
@@ -250,7 +255,7 @@ internal sealed class BenchmarkProxies : IDisposable
             $"{Folder}/snapshot", SnapshotMessages.Encode(PartitionedSnapshot.Create(snapshot).FullUpdate));
         return StartAsync(core: 1, TcpPort,
         [
-            SourceTree.Program, "gateway-proxy", "--controller=127.0.0.1:1", $"--snapshot-file={Folder}/snapshot",
+            executable, "gateway-proxy", "--controller=127.0.0.1:1", $"--snapshot-file={Folder}/snapshot",
             $"--health-probe-port={MetricsPort}", "--log-level=error",
         ], cancellation);
 
@@ -298,5 +303,16 @@ internal sealed class BenchmarkProxies : IDisposable
 
         throw new InvalidOperationException(
             $"{commandLine[0]} exited during startup: {await server.WaitAsync(cancellation)}");
+    }
+
+    /// <summary>Returns the directives with which nginx sends the same request headers as Clarion.</summary>
+    private static string FormatNginxHeaders(string directive)
+    {
+        string[] headers =
+        [
+            "Host $http_host", "X-Forwarded-Host $http_host", "X-Forwarded-For $remote_addr",
+            "X-Forwarded-Proto $scheme", "X-Forwarded-Port $server_port", "X-Real-IP $remote_addr",
+        ];
+        return string.Concat(headers.Select(header => $"{directive} {header}; "));
     }
 }

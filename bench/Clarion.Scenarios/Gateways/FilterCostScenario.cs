@@ -1,4 +1,3 @@
-using System.Globalization;
 using Clarion.Scenarios.Measuring;
 using Clarion.Testing.Network;
 using Clarion.Testing.Sources;
@@ -42,22 +41,12 @@ internal sealed class FilterCostScenario : IAsyncDisposable
             await series.Proxy.DisposeAsync();
     }
 
-    /// <summary>Formats the median of some values, followed by their first and third quartiles.</summary>
-    private static string FormatQuartiles(IEnumerable<double> values, string format, string unit)
-    {
-        var sorted = values.Order().ToList();
-        return $"{Format(0.5)} {unit} ({Format(0.25)} to {Format(0.75)})";
-
-        string Format(double quantile) => DurationSample.GetQuantile(sorted, quantile)
-            .ToString(format, CultureInfo.InvariantCulture);
-    }
-
     private static BenchmarkResult Summarize(Series series)
     {
         var filter = series.Proxy.Filter;
         var size = filter.Path == FilterBackend.DocumentPath ? $" ({series.Proxy.ResponseBytes:n0} bytes sent)" : "";
-        var cpuTime = FormatQuartiles(series.CpuMicroseconds, "n0", "µs");
-        var ratio = series.Ratios.Count == 0 ? "" : $", {FormatQuartiles(series.Ratios, "0.00", "×")}";
+        var cpuTime = Quartiles.Format(series.CpuMicroseconds, "n0", "µs");
+        var ratio = series.Ratios.Count == 0 ? "" : $", {Quartiles.Format(series.Ratios, "0.00", "×")}";
         return new BenchmarkResult(filter.Name + size, $"{cpuTime}{ratio}, {series.AllocatedBytes:n0} bytes", "None");
     }
 
@@ -96,7 +85,7 @@ internal sealed class FilterCostScenario : IAsyncDisposable
         {
             results.Insert(allSeries.IndexOf(baseline) + 1, new BenchmarkResult(
                 "No policy: CPU time compared with the baseline version",
-                FormatQuartiles(ratiosToBaseline, "0.00", "×"), "≤ 1 ×"));
+                Quartiles.Format(ratiosToBaseline, "0.00", "×"), "≤ 1 ×"));
         }
 
         return results;
