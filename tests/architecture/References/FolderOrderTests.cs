@@ -21,7 +21,7 @@ public sealed class FolderOrderTests
             "Configuration", "Backends", "Capacity", "Telemetry", "Protocols",
         ],
         ["src/core/Clarion.Routing"] =
-            [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Addresses", "Collections"],
+            [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Paths", "Addresses", "Collections"],
         ["src/core/Clarion.Translation"] =
         [
             Root, "Results", "Ingresses", "Routes", "Gateways", "Policies", "Backends", "Exposure", "Budgets",

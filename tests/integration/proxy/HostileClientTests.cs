@@ -16,6 +16,7 @@ public sealed class HostileClientTests : ProxyTest
     [InlineData("//a;b", 200)]
     [InlineData("/admin/x", 500)]
     [InlineData("//admin", 400)]
+    [InlineData("//host/admin", 400)]
     [InlineData("/admin%2Fx", 400)]
     [InlineData("/admin;x", 400)]
     [InlineData("/a/..;/admin", 400)]

@@ -5,6 +5,7 @@ using Clarion.Api.Gateways;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 using Microsoft.AspNetCore.Http;
@@ -41,16 +42,73 @@ public sealed class MatchCostTests : ProxyTest
         Assert.Equal(400, (int)hostile.StatusCode);
     }
 
+    [Theory]
+    [InlineData("StringPrefix")]
+    [InlineData("RegexPrefix")]
+    [InlineData("RegularExpression")]
+    [InlineData("LastElement")]
+    [InlineData("PathPrefix")]
+    [InlineData("header")]
+    [InlineData("host")]
+    public void Matching_is_charged_for_the_characters_that_it_examines(string kind)
+    {
+        Assert.InRange(CountSteps(segments: 120), (3 * CountSteps(segments: 4)) + 1, long.MaxValue);
+
+        long CountSteps(int segments)
+        {
+            var path = string.Concat(Enumerable.Repeat("/abcdefg", segments));
+            var match = kind switch
+            {
+                "header" => new HttpRouteMatch(Headers: [new HttpValueMatch(path.Replace('/', 'x'), "1")]),
+                "host" => new HttpRouteMatch(),
+                _ => new HttpRouteMatch(new HttpPathMatch(kind, $"{path}/x")),
+            };
+            var table = new RouteTable(CreatePort(CreateRule() with { Matches = [match] }));
+            var host = kind == "host" ? path.Replace('/', '.') : "a";
+            var meter = new MatchMeter(RuleSelector.MaxSteps);
+            table.Find(new CanonicalRequest("GET", host, $"{path}/y"), meter);
+            return RuleSelector.MaxSteps - meter.RemainingSteps;
+        }
+    }
+
+    [Theory]
+    [InlineData("/a")]
+    [InlineData(@"/%41/;x//./%2C/%2F/\a/..")]
+    public void Work_and_memory_for_an_odd_path_are_a_small_multiple_of_its_length(string unit)
+    {
+        var table = new RouteTable(CreatePort(CreateRule()));
+        var path = @"/%41/;x//./%2C/%2F/\" + string.Concat(Enumerable.Repeat(unit, 1_000 / unit.Length));
+        var meter = new MatchMeter(0);
+
+        var bytes = MeasureAllocations(() =>
+        {
+            meter.Reset(RuleSelector.MaxInlineSteps);
+            return table.Select(new CanonicalRequest("GET", "a", path), Policies, meter).Spelling;
+        });
+
+        Assert.InRange(bytes, 0, 3 * sizeof(char) * path.Length);
+    }
+
+    [Fact]
+    public void Selecting_the_rule_for_a_plain_request_does_not_allocate()
+    {
+        var admin = new HttpRouteMatch(new HttpPathMatch("PathPrefix", "/admin"));
+        var table = new RouteTable(
+            CreatePort(CreateRule(), CreateRule() with { Matches = [admin], Policies = AllowOnly() }));
+        var request = new CanonicalRequest("GET", "a.example:8080", "/files/.index?a=%20");
+        var meter = new MatchMeter(RuleSelector.MaxInlineSteps);
+
+        Assert.Equal(0, MeasureAllocations(() => table.Select(request, Policies, meter).Spelling));
+    }
+
     [Fact]
     public async Task Expensive_match_leaves_the_calling_thread_and_a_cheap_match_does_not()
     {
         var selector = new RuleSelector(RuleSelector.CreateQueue());
         var table = new RouteTable(CreatePort(CreateExpensiveRule()));
         var cheap = CreateExchange("/a");
-        var expensive = CreateExchange($"/{new string('a', 1_000)}");
         using var release = new ManualResetEventSlim();
-        var headers = new BlockingHeaders(Environment.CurrentManagedThreadId, release);
-        expensive.Context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.Headers = headers;
+        var expensive = CreateExchange($"/{new string('a', 1_000)}", release);
 
         var cheapSelection = selector.SelectAsync(cheap, table).AsTask();
         var expensiveSelection = selector.SelectAsync(expensive, table).AsTask();
@@ -69,9 +127,7 @@ public sealed class MatchCostTests : ProxyTest
         var path = $"/{new string('a', 1_000)}";
         var table = new RouteTable(CreatePort(CreateExpensiveRule()));
         var neighborTable = new RouteTable(CreatePort(CreateExpensiveRule() with { Route = "b/www" }));
-        var running = CreateExchange(path);
-        running.Context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.Headers =
-            new BlockingHeaders(Environment.CurrentManagedThreadId, release);
+        var running = CreateExchange(path, release);
 
         var selections = Enumerable.Range(0, 129).Select(_ => CreateExchange(path)).Prepend(running)
             .Select(exchange => selector.SelectAsync(exchange, table).AsTask()).ToList();
@@ -128,32 +184,42 @@ public sealed class MatchCostTests : ProxyTest
         }
     }
 
+    /// <summary>Returns the fewest bytes that a selection allocates, because the first one fills the pools.</summary>
+    private static long MeasureAllocations(Func<SafeSpelling> select) => Enumerable.Range(0, 5).Min(_ =>
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var spelling = select();
+        var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.Equal(SafeSpelling.Client, spelling);
+        return bytes;
+    });
+
     private static HttpRule CreateExpensiveRule() => CreateRule() with
     {
-        Matches = [new HttpRouteMatch(new HttpPathMatch("RegularExpression", "/(.*){100}"))],
+        Matches =
+        [
+            new HttpRouteMatch(
+                new HttpPathMatch("RegularExpression", "/(.*){100}"), [new HttpValueMatch("Host", "a.example")]),
+        ],
     };
 
-    private static Exchange CreateExchange(string target) =>
+    private Exchange CreateExchange(string target, ManualResetEventSlim? release = null) =>
         new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System)
         {
-            Target = target,
+            RoutableRequest = new BlockingRequest(target, Environment.CurrentManagedThreadId, release),
             ForwardedTarget = target,
+            Snapshot = Proxy.GetSnapshot(),
         };
 
-    /// <summary>Makes other threads wait when they read the host, so that they cannot finish early.</summary>
-    private sealed class BlockingHeaders(int ownerThread, ManualResetEventSlim release)
-        : HeaderDictionary, IHeaderDictionary
+    /// <summary>Makes other threads wait when they read a header, so that they cannot finish early.</summary>
+    private sealed class BlockingRequest(string target, int ownerThread, ManualResetEventSlim? release)
+        : CanonicalRequest("GET", "a.example", target)
     {
-        Microsoft.Extensions.Primitives.StringValues IHeaderDictionary.Host
+        public override string GetHeader(string name)
         {
-            get
-            {
-                if (Environment.CurrentManagedThreadId != ownerThread)
-                    release.Wait(Cancellation);
-                return "a.example";
-            }
-
-            set => throw new NotSupportedException();
+            if (Environment.CurrentManagedThreadId != ownerThread)
+                release?.Wait(Cancellation);
+            return "a.example";
         }
     }
 }

@@ -147,6 +147,8 @@ public sealed class BudgetTests
     [InlineData("/admin", "PathPrefix")]
     [InlineData("/admin/.*", Regex)]
     [InlineData("/admin/.{1,900}", Regex)]
+    [InlineData("/ad%6din", "PathPrefix")]
+    [InlineData("/ad%6din/.{1,900}", Regex)]
     public void Requests_for_a_rejected_route_with_an_access_control_do_not_fall_through(string path, string type)
     {
         cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");

@@ -27,7 +27,7 @@ public sealed class GrpcAndStreamRouteTests
         AddGrpcRoute("expression", new GrpcMethodMatch("RegularExpression", @"bank\.v[0-9]+\.\w+"));
         var table = new RouteTable(cluster.Translate().Snapshot.Ports[0]);
         Assert.Equal(
-            expectedRoute is null ? null : $"a/{expectedRoute}", table.Find(new FakeRequest(path, isGrpc))?.Route);
+            expectedRoute is null ? null : $"a/{expectedRoute}", table.Find(CreateRequest(path, isGrpc))?.Route);
     }
 
     [Fact]
@@ -37,10 +37,10 @@ public sealed class GrpcAndStreamRouteTests
             "www", "front", [], RoutingTestCluster.CreateBackendRule("web"), ageDays: 9);
         AddGrpcRoute("grpc");
         var table = new RouteTable(cluster.Translate().Snapshot.Ports[0]);
-        Assert.Equal("a/www", table.Find(new FakeRequest("/x", false))!.Route);
-        Assert.Equal("a/grpc", table.Find(new FakeRequest("/x", true))!.Route);
+        Assert.Equal("a/www", table.Find(CreateRequest("/x", false))!.Route);
+        Assert.Equal("a/grpc", table.Find(CreateRequest("/x", true))!.Route);
         // gRPC backends always use HTTP/2, regardless of the appProtocol of their Service.
-        Assert.True(table.Find(new FakeRequest("/x", true))!.Backends[0].UsesHttp2);
+        Assert.True(table.Find(CreateRequest("/x", true))!.Backends[0].UsesHttp2);
     }
 
     [Theory]
@@ -131,19 +131,7 @@ public sealed class GrpcAndStreamRouteTests
         },
     };
 
-    /// <summary>A POST request that is either a gRPC call or a plain HTTP request.</summary>
-    private sealed class FakeRequest(string path, bool isGrpc) : IRoutableRequest
-    {
-        public ReadOnlySpan<char> Host => "x.example";
-
-        public ReadOnlySpan<char> Path => path;
-
-        public string Method => "POST";
-
-        public bool IsGrpc => isGrpc;
-
-        public string? GetHeader(string name) => null;
-
-        public string? GetQueryParameter(string name) => null;
-    }
+    /// <summary>Creates a POST request that is either a gRPC call or a plain HTTP request.</summary>
+    private static CanonicalRequest CreateRequest(string path, bool isGrpc) =>
+        new("POST", "x.example", path) { IsGrpc = isGrpc };
 }

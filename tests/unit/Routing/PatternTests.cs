@@ -58,6 +58,22 @@ public sealed class PatternTests
         }
     }
 
+    [Fact]
+    public void Canonical_form_of_a_valid_path_pattern_is_valid_and_not_larger()
+    {
+        var tokens = @"( ) [ [[: ] { } \ \Q \E E ? , 9 % %39 %2c %3a %5c %5D %28 %7d %2f %c3%a9".Split(' ');
+        var random = new Random(4);
+        var texts = Enumerable.Range(0, 30_000).Select(_ => string.Concat(random.GetItems(tokens, random.Next(1, 7))));
+        foreach (var text in texts.Append("[[:]%3a]").Append("[[:a]%3a]"))
+        {
+            if (PatternParser.ParseTree(text, maxCaptures: 0).Root is not { } original)
+                continue;
+            var canonical = PathPatterns.Canonicalize(text);
+            Assert.True(PatternParser.ParseTree(canonical, maxCaptures: 0).Root?.Size <= original.Size, text);
+            Assert.InRange(canonical.Length, 1, text.Length);
+        }
+    }
+
     [Theory]
     [InlineData("(((){1000}){1000}){1000}")]
     [InlineData("a{1001}")]

@@ -65,8 +65,8 @@ public sealed class RouteTableTests
             QueryParams: [new HttpValueMatch("q", "a?", "RegularExpression")]);
         var table = CreateTable(new RoutingTestCluster().AddGateway("front", "80")
             .AddRoute("www", "front", [], CreateBackendRule("web") with { Matches = [match] }));
-        Assert.Equal(
-            isMatch, table.Find(new FakeRequest("x", "/") { HeaderValue = header, QueryValue = query }) is not null);
+        var target = query is null ? "/" : $"/?q={Uri.EscapeDataString(query)}";
+        Assert.Equal(isMatch, table.Find(new FakeRequest("x", target) { HeaderValue = header }) is not null);
     }
 
     [Theory]
@@ -101,11 +101,11 @@ public sealed class RouteTableTests
             .AddRoute("header", "front", [], CreateRule(new HttpRouteMatch(Headers: [new HttpValueMatch("X-A", "1")])))
             .AddRoute("method", "front", [], CreateRule(new HttpRouteMatch(Method: "PUT"))));
         Assert.Equal("a/older", table.Find(new FakeRequest("x", "/"))!.Route);
-        Assert.Equal("a/query", table.Find(new FakeRequest("x", "/") { QueryValue = "1" })!.Route);
-        Assert.Equal("a/header", table.Find(new FakeRequest("x", "/") { QueryValue = "1", HeaderValue = "1" })!.Route);
+        Assert.Equal("a/query", table.Find(new FakeRequest("x", "/?q=1"))!.Route);
+        Assert.Equal("a/header", table.Find(new FakeRequest("x", "/?q=1") { HeaderValue = "1" })!.Route);
         Assert.Equal(
             "a/method",
-            table.Find(new FakeRequest("x", "/") { QueryValue = "1", HeaderValue = "1", Method = "PUT" })!.Route);
+            table.Find(new FakeRequest("x", "/?q=1", "PUT") { HeaderValue = "1" })!.Route);
     }
 
     [Fact]
@@ -160,23 +160,12 @@ public sealed class RouteTableTests
 
     private static RouteTable CreateTable(RoutingTestCluster cluster) => new(cluster.Translate().Snapshot.Ports[0]);
 
-    /// <summary>A request with an optional <c>X-A</c> header and an optional <c>q</c> query parameter.</summary>
-    internal sealed class FakeRequest(string host, string path) : IRoutableRequest
+    /// <summary>A request with an optional <c>X-A</c> header.</summary>
+    internal sealed class FakeRequest(string host, string target, string method = "GET")
+        : CanonicalRequest(method, host, target)
     {
-        public ReadOnlySpan<char> Host => host;
-
-        public ReadOnlySpan<char> Path => path;
-
-        public string Method { get; init; } = "GET";
-
-        public bool IsGrpc { get; init; }
-
         public string? HeaderValue { get; init; }
 
-        public string? QueryValue { get; init; }
-
-        public string? GetHeader(string name) => name == "X-A" ? HeaderValue : null;
-
-        public string? GetQueryParameter(string name) => name == "q" ? QueryValue : null;
+        public override string? GetHeader(string name) => name == "X-A" ? HeaderValue : null;
     }
 }

@@ -2,6 +2,7 @@ using Clarion.Api.Networking;
 using Clarion.Checks.Evaluation;
 using Clarion.Commands.Explain;
 using Clarion.Inspection.Findings;
+using Clarion.Routing.Paths;
 using Clarion.Translation.Ingresses;
 
 namespace Clarion.Commands.Check;
@@ -117,7 +118,7 @@ internal sealed class IngressCheck
 
     private static IEnumerable<SiteRequest> CreateRequests(ServedRule rule, IpAddress address)
     {
-        var path = rule.IsPattern ? string.Concat(rule.Path.TakeWhile(IsLiteral)) : rule.Path;
+        var path = rule.IsPattern ? string.Concat(rule.Path.TakeWhile(IsLiteral)) : PathEncoding.Encode(rule.Path);
         var request = new SiteRequest(address, 80, GetHostname(rule), path.StartsWith('/') ? path : "/");
         yield return request;
         if (rule.Listener.IsPassthrough || rule.Listener.Certificates is not null)

@@ -21,6 +21,9 @@ internal static class GatewayRoutesCommand
 
     private static readonly Cell FailsClosed = ((Cell)"rejects the request (fails closed)").WithTone(Tone.Bad);
 
+    private static readonly Cell Ambiguous =
+        ((Cell)"rejects the request (a backend could read the path as that of another rule)").WithTone(Tone.Bad);
+
     public static Command Create(Invocation invocation)
     {
         var url = new Argument<string>("url")
@@ -56,14 +59,17 @@ internal static class GatewayRoutesCommand
                 continue;
             if (port is { Protocol: PortProtocol.Tls, Hosts: not null } && listener.Certificates is null)
                 continue;
-            var winner = table.Find(request);
-            var failsClosed = false;
+            var (winner, spelling) = table.Select(request, snapshot.Policies, new MatchMeter(long.MaxValue));
+            Cell? rejection = null;
             if (winner is not null)
             {
                 var served = new ServedRule(port, listener, winner);
                 policy.Add(served);
-                failsClosed = served.FailsClosed(snapshot);
-                isServed |= !failsClosed;
+                if (spelling == SafeSpelling.None)
+                    rejection = Ambiguous;
+                else if (served.FailsClosed(snapshot))
+                    rejection = FailsClosed;
+                isServed |= rejection is null;
             }
 
             rows.AddRange(listener.Rules
@@ -75,7 +81,7 @@ internal static class GatewayRoutesCommand
                     port.Gateway, $"{listener.Name}:{port.Port}", entry.Rule.Route, FormatMatches(entry.Rule),
                     Cell.FromList(entry.Rule.Backends.Select(backend =>
                         $"{backend.Name ?? "invalid"} ({backend.Weight})")),
-                    failsClosed && ReferenceEquals(entry.Rule, winner) ? FailsClosed : entry.Result,
+                    ReferenceEquals(entry.Rule, winner) ? rejection ?? entry.Result : entry.Result,
                 ]));
         }
 
@@ -83,7 +89,7 @@ internal static class GatewayRoutesCommand
         var rules = new TableSection("rules", Columns, rows)
         {
             IdentityColumnCount = 4,
-            EmptyText = $"No route or Ingress has a rule for host {request.HostName}.{hint}",
+            EmptyText = $"No route or Ingress has a rule for host {request.Host}.{hint}",
         };
         var notChecked = new TextSection("notChecked", [.. view.ReadErrors.Select(error => (Cell)error)])
         {
@@ -93,21 +99,21 @@ internal static class GatewayRoutesCommand
     }
 
     /// <summary>Extracts the host and path from a URL. The scheme, port and query are optional and ignored.</summary>
-    private static PlainGetRequest ParseRequest(string url)
+    private static CanonicalRequest ParseRequest(string url)
     {
         var schemeEnd = url.IndexOf("://", StringComparison.Ordinal);
         var text = schemeEnd < 0 ? url : url[(schemeEnd + "://".Length)..];
         var pathStart = text.IndexOf('/', StringComparison.Ordinal);
         var authority = pathStart < 0 ? text : text[..pathStart];
         var path = pathStart < 0 ? "/" : text[pathStart..].Split('?')[0];
-        return new PlainGetRequest(authority.Split(':')[0], path);
+        return new CanonicalRequest("GET", authority, path);
     }
 
     /// <summary>
     /// Explains whether a rule handles the request. The text is empty if the rule applies only to other hostnames.
     /// </summary>
     private static Cell ExplainRule(
-        HttpRule rule, HttpRule? winner, GatewayPort port, GatewayListener listener, PlainGetRequest request)
+        HttpRule rule, HttpRule? winner, GatewayPort port, GatewayListener listener, CanonicalRequest request)
     {
         if (ReferenceEquals(rule, winner))
             return ((Cell)"handles the request").WithTone(Tone.Good);
@@ -143,22 +149,4 @@ internal static class GatewayRoutesCommand
         MatchTypes.RegexPrefix => "~*",
         _ => "",
     };
-
-    /// <summary>A GET request without headers or query parameters.</summary>
-    private sealed class PlainGetRequest(string host, string path) : IRoutableRequest
-    {
-        public string HostName => host;
-
-        public ReadOnlySpan<char> Host => host;
-
-        public ReadOnlySpan<char> Path => path;
-
-        public string Method => "GET";
-
-        public bool IsGrpc => false;
-
-        public string? GetHeader(string name) => null;
-
-        public string? GetQueryParameter(string name) => null;
-    }
 }

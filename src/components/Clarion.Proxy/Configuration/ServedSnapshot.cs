@@ -26,7 +26,6 @@ internal sealed class ServedSnapshot
     private readonly HashSet<string?> backendClientCertificates;
     private readonly IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> upstreams;
     private readonly Upstream cleartextUpstream;
-    private readonly IReadOnlyDictionary<string, ProxyPolicy> policies;
 
     /// <param name="previous">
     /// The previous snapshot, whose unchanged route tables are reused, or null for the first one.
@@ -37,7 +36,7 @@ internal sealed class ServedSnapshot
         BackendCache backends,
         ServedSnapshot? previous = null)
     {
-        policies = snapshot.Policies;
+        Policies = snapshot.Policies;
         var pathTables = new PathTableCache();
         foreach (var port in snapshot.Ports)
             AddPort(port, previous, pathTables);
@@ -70,6 +69,9 @@ internal sealed class ServedSnapshot
     /// <summary>Returns the results of a health check, or null if the check is not running.</summary>
     public Func<HealthCheckTarget, BackendHealth?> FindHealth { get; init; } = _ => null;
 
+    /// <inheritdoc cref="RoutingSnapshot.Policies"/>
+    public IReadOnlyDictionary<string, ProxyPolicy> Policies { get; }
+
     public IEnumerable<(int Port, bool IsUdp)> ProxyPorts => ports.Keys;
 
     /// <summary>Returns the Gateway port and its route table, or null if no Gateway uses the proxy port.</summary>
@@ -97,10 +99,10 @@ internal sealed class ServedSnapshot
     /// <inheritdoc cref="EffectivePolicy.Create"/>
     public EffectivePolicy GetPolicy(
         GatewayPort port, GatewayListener? listener, IReadOnlyList<string>? rulePolicies) =>
-        EffectivePolicy.Create(policies, port, listener, rulePolicies);
+        EffectivePolicy.Create(Policies, port, listener, rulePolicies);
 
     /// <summary>Returns whether the snapshot contains a policy.</summary>
-    public bool HasPolicy(string name) => policies.ContainsKey(name);
+    public bool HasPolicy(string name) => Policies.ContainsKey(name);
 
     /// <summary>Returns the ready endpoints of a backend. The pool can be empty.</summary>
     public EndpointPool GetEndpoints(string backend) => endpointPools.Find(backend) ?? EndpointPool.Empty;

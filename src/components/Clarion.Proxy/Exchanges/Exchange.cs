@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections.Features;
@@ -19,6 +19,8 @@ namespace Clarion.Proxy.Exchanges;
 /// </summary>
 internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IRequestInFlight
 {
+    private static readonly CanonicalRequest InvalidRequest = new("", "", "");
+
     public DefaultHttpContext Context { get; } = channel.Context;
 
     /// <summary>The clock for the timestamps and timeouts of the request.</summary>
@@ -50,7 +52,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
     public ITlsHandshakeFeature? TlsHandshake => channel.TlsHandshake;
 
-    public RoutableRequest RoutableRequest { get; } = new(channel.Context.Request) { Target = "" };
+    /// <summary>The request as rules, policies and filters see it. It is empty until it has been validated.</summary>
+    public CanonicalRequest RoutableRequest { get; set; } = InvalidRequest;
 
     /// <summary>Limits the work of <c>RuleSelector</c> for this request.</summary>
     public MatchMeter MatchMeter { get; } = new(0);
@@ -110,12 +113,12 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The time since the request arrived.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(StartTimestamp);
 
-    /// <summary>The normalized path and query that routes are matched against.</summary>
-    public string Target { get => RoutableRequest.Target; set => RoutableRequest.Target = value; }
+    /// <inheritdoc cref="CanonicalRequest.Target"/>
+    public string Target => RoutableRequest.Target;
 
     /// <summary>
     /// The path and query for the backend, before any rewrite. It is the client's spelling unless
-    /// <c>PathGuard</c> replaces it with <see cref="Target"/>.
+    /// <c>RuleSelector</c> replaces it with <see cref="Target"/>.
     /// </summary>
     public string ForwardedTarget { get; set; } = "";
 

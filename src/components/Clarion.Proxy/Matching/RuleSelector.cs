@@ -38,21 +38,14 @@ internal sealed class RuleSelector(NamespaceQueue queue)
 
     private static RuleSelection Select(Exchange exchange, RouteTable table, int steps)
     {
-        var forwardedTarget = exchange.ForwardedTarget;
         exchange.MatchMeter.Reset(steps);
-        exchange.Rule = table.Find(exchange.RoutableRequest, exchange.MatchMeter);
-        var isSafe = exchange.Rule is { } rule && PathGuard.TrySelectTarget(exchange, table, rule);
-        if (exchange.MatchMeter.IsExhausted)
-        {
-            // Fail closed: the undecided rule could be the one with the access controls.
-            exchange.Rule = null;
-            exchange.ForwardedTarget = forwardedTarget;
-            return RuleSelection.TooExpensive;
-        }
-
-        if (exchange.Rule is null)
-            return RuleSelection.NoRoute;
-        return isSafe ? RuleSelection.Selected : RuleSelection.UnsafePath;
+        var (rule, spelling) = table.Select(exchange.RoutableRequest, exchange.Snapshot.Policies, exchange.MatchMeter);
+        exchange.Rule = rule;
+        if (rule is null)
+            return exchange.MatchMeter.IsExhausted ? RuleSelection.TooExpensive : RuleSelection.NoRoute;
+        if (spelling == SafeSpelling.Normalized)
+            exchange.ForwardedTarget = exchange.Target;
+        return spelling == SafeSpelling.None ? RuleSelection.Ambiguous : RuleSelection.Selected;
     }
 
     private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange, RouteTable table)
@@ -70,8 +63,8 @@ internal enum RuleSelection
     Selected,
     NoRoute,
 
-    /// <summary>A backend could interpret the path as that of another rule.</summary>
-    UnsafePath,
+    /// <summary>A backend could treat the request as one for another rule.</summary>
+    Ambiguous,
 
     /// <summary>Matching exceeded its limit.</summary>
     TooExpensive,

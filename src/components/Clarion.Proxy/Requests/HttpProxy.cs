@@ -11,6 +11,7 @@ using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
@@ -26,14 +27,15 @@ namespace Clarion.Proxy.Requests;
 /// </code>
 /// A request passes through these steps, and each step can end it with a local reply (<see cref="LocalReplyReason"/>):
 /// <list type="number">
-/// <item>Validate the request target and the body framing, and normalize the path.</item>
+/// <item>Validate the request target and the body framing.</item>
 /// <item>Remove hop-by-hop and spoofed headers, and determine the client address.</item>
+/// <item>Compute the <see cref="CanonicalRequest"/>.</item>
 /// <item>Find the listener by host name, and run its external authorization.</item>
 /// <item>Find the rule.</item>
 /// <item>Run the rule's filters, the last of which forwards the request (<see cref="FilterPipeline"/>).</item>
 /// </list>
-/// A request uses one snapshot from start to finish. Rules are matched against the normalized path, and
-/// <see cref="PathGuard"/> ensures that the endpoint cannot interpret the forwarded path as that of another rule.
+/// A request uses one snapshot from start to finish. Rules are matched against the canonical request, and
+/// <see cref="RouteTable.Select"/> ensures that the endpoint cannot treat it as a request for another rule.
 /// </remarks>
 internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 {
@@ -116,19 +118,20 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(exchange))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
-        exchange.Target = RequestTarget.Normalize(exchange.ForwardedTarget);
         exchange.Snapshot = getSnapshot();
         if (exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort) is not var (port, table)
             || port.Gateway != exchange.Downstream.Gateway)
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         exchange.Port = port;
         RequestSanitizer.Sanitize(exchange);
+        if (!TryCanonicalize(exchange))
+            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(exchange, port, table, listener))
             return exchange.RejectAsync(StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
-        if (listener.AuthServers is not null && !PathGuard.TryUseNormalizedTarget(exchange))
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+        if (listener.AuthServers is not null && PathSteps.CanHaveDotSegments(exchange.RoutableRequest.NormalizedPath))
+            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.AmbiguousRequest);
         exchange.Host = context.Request.Headers.Host.ToString();
         exchange.Listener = listener;
         return listener.AuthServers is null ? RouteAsync(exchange, table) : AuthorizeAndRouteAsync(exchange, table);
@@ -142,6 +145,21 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             await Filters.RunAsync(exchange);
         else if (await new ExternalAuthFilter(exchange.Listener!.AuthServers!, admission).AuthorizeAsync(exchange))
             await RouteAsync(exchange, table);
+    }
+
+    /// <summary>Sets the canonical request, whose method is also the one that filters and backends see.</summary>
+    /// <returns>False for another spelling of HEAD, for which Kestrel would expect a response with a body.</returns>
+    private static bool TryCanonicalize(Exchange exchange)
+    {
+        var request = exchange.Context.Request;
+        exchange.RoutableRequest = new RoutableRequest(request, exchange.ForwardedTarget);
+        var method = exchange.RoutableRequest.Method;
+        if (method == request.Method)
+            return true;
+        if (method == HttpMethods.Head)
+            return false;
+        request.Method = method;
+        return true;
     }
 
     private Task RouteAsync(Exchange exchange, RouteTable table)
@@ -161,7 +179,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection) => selection switch
     {
         RuleSelection.Selected or RuleSelection.NoRoute => Filters.RunAsync(exchange),
-        RuleSelection.UnsafePath => exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
+        RuleSelection.Ambiguous =>
+            exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.AmbiguousRequest),
         RuleSelection.TooExpensive =>
             exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive),
         _ => exchange.RejectAsync(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull),

@@ -41,7 +41,7 @@ internal static class RequestSpans
         span.SetTag("http.request.method", Truncate(request.Method))
             .SetTag("url.scheme", request.Scheme)
             .SetTag("server.address", Truncate(exchange.RoutableRequest.Host))
-            .SetTag("url.path", Truncate(exchange.RoutableRequest.Path))
+            .SetTag("url.path", Truncate(exchange.RoutableRequest.NormalizedPath))
             .SetTag("client.address", exchange.Client.Text)
             .SetTag("http.response.status_code", status)
             .SetTag("clarion.route", exchange.Rule?.Route)

@@ -15,6 +15,9 @@ internal static class LocalReplyReason
     /// <summary>No route rule matches the request.</summary>
     public const string NoRoute = "NoRoute";
 
+    /// <summary>A backend could treat the request as one for another rule.</summary>
+    public const string AmbiguousRequest = "AmbiguousRequest";
+
     /// <summary>Matching the request against the rules exceeded the limit for one request.</summary>
     public const string MatchTooExpensive = "MatchTooExpensive";
 

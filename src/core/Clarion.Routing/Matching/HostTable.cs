@@ -1,4 +1,5 @@
 using Clarion.Routing.Collections;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Routing.Matching;
 
@@ -63,13 +64,15 @@ internal sealed class HostTable<T>
     /// Returns the next value that matches a host, from the most specific hostname to the least specific.
     /// </summary>
     /// <param name="position">The iteration state. Pass -1 on the first call.</param>
+    /// <param name="meter">The meter to charge, or null. The search continues even if the meter is exhausted.</param>
     /// <returns>The value, or null if there are no more matches.</returns>
-    public T? FindNext(ReadOnlySpan<char> host, ref int position)
+    public T? FindNext(ReadOnlySpan<char> host, ref int position, MatchMeter? meter = null)
     {
         if (position < 0)
         {
             // Longer suffixes cannot match. Hashing them all would take quadratic time for a host with many dots.
             position = Math.Max(host.Length - MaxHostnameLength, 0);
+            meter?.TryExamine(host.Length);
             if (exact.Find(host) is { } exactValue)
                 return exactValue;
         }
@@ -81,6 +84,7 @@ internal sealed class HostTable<T>
                 break;
             var suffix = host[(position + dot)..];
             position += dot + 1;
+            meter?.TryExamine(suffix.Length);
             if (suffix.Length < host.Length && suffixes.Find(suffix) is { } wildcardValue)
                 return wildcardValue;
         }

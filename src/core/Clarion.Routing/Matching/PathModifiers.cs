@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
@@ -26,8 +27,9 @@ public static class PathModifiers
     /// <summary>Replaces a path prefix. Trailing slashes in the prefix and the replacement are ignored.</summary>
     private static string ReplacePrefix(string path, string prefix, string replacement)
     {
-        prefix = prefix.TrimEnd('/');
-        return path.StartsWith(prefix, StringComparison.Ordinal)
-            ? replacement.TrimEnd('/') + path[prefix.Length..] : path;
+        prefix = PathEncoding.Canonicalize(prefix).TrimEnd('/');
+        return PathEncoding.Decode(path).StartsWith(prefix, StringComparison.Ordinal)
+            ? replacement.TrimEnd('/') + path[PathEncoding.FindPosition(path, prefix.Length)..]
+            : path;
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
@@ -65,7 +66,7 @@ public sealed class RegexSubstitution
         var queryStart = target.IndexOf('?', StringComparison.Ordinal);
         var requestPath = queryStart < 0 ? target : target.AsSpan(0, queryStart);
         Span<int> captures = stackalloc int[pattern.SlotCount];
-        if (!pattern.TryFind(requestPath, meter, captures))
+        if (!TryFind(requestPath, meter, captures))
         {
             return new SubstitutionResult(
                 meter.IsExhausted ? SubstitutionStatus.TooExpensive : SubstitutionStatus.NoMatch);
@@ -91,7 +92,7 @@ public sealed class RegexSubstitution
 
     private static (RegexSubstitution? Substitution, string? Error) Create(string pattern, string text, bool isRedirect)
     {
-        var (root, captureCount, patternError) = PatternParser.ParseTree(pattern, MaxCaptures);
+        var (root, captureCount, patternError) = PatternParser.ParseTree(PathPatterns.Canonicalize(pattern), MaxCaptures);
         if (root is null)
             return (null, $"The pattern {UserText.Quote(pattern)} {patternError}. Use RE2 syntax.");
         var (template, templateError) = TargetTemplate.Parse(text, captureCount, isRedirect);
@@ -99,6 +100,22 @@ public sealed class RegexSubstitution
         if (template is null)
             return (null, $"The {field} {UserText.Quote(text)} {templateError}.");
         return (new RegexSubstitution(new CapturingPattern(root, captureCount), template), null);
+    }
+
+    /// <summary>Searches the canonical form of a path. The captures refer to the given spelling.</summary>
+    private bool TryFind(ReadOnlySpan<char> path, MatchMeter meter, Span<int> captures)
+    {
+        if (!path.Contains('%'))
+            return pattern.TryFind(path, meter, captures);
+        if (!meter.TrySpend(path.Length) || !pattern.TryFind(PathEncoding.Decode(path), meter, captures))
+            return false;
+        foreach (ref var position in captures)
+        {
+            if (position > 0 && meter.TrySpend(position))
+                position = PathEncoding.FindPosition(path, position);
+        }
+
+        return !meter.IsExhausted;
     }
 
     /// <returns>One component of the result, or null if it is too long.</returns>

@@ -10,6 +10,7 @@ namespace Clarion.Routing.Matching;
 /// </summary>
 public sealed class RouteTable
 {
+    private readonly GatewayPort port;
     private readonly HostTable<ListenerTable> listeners;
 
     /// <summary>The value of <see cref="GatewayPort.Hosts"/>.</summary>
@@ -23,6 +24,7 @@ public sealed class RouteTable
     public RouteTable(GatewayPort port, RouteTable? previous = null, PathTableCache? pathTables = null)
     {
         ArgumentNullException.ThrowIfNull(port);
+        this.port = port;
         pathTables ??= new PathTableCache();
         listeners = new HostTable<ListenerTable>(port.Listeners.Select(listener =>
         {
@@ -57,21 +59,50 @@ public sealed class RouteTable
     public StreamRule? FindRouteStream(ReadOnlySpan<char> host, string route) =>
         FindListenerTable(host)?.StreamRules.FindByRoute(route).FirstOrDefault() ?? FindStream(host);
 
+    /// <summary>Finds the rule for a request, without checking whether the request can be forwarded.</summary>
     /// <param name="meter">The limit for the work, or null for no limit.</param>
     /// <returns>The matching rule, or null if there is none or the meter is exhausted.</returns>
-    public HttpRule? Find(IRoutableRequest request, MatchMeter? meter = null)
+    public HttpRule? Find(CanonicalRequest request, MatchMeter? meter = null)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (FindListenerTable(request.Host) is not { Hosts: var hosts })
+        if (FindListenerTable(request.Host, meter) is not { Hosts: var hosts })
             return null;
+        meter ??= new MatchMeter(long.MaxValue);
         var position = -1;
-        while (hosts.FindNext(request.Host, ref position) is { } paths)
+        while (hosts.FindNext(request.Host, ref position, meter) is { } paths)
         {
-            if (paths.Find(request, meter) is { } rule)
-                return rule;
+            if (paths.FindMatch(request, request.Path, meter) is { } match)
+                return match.Rule;
         }
 
         return null;
+    }
+
+    /// <summary>Finds the rule for a request, and the spelling of the path that its backend may receive.</summary>
+    /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
+    /// <param name="meter">The limit for the work.</param>
+    /// <returns>The rule is null if there is none or the meter is exhausted.</returns>
+    public (HttpRule? Rule, SafeSpelling Spelling) Select(
+        CanonicalRequest request, IReadOnlyDictionary<string, ProxyPolicy> policies, MatchMeter meter)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        ArgumentNullException.ThrowIfNull(meter);
+        if (FindListenerTable(request.Host, meter) is not { } table)
+            return (null, SafeSpelling.None);
+        var context = new MatchContext(request, table.Hosts, policies, meter);
+        if (context.FindMatch(request.Path, out var isNearMiss) is not { } match)
+            return (null, SafeSpelling.None);
+        var spelling = SafeSpelling.Client;
+        if (isNearMiss)
+            spelling = SafeSpelling.None;
+        else if (!request.IsPlain)
+            spelling = new PathGuard(context, match).FindSafeSpelling(port, table.Listener);
+        if (!meter.IsExhausted)
+            return (match.Rule, spelling);
+
+        // Fail closed: the undecided rule could be the one with the access controls.
+        meter.ExhaustingRoute ??= match.Rule.Route;
+        return (null, SafeSpelling.None);
     }
 
     /// <summary>Finds the rule for a TLS, TCP or UDP connection that is forwarded without HTTP processing.</summary>
@@ -118,10 +149,11 @@ public sealed class RouteTable
         return previous?.Rules.SequenceEqual(rules) == true ? previous : pathTables.GetOrCreate(rules);
     }
 
-    private ListenerTable? FindListenerTable(ReadOnlySpan<char> host)
+    private ListenerTable? FindListenerTable(ReadOnlySpan<char> host, MatchMeter? meter = null)
     {
+        meter?.TryExamine(host.Length);
         var position = -1;
-        return hostTables?.FindWithSingleLabelWildcard(host) ?? listeners.FindNext(host, ref position);
+        return hostTables?.FindWithSingleLabelWildcard(host) ?? listeners.FindNext(host, ref position, meter);
     }
 
     private sealed record ListenerTable(

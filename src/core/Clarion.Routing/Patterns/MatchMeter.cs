@@ -1,12 +1,15 @@
 namespace Clarion.Routing.Patterns;
 
 /// <summary>
-/// Limits the work that rule matching does for one request. A step is one comparison or one instruction of a regular
-/// expression, and takes about 10 ns. An instance is not thread-safe.
+/// Limits the work that rule matching does for one request. A step is one instruction of a regular expression, or the
+/// comparison of a few characters, and takes about 10 ns. An instance is not thread-safe.
 /// </summary>
 /// <param name="steps">The number of steps that matching may take.</param>
 public sealed class MatchMeter(long steps)
 {
+    /// <summary>The number of characters that a step covers when text is copied, compared or hashed.</summary>
+    internal const int CharactersPerStep = 8;
+
     /// <summary>The steps that are left. The value is negative once the limit has been exceeded.</summary>
     public long RemainingSteps { get; private set; } = steps;
 
@@ -22,6 +25,10 @@ public sealed class MatchMeter(long steps)
         RemainingSteps = newSteps;
         ExhaustingRoute = null;
     }
+
+    /// <summary>Charges one operation that copies, compares or hashes text.</summary>
+    /// <returns>False if the limit is exceeded.</returns>
+    internal bool TryExamine(int characters) => TrySpend(1 + (characters / CharactersPerStep));
 
     /// <returns>False if the limit is exceeded.</returns>
     internal bool TrySpend(long count)

@@ -16,15 +16,17 @@ internal sealed class Pattern(ParsedPattern parsed)
     private readonly string prefix = parsed.Prefix;
     private readonly Instruction[] program = PatternCompiler.Compile(parsed);
 
+    /// <param name="ignoresCase">Whether it is enough that the value matches in another case.</param>
     /// <returns>Whether the value matches. The result is false if the meter is exhausted.</returns>
-    public bool Matches(ReadOnlySpan<char> value, MatchMeter? meter)
+    public bool Matches(ReadOnlySpan<char> value, MatchMeter? meter, bool ignoresCase = false)
     {
-        if (!value.StartsWith(prefix, StringComparison.Ordinal))
+        if (meter?.TrySpend(Math.Min(prefix.Length, value.Length) / MatchMeter.CharactersPerStep) == false
+            || !value.StartsWith(prefix, ignoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal))
             return false;
         var memory = ArrayPool<int>.Shared.Rent(3 * program.Length);
         try
         {
-            return Run(value, meter, memory);
+            return Run(value, meter, ignoresCase, memory);
         }
         finally
         {
@@ -32,7 +34,7 @@ internal sealed class Pattern(ParsedPattern parsed)
         }
     }
 
-    private bool Run(ReadOnlySpan<char> value, MatchMeter? meter, Span<int> memory)
+    private bool Run(ReadOnlySpan<char> value, MatchMeter? meter, bool ignoresCase, Span<int> memory)
     {
         var current = new StateSet(memory[..program.Length], memory.Slice(2 * program.Length, program.Length));
         var spare = memory.Slice(program.Length, program.Length);
@@ -45,11 +47,14 @@ internal sealed class Pattern(ParsedPattern parsed)
             if (position == value.Length)
                 return current.Contains(program.Length - 1);
 
+            var character = value[position];
+            var alternative = ignoresCase ? SwapCase(character) : character;
             var previous = current.Members;
             spare = current.Restart(spare);
             foreach (var state in previous)
             {
-                if (Consumes(program[state], value[position]))
+                if (Consumes(program[state], character)
+                    || (alternative != character && Consumes(program[state], alternative)))
                     current.Add(state + 1);
             }
         }
@@ -88,6 +93,9 @@ internal sealed class Pattern(ParsedPattern parsed)
         AssertionKind.NoWordBoundary => IsWordCharacter(value, position - 1) == IsWordCharacter(value, position),
         _ => true,
     };
+
+    private static char SwapCase(char character) =>
+        char.IsUpper(character) ? char.ToLowerInvariant(character) : char.ToUpperInvariant(character);
 
     private static bool IsWordCharacter(ReadOnlySpan<char> value, int index) =>
         index >= 0 && index < value.Length && (char.IsAsciiLetterOrDigit(value[index]) || value[index] == '_');

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace Clarion.Routing.Patterns;
 
@@ -22,17 +23,17 @@ internal static class RegexPrefixes
         : StringMatcher.ValidatePattern(pattern) ?? StringMatcher.ValidatePattern(ToWholePathPattern(pattern));
 
     /// <summary>Matches an expression for which <see cref="IsSimple"/> is true.</summary>
-    public static bool MatchesSimple(string pattern, ReadOnlySpan<char> path)
+    public static bool MatchesSimple(string pattern, ReadOnlySpan<char> path, MatchMeter? meter = null)
     {
         if (path.Length < pattern.Length)
             return false;
-        for (var i = 0; i < pattern.Length; i++)
-        {
-            if (pattern[i] != '.' && char.ToUpperInvariant(pattern[i]) != char.ToUpperInvariant(path[i]))
-                return false;
-        }
+        var length = 0;
+        while (length < pattern.Length && Accepts(pattern[length], path[length]))
+            length++;
+        return meter?.TrySpend(length) != false && length == pattern.Length;
 
-        return true;
+        static bool Accepts(char expected, char actual) =>
+            expected == '.' || char.ToUpperInvariant(expected) == char.ToUpperInvariant(actual);
     }
 
     /// <summary>Returns text with which every matching path starts, ignoring case. It can be empty.</summary>
@@ -47,6 +48,7 @@ internal static class RegexPrefixes
 
         // A repetition can also follow text that matches nothing, such as (?i) or \Q\E.
         var canRepeatLast = pattern.AsSpan(end) is ['?' or '*' or '{', ..] or ['\\', 'Q', ..] or ['(', '?', ..];
-        return pattern[..(canRepeatLast ? Math.Max(end - 1, 0) : end)];
+        Rune.DecodeLastFromUtf16(pattern.AsSpan(0, end), out _, out var lastLength);
+        return pattern[..(canRepeatLast ? end - lastLength : end)];
     }
 }

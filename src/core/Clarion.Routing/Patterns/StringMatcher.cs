@@ -14,9 +14,6 @@ internal readonly struct StringMatcher(string? type, string value)
     /// </summary>
     public const string StartsWith = "StartsWith";
 
-    /// <summary>The number of characters that a step covers when a value is copied or compared.</summary>
-    private const int CharactersPerStep = 8;
-
     /// <summary>Caches each compiled expression for as long as its pattern string is alive.</summary>
     private static readonly ConditionalWeakTable<string, Pattern> PatternCache = [];
 
@@ -38,17 +35,19 @@ internal readonly struct StringMatcher(string? type, string value)
     public static string? ValidatePattern(string pattern) => PatternParser.Parse(pattern).Error;
 
     /// <summary>Matches the value of a header or query parameter, and charges the meter for looking it up.</summary>
-    public bool MatchesField(string? actual, MatchMeter? meter) => actual is not null
-        && meter?.TrySpend(1 + (actual.Length / CharactersPerStep)) != false
-        && Matches(actual, meter);
+    public bool MatchesField(string? actual, MatchMeter meter) =>
+        actual is not null && meter.TryExamine(actual.Length) && Matches(actual, meter);
 
-    public bool Matches(ReadOnlySpan<char> actual, MatchMeter? meter)
+    /// <param name="ignoresCase">Whether it is enough that an expression matches the value in another case.</param>
+    /// <returns>Whether the value matches. The result is false if the meter is exhausted.</returns>
+    public bool Matches(ReadOnlySpan<char> actual, MatchMeter? meter, bool ignoresCase = false)
     {
         if (expression is not null)
-            return expression.Matches(actual, meter);
+            return expression.Matches(actual, meter, ignoresCase);
         if (isRegexPrefix)
-            return RegexPrefixes.MatchesSimple(value, actual);
-        return isPrefix ? actual.StartsWith(value, StringComparison.Ordinal) : actual.SequenceEqual(value);
+            return RegexPrefixes.MatchesSimple(value, actual, meter);
+        var length = actual.CommonPrefixLength(value);
+        return meter?.TryExamine(length) != false && length == value.Length && (isPrefix || length == actual.Length);
     }
 
     private static Pattern Compile(string text)

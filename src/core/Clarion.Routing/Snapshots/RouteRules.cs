@@ -57,6 +57,10 @@ public sealed record HttpRule(
 
     /// <summary>The servers that must all allow a request, or null if there are none.</summary>
     public IReadOnlyList<AuthServer>? AuthServers { get; init; }
+
+    /// <summary>Returns whether the rule or one of its backends has an <c>ExternalAuth</c> filter.</summary>
+    internal bool HasAuthFilter() =>
+        AuthServers is not null || Backends.Any(backend => backend.AuthServers is not null);
 }
 
 /// <summary>The retry policy of a rule.</summary>

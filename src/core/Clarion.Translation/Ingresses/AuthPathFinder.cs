@@ -28,7 +28,8 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
     private const string ServiceUrl = "http://SERVICE.NAMESPACE.svc:PORT/PATH";
 
     private readonly IngressAuthUrl auth = ingress.AuthUrl!;
-    private readonly string requestPath = ingress.AuthUrl!.Url.PathAndQuery.Split('?')[0];
+    private readonly string requestPath =
+        new CanonicalRequest("GET", "", ingress.AuthUrl!.Url.PathAndQuery).Path.ToString();
 
     private HashSet<string?> ProtectedBackends =>
         field ??= [.. ingress.Hosts.SelectMany(spec => spec.Paths).Select(path => ingress.FindBackend(path)?.Name)];

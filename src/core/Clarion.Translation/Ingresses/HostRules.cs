@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Distribution;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
@@ -313,7 +314,7 @@ internal sealed class HostRules
             if (!path.RedirectsToSlash || shared.UsesRegex(ingress) || !existing.Add(path.Stem))
                 continue;
             var redirect = new HttpRequestRedirect(
-                Path: new HttpPathModifier("ReplaceFullPath", path.Path), StatusCode: 301);
+                Path: new HttpPathModifier("ReplaceFullPath", PathEncoding.Encode(path.Path)), StatusCode: 301);
             yield return CreateRule(ingress, path) with
             {
                 Matches = [new HttpRouteMatch(new HttpPathMatch("Exact", path.Stem))],

@@ -51,6 +51,7 @@ internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Back
     /// <summary>The Service of the backend, or null if the backend is another resource.</summary>
     public ObjectKey? Service => Backend.Service;
 
+    /// <summary>The path in canonical form, so that two spellings of one path conflict.</summary>
     public string Path => Match.Value!;
 
     /// <summary>Whether the path sends HTTP-01 challenges to a solver of cert-manager.</summary>

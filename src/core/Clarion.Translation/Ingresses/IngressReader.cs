@@ -1,7 +1,7 @@
-using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Translation.Reasons;
 
@@ -49,22 +49,6 @@ internal sealed class IngressReader
 
     public List<Diagnostic> Errors { get; } = [];
 
-    /// <summary>Percent-encodes the characters that a client cannot send literally in a path.</summary>
-    /// <param name="isPattern">Whether a question mark is an operator.</param>
-    private static string Encode(string path, bool isPattern = false)
-    {
-        var encoded = new StringBuilder(path.Length);
-        foreach (var rune in path.EnumerateRunes())
-        {
-            if (rune.Value is <= ' ' or > '~' or '#' || (rune.Value == '?' && !isPattern))
-                encoded.Append(Uri.EscapeDataString(rune.ToString()));
-            else
-                encoded.Append((char)rune.Value);
-        }
-
-        return encoded.Length == path.Length ? path : encoded.ToString();
-    }
-
     private void ReadRule(IngressRule rule, string field)
     {
         var host = rule.Host?.ToLowerInvariant() ?? "";
@@ -79,7 +63,7 @@ internal sealed class IngressReader
                 var redirects = match.Value is [.., not '/', '/']
                     && (isNginxClass || match.Type == MatchTypes.StringPrefix);
                 var backend = AddBackend(path.Backend, $"{pathField}.backend");
-                var pattern = string.IsNullOrEmpty(path.Path) ? "/" : Encode(path.Path, isPattern: true);
+                var pattern = string.IsNullOrEmpty(path.Path) ? "/" : PathPatterns.Canonicalize(path.Path);
                 Hosts[host].Paths.Add(new PathSpec(pathCount, match, backend, redirects)
                 {
                     Expression = new PathExpression(pattern),
@@ -93,7 +77,7 @@ internal sealed class IngressReader
     /// <returns>The match, or null if no request could match the path.</returns>
     private HttpPathMatch? ReadMatch(IngressPath path, string field)
     {
-        var value = string.IsNullOrEmpty(path.Path) ? "/" : path.Path;
+        var value = string.IsNullOrEmpty(path.Path) ? "/" : PathEncoding.Canonicalize(path.Path);
         var isUnreachable =
             !usesRegex && UnreachableSegments.Any(segment => value.Contains(segment, StringComparison.Ordinal));
         if (value[0] != '/' || isUnreachable)
@@ -105,10 +89,10 @@ internal sealed class IngressReader
         }
 
         if (path.PathType == "Exact")
-            return new HttpPathMatch("Exact", Encode(value));
+            return new HttpPathMatch("Exact", value);
         if (path.PathType == "Prefix" || value == "/")
-            return new HttpPathMatch("PathPrefix", Encode(value));
-        return new HttpPathMatch(MatchTypes.StringPrefix, Encode(value));
+            return new HttpPathMatch("PathPrefix", value);
+        return new HttpPathMatch(MatchTypes.StringPrefix, value);
     }
 
     private BackendSpec AddBackend(IngressBackend? backend, string field)

@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Translation.Validation;
 
@@ -42,11 +43,7 @@ internal sealed class PathExpression(string text)
         if (!meter.TrySpend(2 + (Math.Min(value.Length, path.Length) / CharactersPerStep)))
             return false;
         if (match.Type == "PathPrefix")
-        {
-            var stem = value.AsSpan().TrimEnd('/');
-            return path.AsSpan().StartsWith(stem) && path.AsSpan(stem.Length) is [] or ['/', ..];
-        }
-
+            return PathSteps.StartsWithSegments(path, value.AsSpan().TrimEnd('/'));
         if (match.Type != MatchTypes.RegexPrefix)
             return match.Type == "Exact" ? path == value : path.StartsWith(value, StringComparison.Ordinal);
         if (expression is not { IsSimple: false } || expression.Text != value)

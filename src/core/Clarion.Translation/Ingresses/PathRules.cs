@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 
@@ -42,7 +43,7 @@ internal static class PathRules
     private static SessionRule CreateSession(IngressState ingress, PathSpec path, NginxAffinity affinity, bool isRegex)
     {
         // A browser never sends a cookie whose path is a regular expression.
-        var rulePath = path.Match.Type == "PathPrefix" ? path.Stem : path.Path;
+        var rulePath = PathEncoding.Encode(path.Match.Type == "PathPrefix" ? path.Stem : path.Path);
         var isLiteral = !isRegex || path.Expression.IsSimple;
         var isValid = isLiteral && rulePath.Length > 0 && !rulePath.Contains(';', StringComparison.Ordinal);
 

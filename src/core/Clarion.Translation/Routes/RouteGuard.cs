@@ -59,8 +59,12 @@ internal static class RouteGuard
         var path = match.Path;
         if (path?.Type == StringMatcher.RegularExpression)
         {
-            var simplified = Simplify(new HttpValueMatch("path", path.Value ?? "/", path.Type));
-            path = new HttpPathMatch(simplified.Type, simplified.Value);
+            var pattern = PathPatterns.Canonicalize(path.Value ?? "/");
+            var simplified = Simplify(new HttpValueMatch("path", pattern, path.Type));
+
+            // The prefix could end within a percent-encoding, and would then stand for other text.
+            if (simplified.Type == StringMatcher.StartsWith)
+                path = new HttpPathMatch(simplified.Type, simplified.Value.Split('%')[0]);
         }
 
         return new HttpRouteMatch(

@@ -22,8 +22,8 @@ public sealed class RegexFilterTests : ContentFilterTest
     [InlineData("^/static(.*)", "/public/$1", "/static..%2Fsecret")]
     [InlineData("^/static(.*)", "/public/$1", "/static..;/secret")]
     [InlineData("^/(.*)-(.*)", "/public/$1$2/secret", "/.-.")]
-    [InlineData("^/(.)..(.*)", "/public/$1$2", "/%202e/secret")]
-    [InlineData("^/(..)", "/public/$1", "/%20")]
+    [InlineData("^/(.)..(.*)", "/public/$1$2", "/%252e/secret")]
+    [InlineData("^/(..)", "/public/$1", "/%25")]
     public async Task Captures_cannot_assemble_a_dot_segment_or_an_invalid_encoding(
         string pattern, string replacement, string target)
     {

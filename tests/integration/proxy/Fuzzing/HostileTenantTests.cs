@@ -136,7 +136,7 @@ public sealed class HostileTenantTests
         request.Headers.Host = host;
         for (var i = 0; i < 16; i++)
             request.Headers[$"x-{i}"] = new string('a', 2_000);
-        return new RoutableRequest(request) { Target = target };
+        return new RoutableRequest(request, target);
     }
 
     /// <returns>The CPU time of the current thread in clock ticks, and the bytes that it allocated.</returns>

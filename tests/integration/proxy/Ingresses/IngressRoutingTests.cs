@@ -28,6 +28,17 @@ public sealed class IngressRoutingTests : IngressProxyTest
     }
 
     [Fact]
+    public async Task Two_spellings_of_a_path_conflict_and_a_redirect_encodes_the_path()
+    {
+        Cluster.PutIngress("a/first", $"rules: [{Rule("shop", "ImplementationSpecific /café/ web")}]");
+        Cluster.PutIngress("a/second", $"rules: [{Rule("shop", "ImplementationSpecific /%63af%c3%a9/ api")}]");
+
+        await AssertOutcomesAsync(
+            "http://shop/caf%C3%A9/ -> a/web", "http://shop/caf%C3%A9 -> 301 http://shop/caf%C3%A9/");
+        Assert.StartsWith("IngressConflict", Assert.Single(Cluster.GetProblems("a/second")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Class_nginx_is_served_on_request_and_redirects_to_a_path_with_a_trailing_slash()
     {
         var rule = Rule("shop", "Prefix /app/ web", "Prefix /both/ web", "Exact /both api");

@@ -5,11 +5,11 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
@@ -69,7 +69,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         if (exchange.Listener is not { } oldListener || exchange.Snapshot == snapshot)
             return true;
         if (snapshot.FindPort(exchange.Downstream.ProxyPort) is not var (port, table)
-            || table.FindListener(RoutableRequest.GetHostname(exchange.Host)) is not { Streams: null } listener
+            || table.FindListener(exchange.RoutableRequest.Host) is not { Streams: null } listener
             || listener.IsGuard)
             return false;
         if (exchange.Downstream.Connection.Grant?.SatisfiesListener(port, table, listener) == false)
@@ -91,7 +91,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
 
     private static List<HttpRule> FindRouteRules(RouteTable table, Exchange exchange, HttpRule rule) =>
     [
-        .. table.FindRouteRules(RoutableRequest.GetHostname(exchange.Host), rule.Route)
+        .. table.FindRouteRules(exchange.RoutableRequest.Host, rule.Route)
             .Where(other => other.IsGrpc == rule.IsGrpc),
     ];
 
@@ -103,10 +103,10 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     {
         if (match.Path is not { Type: null or "Exact" or "PathPrefix", Value: { } value })
             return true;
-        if (match.Path.Type == "Exact")
-            return path.SequenceEqual(value);
-        var prefix = value.AsSpan().TrimEnd('/');
-        return path.StartsWith(prefix, StringComparison.Ordinal) && path[prefix.Length..] is [] or ['/', ..];
+        var canonical = PathEncoding.Canonicalize(value);
+        return match.Path.Type == "Exact"
+            ? path.SequenceEqual(canonical)
+            : PathSteps.StartsWithSegments(path, canonical.AsSpan().TrimEnd('/'));
     }
 
     private static IEnumerable<AuthServer> GetAuthServers(HttpRule rule, string? backendName) => rule.Backends
@@ -184,7 +184,12 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     private bool IsAllowedByReplacement(Exchange exchange, FilterScope scope, RouteTable table)
     {
         var oldRule = scope.Rule!;
-        var request = new RequestLine(exchange.Host, exchange.Target, exchange.Context.Request.Method, oldRule.IsGrpc);
+
+        // The headers are left out, because filters may have changed them.
+        var request = new CanonicalRequest(exchange.RoutableRequest.Method, exchange.Host, exchange.Target)
+        {
+            IsGrpc = oldRule.IsGrpc,
+        };
         var meter = new MatchMeter(RuleSelector.MaxInlineSteps);
         if (table.Find(request, meter) is not { } replacement)
             return !meter.IsExhausted;
@@ -237,17 +242,5 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         }
 
         return json;
-    }
-
-    /// <summary>A request without its query and its headers, which filters may have changed.</summary>
-    private sealed record RequestLine(string HostHeader, string Target, string Method, bool IsGrpc) : IRoutableRequest
-    {
-        public ReadOnlySpan<char> Host => RoutableRequest.GetHostname(HostHeader);
-
-        public ReadOnlySpan<char> Path => RequestTarget.GetPath(Target);
-
-        public string? GetHeader(string name) => null;
-
-        public string? GetQueryParameter(string name) => null;
     }
 }

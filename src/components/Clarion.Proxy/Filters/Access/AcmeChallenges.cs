@@ -1,5 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Paths;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -12,14 +13,13 @@ internal static class AcmeChallenges
     private const string Directory = $"/.well-known/{DirectoryName}";
 
     /// <summary>
-    /// Returns whether a request has the path of a challenge. The rest of the path must be plain, so that no backend
+    /// Returns whether a request has the path of a challenge. The forwarded path must be plain, so that no backend
     /// can resolve it to another directory.
     /// </summary>
     public static bool IsChallenge(Exchange exchange)
     {
         var path = RequestTarget.GetPath(exchange.ForwardedTarget);
-        return path.StartsWith($"{Directory}/", StringComparison.Ordinal)
-            && PathNormalizations.IsPlain(path[Directory.Length..]);
+        return path.StartsWith($"{Directory}/", StringComparison.Ordinal) && PathSteps.IsPlain(path);
     }
 
     /// <summary>

@@ -23,7 +23,7 @@ internal sealed class HttpsRedirectFilter : IFilter
             return next.RunAsync(exchange);
 
         // An HTTP/1.0 request can lack the host.
-        var host = new HostString(exchange.Host).Host;
+        var host = exchange.RoutableRequest.Host.ToString();
         if (host.Length == 0)
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.Context.Response.Headers.Location =

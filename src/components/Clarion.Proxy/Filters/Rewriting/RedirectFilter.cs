@@ -31,7 +31,7 @@ internal sealed class RedirectFilter(HttpRule rule, HttpRequestRedirect redirect
         });
         var isDefaultPort = (scheme, port) is ("http", 80) or ("https", 443);
         context.Response.StatusCode = redirect.StatusCode ?? StatusCodes.Status302Found;
-        var host = redirect.Hostname ?? new HostString(context.Request.Headers.Host).Host;
+        var host = redirect.Hostname ?? exchange.RoutableRequest.Host.ToString();
         context.Response.Headers.Location = $"{scheme}://{host}{(isDefaultPort ? "" : $":{port}")}{target}";
         foreach (var filter in rule.Filters)
             HeaderRules.Apply(filter.ResponseHeaderModifier, context.Response.Headers);

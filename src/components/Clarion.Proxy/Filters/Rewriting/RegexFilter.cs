@@ -5,6 +5,7 @@ using Clarion.Proxy.Matching;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Paths;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Rewriting;
@@ -37,14 +38,13 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     protected abstract Task OnMatchAsync(Exchange exchange, string result, FilterChain next);
 
     /// <summary>Returns false if captures have assembled a dot segment or have split a percent-encoding.</summary>
-    private static bool IsSafe(string path) => RequestTarget.IsValid(path)
-        && (PathNormalizations.IsPlain(path) || !PathNormalizations.CanHaveDotSegments(path));
+    private static bool IsSafe(string path) => RequestTarget.IsValid(path) && !PathSteps.CanHaveDotSegments(path);
 
     private SubstitutionResult Substitute(Exchange exchange, int steps)
     {
         exchange.MatchMeter.Reset(steps);
         var result = substitution!.Apply(
-            GetTarget(exchange), exchange.Context.Request.Scheme, new HostString(exchange.Host).Host,
+            GetTarget(exchange), exchange.Context.Request.Scheme, exchange.RoutableRequest.Host.ToString(),
             exchange.MatchMeter);
         return result.Status == SubstitutionStatus.Replaced && !IsSafe(result.Path)
             ? new SubstitutionResult(SubstitutionStatus.Invalid)

@@ -6,7 +6,7 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
-/// <summary>Implements a policy's <c>regexRewrite</c>. <see cref="PathGuard"/> has normalized the path.</summary>
+/// <summary>Implements a policy's <c>regexRewrite</c>. <see cref="RuleSelector"/> has normalized the path.</summary>
 internal sealed class RegexRewriteFilter(RegexSubstitution? substitution, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {

@@ -1,6 +1,5 @@
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -36,7 +35,7 @@ internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) :
     private static ReadOnlySpan<char> GetValue(Exchange exchange, HashInput input) => input.Source switch
     {
         HashSource.ClientIP => exchange.Client.Text,
-        HashSource.Host => RoutableRequest.GetHostname(exchange.Host.ToUpperInvariant()),
+        HashSource.Host => exchange.RoutableRequest.Host,
         HashSource.Path => exchange.RoutableRequest.Path,
         HashSource.PathAndQuery => exchange.Target,
         HashSource.Header => exchange.RoutableRequest.GetHeader(input.Name ?? ""),

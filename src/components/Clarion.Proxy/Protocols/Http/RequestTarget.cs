@@ -3,10 +3,7 @@ using System.Text;
 
 namespace Clarion.Proxy.Protocols.Http;
 
-/// <summary>
-/// Validates and normalizes the request target (the path and query). Routes are matched against the normalized form.
-/// <c>PathGuard</c> decides which form the backend receives.
-/// </summary>
+/// <summary>Validates the request target (the path and query) as the client sent it.</summary>
 internal static class RequestTarget
 {
     /// <summary>
@@ -33,20 +30,6 @@ internal static class RequestTarget
         if (start < 0)
             return "/";
         return rawTarget[start] == '?' ? "/" + rawTarget[start..] : rawTarget[start..];
-    }
-
-    /// <summary>
-    /// Decodes unreserved characters in the path, removes its dot segments (RFC 3986, section 6.2.2), and
-    /// percent-encodes non-ASCII bytes in the query.
-    /// </summary>
-    /// <param name="target">A valid target in origin form.</param>
-    public static string Normalize(string target)
-    {
-        var path = GetPath(target);
-        if (PathNormalizations.IsPlain(path))
-            return EscapeNonAscii(target);
-        var normalized = PathNormalizations.RemoveDotSegments(PathNormalizations.DecodeUnreserved(path.ToString()));
-        return EscapeNonAscii(string.Concat(normalized, target.AsSpan(path.Length)));
     }
 
     /// <summary>Percent-encodes the bytes above 127.</summary>

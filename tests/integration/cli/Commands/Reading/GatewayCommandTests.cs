@@ -36,6 +36,12 @@ public sealed class GatewayCommandTests
         Assert.Matches("requires a different method", lines.Single(line => line.Contains("shop/beta ")));
         Assert.Equal(0, run.ExitCode);
 
+        var encodedRun = await RecordedCli.RunAsync(api, "gateway routes WWW.example.com./api/../%63art");
+        Assert.Matches("shop/cart .*handles the request", encodedRun.Output);
+        var ambiguousRun = await RecordedCli.RunAsync(api, "gateway routes www.example.com/api/..%2Fcart");
+        Assert.Matches("shop/api .*rejects the request", ambiguousRun.Output);
+        Assert.Equal(1, ambiguousRun.ExitCode);
+
         var listenersRun = await RecordedCli.RunAsync(api, "gateway listeners");
         Assert.Matches(@"shop/front +http +80 +HTTP +\* +4 +AddressNotAssigned: no address", listenersRun.Output);
         Assert.Equal(1, listenersRun.ExitCode);

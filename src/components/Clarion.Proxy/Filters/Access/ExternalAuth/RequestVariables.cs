@@ -51,11 +51,11 @@ internal static partial class RequestVariables
     private static string? GetValue(string name, Exchange exchange) => name switch
     {
         "scheme" => exchange.Context.Request.Scheme,
-        "host" => RoutableRequest.GetHostname(exchange.Host).ToString().ToLowerInvariant(),
+        "host" => exchange.RoutableRequest.Host.ToString(),
         "http_host" => exchange.Host,
         "request_uri" => exchange.Target,
         "escaped_request_uri" => Escape(exchange.Target),
-        "uri" => exchange.RoutableRequest.Path.ToString(),
+        "uri" => exchange.RoutableRequest.NormalizedPath.ToString(),
         "request_method" => exchange.Context.Request.Method,
         _ => null,
     };

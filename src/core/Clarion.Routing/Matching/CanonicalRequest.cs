@@ -1,0 +1,109 @@
+using Clarion.Routing.Paths;
+
+namespace Clarion.Routing.Matching;
+
+/// <summary>
+/// The canonical method, host and path of a request, which are computed once and in linear time. For a request that is
+/// already canonical, they refer to the client's text. This class has no headers, and a derived class can supply them.
+/// </summary>
+public class CanonicalRequest
+{
+    private readonly string hostText;
+    private readonly int hostLength;
+    private readonly string clientTarget;
+    private readonly int queryLength;
+
+    /// <summary>The canonical path, or null if the client's path is plain.</summary>
+    private readonly string? decodedPath;
+
+    /// <param name="host">The value of the <c>Host</c> header.</param>
+    /// <param name="target">The path and query as the client sent them, in origin form.</param>
+    public CanonicalRequest(string method, string host, string target)
+    {
+        ArgumentNullException.ThrowIfNull(method);
+        ArgumentNullException.ThrowIfNull(host);
+        ArgumentNullException.ThrowIfNull(target);
+        Method = method.ToUpperInvariant();
+        hostText = host.ToLowerInvariant();
+        hostLength = RemovePort(hostText).TrimEnd('.').Length;
+        clientTarget = target;
+        Target = target;
+        queryLength = target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var start ? target.Length - start : 0;
+        if (PathSteps.IsPlain(ClientPath))
+            return;
+
+        using var buffer = new PathBuffer(ClientPath);
+        var path = PathSteps.Apply(PathStep.DecodeUnreserved, buffer.Span, out _);
+        path = PathSteps.Apply(PathStep.ResolveDots, path, out _);
+        if (!ClientPath.SequenceEqual(path))
+            Target = string.Concat(path, Query);
+        decodedPath = PathSteps.Apply(PathStep.Decode, path, out _).ToString();
+    }
+
+    /// <summary>The method in uppercase.</summary>
+    public string Method { get; }
+
+    /// <summary>The host in lowercase, without its port and trailing dots.</summary>
+    public ReadOnlySpan<char> Host => hostText.AsSpan(0, hostLength);
+
+    /// <summary>The path without dot segments, in the canonical form of <see cref="PathEncoding"/>.</summary>
+    public ReadOnlySpan<char> Path => decodedPath is null ? ClientPath : decodedPath;
+
+    /// <summary>
+    /// The spelling of <see cref="Path"/> for use in a URL. Only unreserved characters are decoded (RFC 3986, section
+    /// 6.2.2), because applications can distinguish a character such as <c>+</c> from its encoding.
+    /// </summary>
+    public ReadOnlySpan<char> NormalizedPath => Target.AsSpan(0, Target.Length - queryLength);
+
+    /// <summary>The <see cref="NormalizedPath"/> and the query.</summary>
+    public string Target { get; }
+
+    /// <summary>Whether the request is a gRPC call.</summary>
+    public virtual bool IsGrpc { get; init; }
+
+    internal ReadOnlySpan<char> ClientPath => clientTarget.AsSpan(0, clientTarget.Length - queryLength);
+
+    /// <summary>Whether every interpretation of the client's path is <see cref="Path"/>.</summary>
+    internal bool IsPlain => decodedPath is null;
+
+    /// <summary>The query with its question mark, or empty.</summary>
+    internal ReadOnlySpan<char> Query => clientTarget.AsSpan(clientTarget.Length - queryLength);
+
+    /// <summary>Returns a header's values joined by commas, or null if the header is absent.</summary>
+    /// <param name="name">The case-insensitive header name.</param>
+    public virtual string? GetHeader(string name) => null;
+
+    /// <summary>Returns a query parameter's first value, or null if the parameter is absent.</summary>
+    /// <param name="name">The case-sensitive parameter name.</param>
+    public string? GetQueryParameter(string name)
+    {
+        var query = Query;
+        return ReadQueryParameter(ref query, name, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the next decoded value of a parameter, or null if there is none.</summary>
+    /// <param name="query">The unread part of <see cref="Query"/>, which starts with a separator.</param>
+    internal static string? ReadQueryParameter(ref ReadOnlySpan<char> query, string name, StringComparison comparison)
+    {
+        while (query is [_, .. var rest])
+        {
+            var pair = rest.IndexOf('&') is >= 0 and var end ? rest[..end] : rest;
+            query = rest[pair.Length..];
+            var separator = pair.IndexOf('=');
+            if (DecodeForm(separator < 0 ? pair : pair[..separator]).Equals(name, comparison))
+                return separator < 0 ? "" : DecodeForm(pair[(separator + 1)..]).ToString();
+        }
+
+        return null;
+    }
+
+    /// <summary>Removes the port from a <c>Host</c> value. An IPv6 address keeps its brackets.</summary>
+    private static ReadOnlySpan<char> RemovePort(ReadOnlySpan<char> host)
+    {
+        var end = host.LastIndexOf(':');
+        return end < 0 || host.EndsWith(']') ? host : host[..end];
+    }
+
+    private static ReadOnlySpan<char> DecodeForm(ReadOnlySpan<char> text) =>
+        text.ContainsAny('%', '+') ? Uri.UnescapeDataString(text.ToString().Replace('+', ' ')) : text;
+}

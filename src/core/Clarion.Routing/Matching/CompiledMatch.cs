@@ -1,0 +1,182 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing.Paths;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Routing.Matching;
+
+/// <summary>One match of a rule, with its path in canonical form. An instance is immutable.</summary>
+internal sealed class CompiledMatch
+{
+    private readonly string? method;
+    private readonly StringMatcher pathMatcher;
+    private readonly (string Name, StringMatcher Value)[] headers;
+    private readonly (string Name, StringMatcher Value)[] parameters;
+
+    /// <summary>The last segment of a <see cref="MatchTypes.LastElement"/> match with its slash, or empty.</summary>
+    private readonly string suffix = "";
+
+    private readonly bool isPattern;
+
+    public CompiledMatch(HttpRule rule, HttpRouteMatch match)
+    {
+        Rule = rule;
+        method = match.Method?.ToUpperInvariant();
+        headers = CreateMatchers(match.Headers);
+        parameters = CreateMatchers(match.QueryParams);
+        var type = match.Path?.Type;
+        Kind = type switch
+        {
+            "Exact" => PathMatchKind.Exact,
+            StringMatcher.RegularExpression or StringMatcher.StartsWith => PathMatchKind.Regex,
+            MatchTypes.StringPrefix or MatchTypes.RegexPrefix => PathMatchKind.StringPrefix,
+            _ => PathMatchKind.SegmentPrefix,
+        };
+        isPattern = type is StringMatcher.RegularExpression or MatchTypes.RegexPrefix;
+        var value = match.Path?.Value ?? "/";
+        Path = isPattern ? PathPatterns.Canonicalize(value) : PathEncoding.Canonicalize(value);
+        if (type == MatchTypes.LastElement)
+        {
+            suffix = $"/{Path}";
+            Path = "";
+        }
+
+        if (Kind == PathMatchKind.SegmentPrefix)
+            Path = Path.TrimEnd('/');
+        pathMatcher = new StringMatcher(type, Path);
+        FoldedPath = isPattern || PathSteps.IsPlain(Path) ? Path : PathSteps.Fold(Path.ToCharArray()).ToString();
+        if (IsIndexed)
+            FoldedPath = FoldedPath.TrimEnd('/');
+        Length = Kind switch
+        {
+            // A guard's prefix stands in for an expression of any length.
+            PathMatchKind.Regex => isPattern ? value.Length : int.MaxValue,
+            PathMatchKind.StringPrefix => rule.PrefixPrecedence ?? Path.Length,
+            _ => Path.Length,
+        };
+    }
+
+    public HttpRule Rule { get; }
+
+    public PathMatchKind Kind { get; }
+
+    /// <summary>The canonical path or expression. A segment prefix has no trailing slash.</summary>
+    public string Path { get; }
+
+    /// <summary>The path without the details that lenient backends ignore (<see cref="NearMisses"/>).</summary>
+    public string FoldedPath { get; }
+
+    /// <summary>The length with which the path competes for precedence.</summary>
+    public int Length { get; }
+
+    /// <summary>Whether a <see cref="SegmentIndex"/> compares the path, so that this class does not.</summary>
+    public bool IsIndexed => Kind is PathMatchKind.Exact or PathMatchKind.SegmentPrefix;
+
+    /// <summary>The segments that the rule spells out. They are empty for an expression.</summary>
+    public ReadOnlySpan<char> LiteralSegments => Kind switch
+    {
+        _ when isPattern => [],
+        PathMatchKind.Exact => Path,
+        _ => Path.AsSpan().TrimEnd('/'),
+    };
+
+    /// <summary>The precedence among matches with the same path. The greatest value wins.</summary>
+    public (bool IsGrpc, int SuffixLength, bool HasMethod, int HeaderCount, int ParameterCount) Specificity =>
+        (Rule.IsGrpc, suffix.Length, method is not null, headers.Length, parameters.Length);
+
+    /// <param name="path">The canonical path, or an interpretation of the client's path.</param>
+    public bool Matches(CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)
+    {
+        if (!meter.TryExamine(suffix.Length) || (method is not null && method != request.Method)
+            || !path.EndsWith(suffix) || !MatchesHeaders(request, meter))
+            return false;
+        foreach (var (name, value) in parameters)
+        {
+            if (!meter.TrySpend(1 + request.Query.Length)
+                || !value.MatchesField(request.GetQueryParameter(name), meter))
+                return false;
+        }
+
+        return IsIndexed || pathMatcher.Matches(path, meter);
+    }
+
+    /// <summary>Returns whether a request does not match, but a lenient backend would treat it as a match.</summary>
+    /// <param name="folded">The result of <see cref="PathSteps.Fold"/> for the path.</param>
+    public bool IsNearMiss(
+        CanonicalRequest request, ReadOnlySpan<char> path, ReadOnlySpan<char> folded, MatchMeter meter)
+    {
+        var hasMethod = method is null || method == request.Method || (method, request.Method) is ("GET", "HEAD");
+        if (!meter.TryExamine(Path.Length + suffix.Length) || !hasMethod || !MatchesHeaders(request, meter)
+            || !MatchesPathLeniently(path, folded, meter))
+            return false;
+        foreach (var (name, value) in parameters)
+        {
+            if (!MatchesAnyValue(request.Query, name, value, meter))
+                return false;
+        }
+
+        return Kind switch
+        {
+            PathMatchKind.Exact when !path.SequenceEqual(Path) => true,
+            PathMatchKind.SegmentPrefix when !PathSteps.StartsWithSegments(path, Path) => true,
+            _ => !Matches(request, path, meter),
+        };
+    }
+
+    private static (string Name, StringMatcher Value)[] CreateMatchers(IReadOnlyList<HttpValueMatch>? matches) =>
+        [.. (matches ?? []).Select(match => (match.Name, new StringMatcher(match.Type, match.Value)))];
+
+    private static bool MatchesAnyValue(ReadOnlySpan<char> query, string name, StringMatcher value, MatchMeter meter)
+    {
+        meter.TrySpend(1 + query.Length);
+        while (!meter.IsExhausted
+            && CanonicalRequest.ReadQueryParameter(ref query, name, StringComparison.OrdinalIgnoreCase) is { } actual)
+        {
+            if (value.MatchesField(actual, meter))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool MatchesHeaders(CanonicalRequest request, MatchMeter meter)
+    {
+        if (Rule.IsGrpc && !request.IsGrpc)
+            return false;
+        foreach (var (name, value) in headers)
+        {
+            if (!meter.TryExamine(name.Length) || !value.MatchesField(request.GetHeader(name), meter))
+                return false;
+        }
+
+        return true;
+    }
+
+    private bool MatchesPathLeniently(ReadOnlySpan<char> path, ReadOnlySpan<char> folded, MatchMeter meter)
+    {
+        var trimmed = folded.TrimEnd('/');
+        if (isPattern)
+        {
+            return pathMatcher.Matches(path, meter, ignoresCase: true)
+                || (trimmed.Length < path.Length && pathMatcher.Matches(trimmed, meter, ignoresCase: true));
+        }
+
+        return Kind switch
+        {
+            PathMatchKind.Exact => trimmed.Length == FoldedPath.Length,
+            PathMatchKind.SegmentPrefix => trimmed.EndsWith(suffix, StringComparison.OrdinalIgnoreCase),
+            _ => folded.StartsWith(FoldedPath, StringComparison.OrdinalIgnoreCase),
+        };
+    }
+}
+
+/// <summary>The groups of path match types that <see cref="PathTable"/> searches separately.</summary>
+internal enum PathMatchKind
+{
+    Exact,
+    Regex,
+
+    /// <summary>A <see cref="MatchTypes.StringPrefix"/> or <see cref="MatchTypes.RegexPrefix"/> match.</summary>
+    StringPrefix,
+    SegmentPrefix,
+}
