@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
