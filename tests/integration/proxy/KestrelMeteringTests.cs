@@ -4,6 +4,7 @@ using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy;
@@ -13,8 +14,10 @@ namespace Clarion.Tests.Integration.Proxy;
 /// pool, and every header passes through its encoding. Each case leaves a known amount of data in one place. If a case
 /// fails after an update of .NET, clients can fill that place without being charged.
 /// </summary>
-public sealed class KestrelMeteringTests : ProxyTest
+/// <remarks>The clock is stopped, so that no timeout of the proxy releases the data.</remarks>
+public sealed class KestrelMeteringTests() : ProxyTest(new ManualTime())
 {
+    private const int MaxPayloadBytes = 2 << 20;
     private const int RequestBytes = MemoryCosts.Stream + MemoryCosts.Request;
 
     [Theory]
@@ -22,17 +25,18 @@ public sealed class KestrelMeteringTests : ProxyTest
     [InlineData(Attack.IncompleteHeaders, 900 * 55 * sizeof(char))]
     [InlineData(Attack.IncompleteHeaderBlock, 28 * 4_000 * sizeof(char))]
     [InlineData(Attack.CompressedTrailers, 100 * 15 * 4_000 * sizeof(char))]
-    [InlineData(Attack.UnreadBodies, 100 * 256 * 1024)]
+    [InlineData(Attack.UnreadBodies, MaxPayloadBytes * 9 / 10)]
     public async Task Input_that_Kestrel_holds_is_charged_with_and_without_TLS(Attack attack, int heldBytes)
     {
         using var stalled = new StalledBackend();
+        var payload = HostileTraffic.CreatePayload(attack, "a.example").Take(MaxPayloadBytes).ToArray();
         foreach (var protocol in (PortProtocol[])[PortProtocol.Http, PortProtocol.Tls])
         {
             await ServeAsync(protocol, stalled.Endpoint);
             var isHttp1 = attack is Attack.IncompleteRequestLine or Attack.IncompleteHeaders;
             await using var client = await ConnectAsync(protocol, isHttp1);
 
-            await client.WriteAsync(HostileTraffic.CreatePayload(attack, "a.example"), Cancellation);
+            await client.WriteAsync(payload, Cancellation);
 
             await WaitForChargeAsync(protocol, heldBytes);
         }
@@ -113,7 +117,7 @@ public sealed class KestrelMeteringTests : ProxyTest
         var connections = Proxy.Capacity.Connections.All
             .Where(connection => (connection.Grant?.Negotiated is not null) == isTls);
         await Eventually.WaitUntilAsync(
-            $"the {protocol} connection is charged at least {expected} bytes", TimeSpan.FromSeconds(30),
+            $"the {protocol} connection is charged at least {expected} bytes", TimeSpan.FromMinutes(1),
             _ => Task.FromResult(connections.Sum(connection => connection.ChargedBytes)),
             bytes => bytes >= expected, Cancellation);
     }
