@@ -221,6 +221,14 @@ ingress:
   defaultPolicy: ""
   # The Services that the Ingresses of every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
   authServices: []
+  # The hosts that you assign to namespaces, each as `HOST=OWNER` or `HOST=OWNER+GUEST`. Any other host belongs to the
+  # namespace for which it is first served.
+  hostOwners: []
+  # Whether namespaces can add paths to each other's hosts without consent: `true`, `false`, or `nginx` for only the
+  # hosts of class `nginx`. `true` also allows new names below the wildcards of other namespaces.
+  shareHosts: nginx
+  # The time for which a namespace keeps a host after its last Ingress for the host is removed.
+  hostGracePeriod: 1h
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.

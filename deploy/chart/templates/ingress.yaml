@@ -16,6 +16,10 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses/status]
     verbs: [patch]
+  # Record which namespace owns each host.
+  - apiGroups: [clarion-lb.dev]
+    resources: [hostownerships]
+    verbs: [list, watch, create, update, delete]
   # Save the address record of a class's Service, so that a recreated Service gets the same IP.
   - apiGroups: [networking.k8s.io]
     resources: [ingressclasses]
@@ -49,6 +53,13 @@ metadata:
     ingress.clarion-lb.dev/external-traffic-policy: {{ .Values.ingress.service.externalTrafficPolicy }}
     {{- with .Values.ingress.defaultCertificate }}
     ingress.clarion-lb.dev/default-certificate: {{ quote . }}
+    {{- end }}
+    ingress.clarion-lb.dev/host-grace-period: {{ .Values.ingress.hostGracePeriod | quote }}
+    {{- if ne (toString .Values.ingress.shareHosts) "nginx" }}
+    ingress.clarion-lb.dev/share-hosts: {{ .Values.ingress.shareHosts | quote }}
+    {{- end }}
+    {{- with .Values.ingress.hostOwners }}
+    ingress.clarion-lb.dev/host-owners: {{ join "," . | quote }}
     {{- end }}
     {{- with .Values.ingress.authServices }}
     ingress.clarion-lb.dev/auth-services: {{ join "," . | quote }}

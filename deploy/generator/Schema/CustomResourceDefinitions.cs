@@ -41,7 +41,7 @@ internal static class CustomResourceDefinitions
             {
                 ["group"] = attribute.Group,
                 ["names"] = CreateNames(attribute),
-                ["scope"] = "Namespaced",
+                ["scope"] = attribute.IsNamespaced ? "Namespaced" : "Cluster",
                 ["conversion"] = CreateConversion(versions),
                 ["versions"] = new JsonArray([.. versions.Select(type => CreateVersion(type, schemaWriter))]),
             },

@@ -175,6 +175,7 @@ internal sealed class TranslationLoop(
         if (current is null && (informers.NamedSecrets.IsLoading || informers.NamedConfigMaps.IsLoading))
             return;
         source.Publish(result.Parts);
+        reader.Ingress.Published = result.Ingresses;
         if (current is null)
             Log.InitialSyncComplete(logger, result.Gateways.Count, result.Routes.Count);
         Volatile.Write(ref current, result);

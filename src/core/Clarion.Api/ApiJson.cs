@@ -35,6 +35,7 @@ namespace Clarion.Api;
 [JsonSerializable(typeof(ObjectList<EndpointSlice>))]
 [JsonSerializable(typeof(ObjectList<Ingress>))]
 [JsonSerializable(typeof(ObjectList<IngressClass>))]
+[JsonSerializable(typeof(ObjectList<HostOwnership>))]
 [JsonSerializable(typeof(ObjectList<Lease>))]
 [JsonSerializable(typeof(ObjectList<IPAddressPool>))]
 [JsonSerializable(typeof(ObjectList<ConfigurationState>))]

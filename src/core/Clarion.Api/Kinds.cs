@@ -68,6 +68,10 @@ public static class Kinds
         "networking.k8s.io", "v1", "IngressClass", "ingressclasses", false,
         ApiJson.Default.IngressClass, ApiJson.Default.ObjectListIngressClass);
 
+    public static ObjectKind<HostOwnership> HostOwnership => field ??= new(
+        "clarion-lb.dev", "v1alpha1", "HostOwnership", "hostownerships", false,
+        ApiJson.Default.HostOwnership, ApiJson.Default.ObjectListHostOwnership);
+
     public static ObjectKind<Lease> Lease => field ??= new(
         "coordination.k8s.io", "v1", "Lease", "leases", true, ApiJson.Default.Lease, ApiJson.Default.ObjectListLease);
 

@@ -33,11 +33,14 @@ public sealed class IngressChartTests
     {
         var lines = Render(
             "--set=ingress.enabled=true,ingress.nginx.enabled=true,ingress.service.annotations.team=edge",
+            "--set=ingress.shareHosts=false,ingress.hostOwners={a.example=a+b}",
             "--set=ingress.service.loadBalancerIPs={192.0.2.1},networkpolicies.enabled=true");
 
         Assert.Contains("ingress.clarion-lb.dev/serve-nginx-class: \"true\"", lines);
         Assert.Contains("ingress.clarion-lb.dev/load-balancer-ips: \"192.0.2.1\"", lines);
         Assert.Contains("""ingress.clarion-lb.dev/service-annotations: "{\"team\":\"edge\"}" """.TrimEnd(), lines);
+        Assert.Contains("ingress.clarion-lb.dev/share-hosts: \"false\"", lines);
+        Assert.Contains("ingress.clarion-lb.dev/host-owners: \"a.example=a+b\"", lines);
         Assert.Contains("egress: [{}]", lines);
     }
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
-using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Documents;
@@ -85,41 +84,6 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
 
         foreach (var fragment in new[] { "frr-k8s-daemon", "serviceaccount/clarion-viewer" })
             await RunBlock($"{DryRunPrelude}\n{Guide.FindBlock(fragment, "guides/migrate-from-metallb.md")}");
-    }
-
-    [Fact]
-    public async Task Admission_policy_of_the_Ingress_guide_limits_a_tenant_to_its_hosts()
-    {
-        await Apply(Guide.FindBlock("kind: ValidatingAdmissionPolicyBinding", "guides/ingress.md"));
-        try
-        {
-            await RunShell("kubectl annotate namespace web example.com/hosts=a.example,b.example");
-            await RunShell("kubectl label namespace web example.com/tenant=");
-            await Eventually.WaitUntilAsync(
-                "the API server enforces the policy", TimeSpan.FromSeconds(60),
-                _ => DryRunIngress("--rule=c.example/=page:80"),
-                output => output.Contains("Each rule needs a host", StringComparison.Ordinal), Cancellation);
-
-            const string OwnHost = "--rule=b.example/=page:80";
-            (string Options, string Expected)[] cases =
-            [
-                (OwnHost, "created"),
-                ("--rule=/=page:80", "Each rule needs a host"),
-                ($"{OwnHost} --default-backend=page:80", "Default backends are not allowed"),
-                ($"{OwnHost} --annotation=nginx.ingress.kubernetes.io/server-alias=c", "Aliases are not allowed"),
-            ];
-            foreach (var (options, expected) in cases)
-                Assert.Contains(expected, await DryRunIngress(options), StringComparison.Ordinal);
-        }
-        finally
-        {
-            await RunShell("kubectl delete validatingadmissionpolicybinding,validatingadmissionpolicy ingress-hosts");
-            await RunShell("kubectl label namespace web example.com/tenant-");
-            await RunShell("kubectl annotate namespace web example.com/hosts-");
-        }
-
-        Task<string> DryRunIngress(string options) =>
-            RunShell($"kubectl create ingress site -n web --dry-run=server {options} 2>&1 || true");
     }
 
     /// <summary>Simulates kube-vip, which adds the control plane's virtual IP to its leader's interface.</summary>

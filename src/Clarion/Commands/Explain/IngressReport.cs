@@ -107,6 +107,8 @@ internal static class IngressReport
     {
         if (view.FailsClosed(result.Ingress.Metadata.Key))
             return ((Cell)"fails closed").WithTone(Tone.Bad);
+        if (result.IsRejected && view.IsListed("HostOwnership"))
+            return ((Cell)"not served: HostNotOwned").WithTone(Tone.Bad);
         var codes = IngressFindings.FindUnacknowledged(view, result).Select(finding => finding.Code).ToList();
         return codes.Count > 0
             ? ((Cell)$"has problems: {string.Join(", ", codes.Distinct())}").WithTone(Tone.Bad)
@@ -196,7 +198,9 @@ internal static class IngressReport
     {
         Title = "Rules",
         IdentityColumnCount = 3,
-        EmptyText = "No rule belongs to the Ingress. A canary only adds its backends to the rules of its main Ingress.",
+        EmptyText = view.Translation.Ingresses.Served[ingress.Metadata.Key].IsRejected
+            ? "No rule is served, because other namespaces own the hosts."
+            : "No rule belongs to the Ingress. A canary only adds its backends to the rules of its main Ingress.",
     };
 
     private static string DescribeMatch(HttpRule rule)

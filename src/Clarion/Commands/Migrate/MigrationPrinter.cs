@@ -95,9 +95,13 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
             CreateSection("Unsupported", others[MigrationOutcome.Unsupported].SelectMany(Describe)),
             CreateSection("Converted", others[MigrationOutcome.Converted].SelectMany(Describe)),
             CreateSection("Works unchanged", DescribeTogether(unchanged[true]).Concat(unchangedCounts)),
+            CreateSection("Shared hosts", GetSharedHosts()),
             CreateSection("Not checked", gaps.Select(Describe).Concat(inputNotes)),
             new TextSection("summary", [summary]));
     }
+
+    private IEnumerable<string> GetSharedHosts() =>
+        report.Objects.SelectMany(item => item.SharedHosts).Distinct().Order(StringComparer.Ordinal);
 
     private static TextSection CreateSection(string title, IEnumerable<string> lines) =>
         new TextSection(title, [.. lines.Select(line => (Cell)line)]) { Title = title };
@@ -142,6 +146,7 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
         new TableSection(
             "objects", ObjectColumns,
             [.. report.Objects.OrderBy(item => !item.LosesAccessControl).Select(CreateRow)]),
+        CreateSection("sharedHosts", GetSharedHosts()),
         new TableSection("notChecked", GapColumns, [.. gaps.Select(CreateRow)]),
         new FactsSection("counts",
         [

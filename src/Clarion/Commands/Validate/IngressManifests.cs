@@ -34,7 +34,10 @@ internal static class IngressManifests
 
         if (!classes.Exists(item => item.Metadata.Name == defaultName))
             classes.Add(CreateClass(defaultName, servesNginx: false, isDefault: false));
-        return new IngressObjects(classes, manifests.Read(Kinds.Ingress), PossibleClass);
+        return new IngressObjects(classes, manifests.Read(Kinds.Ingress), PossibleClass)
+        {
+            Ownerships = manifests.Read(Kinds.HostOwnership),
+        };
     }
 
     /// <summary>Returns the input outside the files that could resolve a problem, or null if there is none.</summary>

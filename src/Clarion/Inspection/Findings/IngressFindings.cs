@@ -23,6 +23,7 @@ internal static class IngressFindings
         if (!view.Translation.Ingresses.Classes.TryGetValue(ingressClass.Metadata.Name, out var result))
             return [Finding.Create(DiagnosticSeverity.Error, FindingReason.IngressDisabled, subject, null)];
         var findings = GatewayFindings.FromDiagnostics(view, result.Problems).ToList();
+        findings.AddRange(FindEvent(view, subject, ingressClass.Metadata, RoutingReason.HostOwnerNotRecorded));
         var isExplained = result.Problems.Any(problem => problem.Code == nameof(RoutingReason.AddressNotAssigned));
         if (result.Addresses.Count == 0 && !isExplained && view.IsListed("Service"))
         {
@@ -46,7 +47,10 @@ internal static class IngressFindings
         [
             .. GatewayFindings.FromDiagnostics(view, result.Problems),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
-            .. isOverBudget ? [] : FindBudgetEvent(view, subject, result.Ingress.Metadata),
+            .. isOverBudget ? [] : FindEvent(view, subject, result.Ingress.Metadata, RoutingReason.BudgetExceeded),
+            .. view.IsListed("HostOwnership")
+                ? result.Notices
+                : FindEvent(view, subject, result.Ingress.Metadata, RoutingReason.HostNotOwned),
         ];
     }
 
@@ -56,16 +60,17 @@ internal static class IngressFindings
 
     /// <summary>Returns the findings that count against the state of an Ingress.</summary>
     public static IEnumerable<Diagnostic> FindUnacknowledged(GatewayView view, IngressResult result) =>
-        FindForIngress(view, result)
+        FindForIngress(view, result).Except(result.Notices)
             .Where(finding => finding.Code != nameof(RoutingReason.SettingAcknowledged));
 
     /// <summary>
-    /// Reports a rejection that the CLI cannot reproduce. An Event outlasts the problem, so the finding is a notice.
+    /// Reports a problem that the CLI cannot reproduce. An Event outlasts it, so the finding is a notice.
     /// </summary>
-    private static IEnumerable<Diagnostic> FindBudgetEvent(GatewayView view, ObjectId subject, ObjectMeta metadata) =>
-        view.FindEvents(metadata).Where(item => item.Reason == nameof(RoutingReason.BudgetExceeded)).Take(1).Select(
+    private static IEnumerable<Diagnostic> FindEvent(
+        GatewayView view, ObjectId subject, ObjectMeta metadata, RoutingReason reason) =>
+        view.FindEvents(metadata).Where(item => item.Reason == reason.ToString()).Take(1).Select(
             item => GatewayFindings.FromRecordedText(
-                    subject, RoutingReason.BudgetExceeded, $"A recent Event reports: {item.Message}") with
+                    subject, reason, $"A recent Event reports: {item.Message}") with
                 {
                     Severity = DiagnosticSeverity.Warning,
                 });

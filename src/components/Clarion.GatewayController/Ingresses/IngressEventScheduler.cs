@@ -34,8 +34,8 @@ internal sealed class IngressEventScheduler
 
     /// <summary>Records the Events until the leadership term ends.</summary>
     public static Task RunAsync(
-        KubernetesClient client, TranslationLoop translation, TimeProvider time, ILogger logger,
-        CancellationToken cancellationToken)
+        KubernetesClient client, TranslationLoop translation, HostOwnershipReconciler ownerships, TimeProvider time,
+        ILogger logger, CancellationToken cancellationToken)
     {
         var recorder = new EventRecorder(client, new EventSource("clarion-gateway-controller"), time, logger);
         return Supervisor.RunTogetherAsync(cancellationToken, recorder.RunAsync, ScheduleAsync);
@@ -47,7 +47,8 @@ internal sealed class IngressEventScheduler
             {
                 await Task.Delay(Interval, time, token);
                 var results = translation.LeaderResult?.Ingresses ?? IngressResults.Empty;
-                var otherProblems = ForeignPolicyEvents.Find(translation.LeaderResult);
+                var otherProblems = ForeignPolicyEvents.Find(translation.LeaderResult)
+                    .Concat(ownerships.FindProblems(results));
                 foreach (var (target, problem) in scheduler.TakeDue(results, Instant.Now(time), otherProblems))
                     recorder.Record(target, EventSeverity.Warning, problem.Code, DiagnosticText.Format(problem));
             }
@@ -55,7 +56,7 @@ internal sealed class IngressEventScheduler
     }
 
     /// <summary>Returns the Events for one interval. The namespaces take turns, and new problems come first.</summary>
-    /// <param name="otherProblems">The problems of Gateway API objects, with only a few for each object.</param>
+    /// <param name="otherProblems">Further problems, with only a few for each object.</param>
     public List<(ObjectReference Target, Diagnostic Problem)> TakeDue(
         IngressResults results, Instant now,
         IEnumerable<(ObjectReference Target, Diagnostic Problem)>? otherProblems = null)
@@ -64,7 +65,11 @@ internal sealed class IngressEventScheduler
             result => Select(ObjectReference.Create(Kinds.IngressClass, result.Service.Class), result.Problems));
         var ingressProblems = results.WithProblems.Values.SelectMany(
             result => Select(ObjectReference.Create(Kinds.Ingress, result.Ingress), result.Problems));
-        var current = classProblems.Concat(ingressProblems).Concat(otherProblems ?? []).ToList();
+
+        // With a field path, notices have a separate rate limit, so other namespaces cannot suppress an owner's Events.
+        var notices = results.WithProblems.Values.SelectMany(result => Select(
+            ObjectReference.Create(Kinds.Ingress, result.Ingress) with { FieldPath = "spec.rules" }, result.Notices));
+        var current = classProblems.Concat(ingressProblems).Concat(notices).Concat(otherProblems ?? []).ToList();
         reported = current.Where(reported.ContainsKey).ToDictionary(entry => entry, entry => reported[entry]);
         var due = current.Where(entry => !reported.TryGetValue(entry, out var last) || now - last >= RepeatAfter)
             .OrderBy(reported.ContainsKey)

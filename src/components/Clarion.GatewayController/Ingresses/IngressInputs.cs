@@ -3,6 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.GatewayController.Ingresses;
@@ -23,6 +24,9 @@ internal sealed class IngressInputs(GatewayInformers informers)
     private readonly ConditionalWeakTable<string, StrongBox<string?>> caBundles = [];
     private readonly ConditionalWeakTable<ObjectContent, TlsCertificate?> clientCertificates = [];
 
+    /// <summary>The result that the proxies have, whose owners keep their hosts until they are recorded.</summary>
+    public IngressResults Published { get; set; } = IngressResults.Empty;
+
     public int LookupCount => services.LookupCount + secrets.LookupCount;
 
     /// <summary>The Secrets that the next translation must read again, because they have not been parsed yet.</summary>
@@ -39,6 +43,14 @@ internal sealed class IngressInputs(GatewayInformers informers)
             if (change.After is null)
                 certificates.Remove(change.Key);
             return OnChange(change, secrets, getChanges().Secrets);
+        });
+        detector.Watch(informers.Ingress.Ownerships, change =>
+        {
+            if (HostKey.FromRecord(change.Before) is { } previous)
+                getChanges().Ownerships[previous] = null;
+            if (HostKey.FromRecord(change.After) is { } host)
+                getChanges().Ownerships[host] = change.After;
+            return true;
         });
         detector.Watch(informers.Ingress.Ingresses, change =>
         {
@@ -74,6 +86,8 @@ internal sealed class IngressInputs(GatewayInformers informers)
             informers.Ingress.Classes.Store.Objects, informers.Ingress.Ingresses.Store.Objects,
             informers.ComponentNamespace)
         {
+            Ownerships = informers.Ingress.Ownerships.Store.Objects,
+            FindServingNamespace = host => Published.Owners.GetValueOrDefault(host)?.ServingNamespace,
             ParseCaBundle = text => caBundles.GetValue(
                 text, pem => new StrongBox<string?>(CertificateReader.ReadCaCertificates(pem))).Value,
             ParseCertificate = secret => clientCertificates.GetValue(secret, content => CertificateReader.Read(

@@ -73,12 +73,15 @@ internal sealed class IngressStatusReconciler : IDisposable
     private static IReadOnlyList<LoadBalancerIngress> GetEntries(Ingress ingress) =>
         ingress.Status.LoadBalancer.Ingress ?? [];
 
-    /// <summary>Finds the Ingresses that left their class while no controller was the leader.</summary>
+    /// <summary>Finds the Ingresses that left their class or lost their hosts while there was no leader.</summary>
     private void AdoptFormerIngresses(IngressResults desired, Store<Ingress> store)
     {
         var addresses = desired.Classes.Values.SelectMany(result => result.Addresses).ToArray();
-        foreach (var ingress in store.Objects.Where(ingress => !desired.Served.ContainsKey(ingress.Metadata.Key)))
-            published[ingress.Metadata.Key] = addresses;
+        foreach (var ingress in store.Objects)
+        {
+            if (desired.Served.GetValueOrDefault(ingress.Metadata.Key) is null or { IsRejected: true })
+                published[ingress.Metadata.Key] = addresses;
+        }
     }
 
     /// <summary>Returns the entries that the status must have, or null if the status needs no change.</summary>
@@ -90,7 +93,7 @@ internal sealed class IngressStatusReconciler : IDisposable
             .ToList();
 
         // Without an IP, Clarion has nothing better to offer than the address of the previous controller.
-        if (desired.Served.GetValueOrDefault(key) is { WritesStatus: true } result
+        if (desired.Served.GetValueOrDefault(key) is { WritesStatus: true, IsRejected: false } result
             && desired.Classes[result.ClassName].Addresses is { Count: > 0 } addresses)
         {
             published[key] = [.. addresses.Union(ownIPs)];

@@ -41,6 +41,9 @@ public sealed record ObjectReference(
     string? Uid = null,
     string? ResourceVersion = null)
 {
+    /// <summary>The part of the object that is meant, or null for the whole object.</summary>
+    public string? FieldPath { get; init; }
+
     /// <summary>Creates a reference to an object of the given kind.</summary>
     public static ObjectReference Create<T>(ObjectKind<T> kind, T target)
         where T : IObject =>

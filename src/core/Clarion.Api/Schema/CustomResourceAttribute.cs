@@ -13,6 +13,9 @@ public sealed class CustomResourceAttribute(string version, string kind, string 
     /// <summary>The API group.</summary>
     public string Group { get; init; } = "metallb.io";
 
+    /// <summary>Whether the resource is namespaced rather than cluster-scoped.</summary>
+    public bool IsNamespaced { get; init; } = true;
+
     public string Version { get; } = version;
 
     public string Kind { get; } = kind;

@@ -15,15 +15,14 @@ internal sealed class AliasedHost
     private readonly string name;
     private readonly Func<string, IngressHost?> findHost;
 
-    /// <param name="ingresses">The Ingresses that have the hostname as an alias.</param>
+    /// <param name="ingresses">The owner's Ingresses that have the hostname as an alias, oldest first.</param>
     /// <param name="findHost">Returns a merged host of the class, or null if no Ingress names it.</param>
     public AliasedHost(string name, IEnumerable<IngressState> ingresses, Func<string, IngressHost?> findHost)
     {
         this.name = name;
         this.findHost = findHost;
         (IngressState Ingress, HostAlias Alias)? winner = null;
-        foreach (var ingress in ingresses.OrderBy(state => state.Ingress.Metadata.CreationTimestamp)
-            .ThenBy(state => state.Key))
+        foreach (var ingress in ingresses)
         {
             var alias = ingress.GetAlias(name);
             if (winner?.Alias == alias)
@@ -71,23 +70,15 @@ internal sealed class AliasedHost
     /// <returns>A clause with the reason why an alias cannot take effect, or null.</returns>
     private string? FindObstacle(IngressState ingress, HostAlias alias)
     {
-        var source = findHost(alias.Source)!.Shared;
-        if (!source.IsOfOwner(ingress))
-            return $"the older Ingress {source.Owner!.Key} in another namespace owns host {alias.Source}";
+        if (findHost(alias.Source)?.Shared.IsOfOwner(ingress) != true)
+            return $"another namespace owns host {alias.Source}";
 
-        // As in nginx, a rule takes precedence, but a newer namespace cannot take the hostname away.
+        // As in nginx, a rule takes precedence. The alias would serve its paths without their access controls.
         var host = findHost(name);
-        if (host?.Shared.Owner is { } owner && owner.IsOlderThan(ingress))
-            return $"Ingress {owner.Key} has a rule for it";
-
-        // The alias would serve the paths of such a rule without their access controls.
         var sibling = FindRules(host).FirstOrDefault(other => other.Key.Namespace == ingress.Key.Namespace
             && (!other.IsCanary || (other.ControlsAccess && !alias.IsRedirect)));
         if (sibling is not null)
             return $"Ingress {sibling.Key} has a rule for it";
-        if (findHost(IngressTlsReader.GetWildcard(name))?.Shared is { Owner: { } wildcardOwner } wildcard
-            && !wildcard.IsOfOwner(ingress) && wildcardOwner.IsOlderThan(ingress))
-            return $"the older Ingress {wildcardOwner.Key} has a wildcard rule for it";
         return !alias.IsRedirect && findHost(alias.Source)!.AliasPart is null
             ? $"the rules of namespace {ingress.Key.Namespace} for host {alias.Source} exceed "
                 + $"the {AliasSource.MaxSteps} translation steps of an alias"

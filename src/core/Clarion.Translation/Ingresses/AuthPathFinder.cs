@@ -53,6 +53,14 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
         if (isServedPort)
         {
             var trusted = hosts.Select(FindTrusted).FirstOrDefault(path => path is not null);
+            if (trusted is { IsListed: false } && FindRejectedServer(hosts, trusted) is { } rejected)
+            {
+                return (null, RoutingReason.BackendNotFound.ToDiagnostic(
+                    $"The URL in {IngressAuthUrl.Field} could be meant for Ingress {rejected.Ingress.Key}, which is "
+                        + $"not served for {rejected.Host.Description}.",
+                    $"Use a URL such as {ServiceUrl}, or share the host if you trust that namespace."));
+            }
+
             var untrustedMeter = new MatchMeter(MaxUntrustedSteps);
             var untrusted = FindFirst(GetUntrustedPaths(hosts, before: trusted), untrustedMeter);
             if (trusted is not null && IsIntended(trusted, isBest: untrusted is null && !untrustedMeter.IsExhausted))
@@ -107,6 +115,24 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
         var listed = FindFirst(shared.Paths.Listed.TakeWhile(path => own is null || path.Rank < own.Rank), matchMeter);
         meter.Spend(meter.RemainingSteps - matchMeter.RemainingSteps);
         return listed ?? own;
+    }
+
+    /// <summary>
+    /// Returns a path that would receive the URL if it had consent, or null. An application must not replace it as the
+    /// authorization server. Any tenant can create such a path, so an unlisted one counts only if the replacement
+    /// would be a backend of the protected Ingress.
+    /// </summary>
+    private RankedPath? FindRejectedServer(List<SharedHost> hosts, RankedPath trusted)
+    {
+        var isOwnBackend = trusted.Ingress.Mode == IngressMode.Served
+            && ProtectedBackends.Contains(trusted.Ingress.FindBackend(trusted.Path)?.Name);
+        var steps = new MatchMeter(MaxUntrustedSteps);
+        return hosts.Take(hosts.IndexOf(trusted.Host) + 1).Select(shared => shared.Rejected).OfType<SharedHost>()
+            .SelectMany(shared => isOwnBackend ? shared.Paths.All : shared.Paths.Listed)
+            .FirstOrDefault(path => (path.Matches(requestPath, steps) && Outranks(path)) || steps.IsExhausted);
+
+        bool Outranks(RankedPath path) =>
+            path.Host.Host != trusted.Host.Host || path.Path.Stem.Length > trusted.Path.Stem.Length;
     }
 
     /// <param name="before">The path that the results must outrank, or null.</param>

@@ -69,7 +69,7 @@ internal sealed class HostRules
     /// <summary>The policies that only this host and its aliases use.</summary>
     public List<SnapshotPart> Parts { get; } = [];
 
-    /// <summary>Returns the paths that no older path conflicts with.</summary>
+    /// <summary>Returns the paths that no preceding path conflicts with.</summary>
     private List<(IngressState Ingress, PathSpec Path)> SelectPaths()
     {
         var selected = new List<(IngressState, PathSpec)>();
@@ -98,7 +98,7 @@ internal sealed class HostRules
                     shared.Report(
                         ingress, RoutingReason.IngressConflict,
                         $"Path {UserText.Quote(path.Path)} receives only those requests for {shared.Description} "
-                        + $"that the same path of the older Ingress {firstByStem[path.Stem].Key} does not match.",
+                        + $"that the same path of Ingress {firstByStem[path.Stem].Key} does not match.",
                         "Use another host or path.");
                     continue;
                 }
@@ -106,7 +106,7 @@ internal sealed class HostRules
                 if (isTaken)
                     CheckLostPath(ingress, path, receiver!);
                 var winner = isStemFree ? firstByIdentity[path.Identity] : firstByStem[path.Stem];
-                var rival = winner == ingress ? "an earlier path of this Ingress" : $"the older Ingress {winner.Key}";
+                var rival = winner == ingress ? "an earlier path of this Ingress" : $"Ingress {winner.Key}";
                 shared.Report(
                     ingress, RoutingReason.IngressConflict,
                     $"Path {UserText.Quote(path.Path)} is not served for {shared.Description}, because {rival} "
@@ -128,7 +128,7 @@ internal sealed class HostRules
             return;
         closedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "
-                + $"{ingress.Key}, which conflicts with the older Ingress {winner.Key} on {shared.Description}.",
+                + $"{ingress.Key}, which conflicts with Ingress {winner.Key} on {shared.Description}.",
             "Remove that path from one of the two Ingresses."));
     }
 
@@ -170,10 +170,12 @@ internal sealed class HostRules
 
     /// <summary>
     /// Returns whether the hosts of an Ingress have access controls that requests for an unknown host would bypass.
+    /// That is assumed for a host on which the Ingress is rejected.
     /// </summary>
     private bool IsBehindHostControls(IngressState ingress) => ingress.ValidatesClients
         || ingress.Hosts.Where(spec => spec.HasRule).Select(spec => findHost(spec.Host))
-            .Any(host => host.ClientValidator is not null || host.FindProtectedSibling(ingress) is not null);
+            .Any(host => !host.ServesNamespace(ingress.Key.Namespace) || host.ClientValidator is not null
+                || host.FindProtectedSibling(ingress) is not null);
 
     /// <summary>Resolves the access controls of an Ingress that depend on other Ingresses.</summary>
     private void CheckAccessControls(IngressState ingress)
@@ -189,7 +191,7 @@ internal sealed class HostRules
         {
             var rival = shared.ClientValidator ?? shared.Owner!;
             Deny(ingress, RoutingReason.IngressConflict.ToDiagnostic(
-                $"The auth-tls annotations cannot apply to {shared.Description}, because the older Ingress {rival.Key} "
+                $"The auth-tls annotations cannot apply to {shared.Description}, because Ingress {rival.Key} "
                     + "has other settings for client certificates.",
                 "Use the same auth-tls annotations on all Ingresses of the host, or use another host."));
         }

@@ -12,7 +12,7 @@ internal sealed record HostSpec(string Host)
 {
     /// <summary>
     /// Whether the Ingress has a rule for the host. An Ingress that has only a default backend counts as having a rule
-    /// without a host. The oldest such Ingress makes its namespace the owner of the host.
+    /// without a host.
     /// </summary>
     public bool HasRule { get; init; }
 

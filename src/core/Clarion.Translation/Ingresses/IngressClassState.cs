@@ -37,6 +37,7 @@ internal sealed class IngressClassState
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
         DefaultCertificate = ReadDefaultCertificate(objects);
         AuthServices = ReadAuthServices();
+        Ownership = new OwnershipSettings(service, errors);
         ValidateAnnotations(selector);
         errors.AddRange(Policies.Denials);
         if (ValidateParameters(binder) is { } error)
@@ -87,6 +88,8 @@ internal sealed class IngressClassState
 
     /// <summary>The Services that the Ingresses of all namespaces can use as authorization servers.</summary>
     public HashSet<ObjectKey> AuthServices { get; }
+
+    public OwnershipSettings Ownership { get; }
 
     public IngressClassResult Result { get; }
 
@@ -190,7 +193,11 @@ internal sealed class IngressClassState
 
     private void ValidateAnnotations(IngressClassSelector selector)
     {
-        string[] switches = [IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus];
+        string[] switches =
+        [
+            IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus,
+            IngressClassAnnotations.ShareHosts,
+        ];
         errors.AddRange(switches.Where(name => service.FindAnnotation(name) is not (null or "true" or "false"))
             .Select(name => service.CreateAnnotationError(name, "Use \"true\" or \"false\".")));
 
@@ -198,7 +205,8 @@ internal sealed class IngressClassState
         [
             .. switches, IngressClassAnnotations.DefaultCertificate, IngressClassAnnotations.LoadBalancerIPs,
             IngressClassAnnotations.ExternalTrafficPolicy, IngressClassAnnotations.ServiceAnnotations,
-            IngressClassAnnotations.AuthServices,
+            IngressClassAnnotations.AuthServices, IngressClassAnnotations.HostOwners,
+            IngressClassAnnotations.HostGracePeriod,
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
@@ -13,28 +14,27 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
 internal sealed class IngressHosts(
-    UsedBackends usedBackends, NamespaceBudgets budgets, Dictionary<PartKey, SnapshotPart?> changedParts)
+    IReadOnlyDictionary<string, IngressClassState> classes,
+    HostOwners owners,
+    UsedBackends usedBackends,
+    NamespaceBudgets budgets,
+    Dictionary<PartKey, SnapshotPart?> changedParts)
 {
-    private readonly IngressIndex<HostId> byHost = new();
-    private readonly IngressIndex<HostId> byAlias = new();
-
     /// <summary>The Ingresses whose rules depend on the specs for a host, such as that of an <c>auth-url</c>.</summary>
-    private readonly IngressIndex<HostId> ruleDependents = new();
+    private readonly IngressIndex<HostKey> ruleDependents = new();
 
     /// <summary>The Ingresses whose aliases depend on a host.</summary>
-    private readonly IngressIndex<HostId> aliasDependents = new();
+    private readonly IngressIndex<HostKey> aliasDependents = new();
 
     /// <summary>The ledger for the work of <see cref="IngressLinks"/>.</summary>
     private readonly RouteLedger linkLedger = new(budgets);
 
     private readonly Dictionary<RouteId, IngressState> linkedIngresses = [];
-    private readonly Dictionary<HostId, IngressHost> hosts = [];
-    private readonly Dictionary<HostId, Dictionary<ObjectKey, List<Diagnostic>>> errors = [];
-    private HashSet<HostId> changedHosts = [];
-    private HashSet<HostId> changedAliases = [];
+    private readonly Dictionary<HostKey, IngressHost> hosts = [];
+    private readonly Dictionary<HostKey, Dictionary<ObjectKey, List<Diagnostic>>> errors = [];
 
     /// <summary>The hosts that the current <see cref="Merge"/> has looked up.</summary>
-    private Dictionary<HostId, SharedHost> sharedHosts = [];
+    private Dictionary<HostKey, SharedHost> sharedHosts = [];
 
     /// <summary>Adds an Ingress, which must not get another verdict before it is removed.</summary>
     public void Add(IngressState state) => Update(state, (index, keys) => index.Add(keys, state));
@@ -51,45 +51,51 @@ internal sealed class IngressHosts(
         .SelectMany(host => errors.GetValueOrDefault(host)?.GetValueOrDefault(state.Key) ?? []);
 
     /// <summary>Updates the parts of the hosts that the added and removed Ingresses affect.</summary>
+    /// <param name="decidedHosts">The result of <see cref="HostOwners.Decide"/>.</param>
     /// <returns>The Ingresses whose errors may have changed.</returns>
-    public HashSet<ObjectKey> Merge(HealthCheckCounter healthChecks)
+    public HashSet<ObjectKey> Merge(IEnumerable<HostKey> decidedHosts, HealthCheckCounter healthChecks)
     {
-        var dependents = changedHosts.Union(changedAliases).SelectMany(id => ruleDependents[id]).ToHashSet();
+        var changedHosts = decidedHosts.ToHashSet();
+        var dependents = changedHosts.SelectMany(id => ruleDependents[id]).ToHashSet();
         changedHosts.UnionWith(dependents.SelectMany(GetHosts));
-        UpdateLinks();
+        UpdateLinks(changedHosts);
         foreach (var id in changedHosts)
             RemoveHost(id, healthChecks);
-        foreach (var id in changedHosts.Where(id => byHost[id].Count > 0))
+        foreach (var id in changedHosts.Where(id => GetIngresses(id, isAlias: false).Any()))
         {
-            var host = new IngressHost(id.Class, GetSharedHost(id), name => GetSharedHost(id with { Host = name }));
+            var host = new IngressHost(
+                classes[id.ClassName], GetSharedHost(id), name => GetSharedHost(id with { Host = name }));
             AddHost(id, host, healthChecks);
         }
 
-        changedAliases.UnionWith(changedHosts.SelectMany(id => aliasDependents[id]).Distinct().SelectMany(GetAliases));
+        var changedAliases = changedHosts.SelectMany(id => aliasDependents[id]).Distinct().SelectMany(GetAliases);
         var affectedIngresses = new HashSet<ObjectKey>();
         foreach (var id in changedHosts.Union(changedAliases))
             Publish(id, affectedIngresses);
-        changedHosts = [];
-        changedAliases = [];
         sharedHosts = [];
         return affectedIngresses;
     }
 
-    private static IEnumerable<HostId> ToIds(IngressState state, IEnumerable<string> names) =>
-        state.Mode == IngressMode.Omitted ? [] : names.Distinct().Select(name => new HostId(state.Class, name));
+    private static IEnumerable<HostKey> ToIds(IngressState state, IEnumerable<string> names) =>
+        state.Mode == IngressMode.Omitted ? [] : names.Distinct().Select(name => new HostKey(state.Class.Name, name));
 
-    private static IEnumerable<HostId> GetHosts(IngressState state) =>
+    private static IEnumerable<HostKey> GetHosts(IngressState state) =>
         ToIds(state, state.Hosts.Select(spec => spec.Host));
 
-    private static IEnumerable<HostId> GetAliases(IngressState state) =>
+    private static IEnumerable<HostKey> GetAliases(IngressState state) =>
         state.Mode == IngressMode.Served ? ToIds(state, state.Aliases.Select(alias => alias.Host)) : [];
 
-    private SharedHost GetSharedHost(HostId id)
+    private SharedHost GetSharedHost(HostKey id)
     {
         if (sharedHosts.TryGetValue(id, out var shared))
             return shared;
-        var withAliases = byAlias[id].Where(state => !state.GetAlias(id.Host).IsRedirect);
-        sharedHosts.Add(id, new SharedHost(id.Host, byHost[id]) { WithAliases = [.. withAliases] });
+        var withAliases = GetIngresses(id, isAlias: true).Where(state => !state.GetAlias(id.Host).IsRedirect);
+        var rejected = owners.GetRejected(id).ToList();
+        sharedHosts.Add(id, new SharedHost(id.Host, GetIngresses(id, isAlias: false))
+        {
+            WithAliases = [.. withAliases],
+            Rejected = rejected.Count > 0 ? new SharedHost(id.Host, rejected) : null,
+        });
         return sharedHosts[id];
     }
 
@@ -97,16 +103,17 @@ internal sealed class IngressHosts(
     /// Resolves the links of the Ingresses on the changed hosts. That can move other Ingresses of their namespaces into
     /// or out of the budgets, whose hosts then count as changed too.
     /// </summary>
-    private void UpdateLinks()
+    private void UpdateLinks(HashSet<HostKey> changedHosts)
     {
-        var states = changedHosts.SelectMany(id => byHost[id]).Where(state => state.Links is not null).ToHashSet();
+        var states = changedHosts.SelectMany(id => GetIngresses(id, isAlias: false).Concat(owners.GetRejected(id)))
+            .Where(state => state.Links is not null).ToHashSet();
         foreach (var state in states)
         {
             linkedIngresses[state.Id] = state;
             linkLedger.Set(
                 state.Id,
                 state.Ingress.Metadata,
-                meter => state.Links!.Resolve(meter, name => GetSharedHost(new HostId(state.Class, name))),
+                meter => state.Links!.Resolve(meter, name => GetSharedHost(new HostKey(state.Class.Name, name))),
                 readGuard: null);
         }
 
@@ -117,23 +124,20 @@ internal sealed class IngressHosts(
             state.Links!.BudgetError = linkLedger.FindRejection(state.Id)?.Error;
     }
 
-    private void Update(IngressState state, Action<IngressIndex<HostId>, IEnumerable<HostId>> update)
+    private IEnumerable<IngressState> GetIngresses(HostKey id, bool isAlias) =>
+        owners.GetAdmitted(id).Where(request => (request.Spec is null) == isAlias).Select(request => request.Ingress);
+
+    private void Update(IngressState state, Action<IngressIndex<HostKey>, IEnumerable<HostKey>> update)
     {
         // Whether a default backend serves unknown hosts depends on the client validation of the other hosts.
         var defaultBackendHosts = state.DefaultBackend is null
             ? []
             : state.Hosts.Select(spec => spec.Host).Where(host => host.Length > 0);
-        var aliasSources = state.Aliases.SelectMany(
-            alias => new[] { alias.Source, IngressTlsReader.GetWildcard(alias.Host) });
-        update(byHost, GetHosts(state));
-        update(byAlias, GetAliases(state));
         update(ruleDependents, ToIds(state, AuthPathFinder.GetHosts(state).Concat(defaultBackendHosts)));
-        update(aliasDependents, ToIds(state, aliasSources));
-        changedHosts.UnionWith(GetHosts(state));
-        changedAliases.UnionWith(GetAliases(state));
+        update(aliasDependents, ToIds(state, state.Aliases.Select(alias => alias.Source)));
     }
 
-    private void AddHost(HostId id, IngressHost host, HealthCheckCounter healthChecks)
+    private void AddHost(HostKey id, IngressHost host, HealthCheckCounter healthChecks)
     {
         hosts.Add(id, host);
         foreach (var backend in host.Backends)
@@ -144,7 +148,7 @@ internal sealed class IngressHosts(
             healthChecks.Add(ingress, targets, id.Host);
     }
 
-    private void RemoveHost(HostId id, HealthCheckCounter healthChecks)
+    private void RemoveHost(HostKey id, HealthCheckCounter healthChecks)
     {
         if (!hosts.Remove(id, out var host))
             return;
@@ -156,18 +160,24 @@ internal sealed class IngressHosts(
             healthChecks.Remove(ingress.Id, id.Host);
     }
 
-    private void Publish(HostId id, HashSet<ObjectKey> affectedIngresses)
+    private void Publish(HostKey id, HashSet<ObjectKey> affectedIngresses)
     {
         var host = new AliasedHost(
-            id.Host, byAlias[id], name => hosts.GetValueOrDefault(id with { Host = name }));
-        var key = new PartKey(PartKind.Host, $"{id.Class.Gateway} {id.Host}");
-        changedParts[key] = host.Part is null ? null : new SnapshotPart(key) { Host = host.Part };
+            id.Host, GetIngresses(id, isAlias: true), name => hosts.GetValueOrDefault(id with { Host = name }));
+        var ingressClass = classes[id.ClassName];
+        var part = host.Part;
+        if (part is null && owners.NeedsListener(id))
+        {
+            var empty = new GatewayListener(id.Host, id.Host, [], ingressClass.DefaultCertificates);
+            part = new HostPart(ingressClass.Gateway, empty with { Tls = ingressClass.Tls });
+        }
+
+        var key = new PartKey(PartKind.Host, $"{ingressClass.Gateway} {id.Host}");
+        changedParts[key] = part is null ? null : new SnapshotPart(key) { Host = part };
         if (errors.Remove(id, out var previousErrors))
             affectedIngresses.UnionWith(previousErrors.Keys);
         if (host.Errors.Count > 0)
             errors.Add(id, host.Errors);
         affectedIngresses.UnionWith(host.Errors.Keys);
     }
-
-    private readonly record struct HostId(IngressClassState Class, string Host);
 }

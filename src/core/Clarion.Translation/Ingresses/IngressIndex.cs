@@ -1,27 +1,31 @@
 namespace Clarion.Translation.Ingresses;
 
-/// <summary>Finds the Ingresses that use a host, Service or Secret. It has no entries for unused keys.</summary>
-internal sealed class IngressIndex<TKey>
+/// <summary>Finds the Ingresses that use a host, Service or Secret.</summary>
+internal sealed class IngressIndex<TKey> : MultiMap<TKey, IngressState>
+    where TKey : notnull;
+
+/// <summary>Maps each key to the set of its users. It has no entries for unused keys.</summary>
+internal class MultiMap<TKey, TUser>
     where TKey : notnull
 {
-    private readonly Dictionary<TKey, HashSet<IngressState>> users = [];
+    private readonly Dictionary<TKey, HashSet<TUser>> users = [];
 
-    public IReadOnlyCollection<IngressState> this[TKey key] => users.GetValueOrDefault(key) ?? [];
+    public IReadOnlyCollection<TUser> this[TKey key] => users.GetValueOrDefault(key) ?? [];
 
-    public void Add(IEnumerable<TKey> keys, IngressState ingress)
+    public void Add(IEnumerable<TKey> keys, TUser user)
     {
         foreach (var key in keys)
         {
             users.TryAdd(key, []);
-            users[key].Add(ingress);
+            users[key].Add(user);
         }
     }
 
-    public void Remove(IEnumerable<TKey> keys, IngressState ingress)
+    public void Remove(IEnumerable<TKey> keys, TUser user)
     {
         foreach (var key in keys)
         {
-            users[key].Remove(ingress);
+            users[key].Remove(user);
             if (users[key].Count == 0)
                 users.Remove(key);
         }

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
+using Clarion.Translation.Inputs;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -7,7 +8,7 @@ namespace Clarion.Translation.Ingresses;
 /// <summary>The part of a translation's result that concerns Ingresses.</summary>
 /// <param name="Classes">Clarion's IngressClasses, by name.</param>
 /// <param name="Served">The Ingresses of those classes.</param>
-/// <param name="WithProblems">The entries of <paramref name="Served"/> that have a problem.</param>
+/// <param name="WithProblems">The entries of <paramref name="Served"/> that have a problem or a notice.</param>
 /// <param name="Changes">The Ingresses that have changed since earlier results.</param>
 public sealed record IngressResults(
     ImmutableDictionary<string, IngressClassResult> Classes,
@@ -19,6 +20,12 @@ public sealed record IngressResults(
 
     /// <summary>The next time at which a certificate expires or becomes valid, or null if there is none.</summary>
     public DateTimeOffset? ValidUntil { get; init; }
+
+    /// <summary>The hosts that have or need a HostOwnership.</summary>
+    public ImmutableDictionary<HostKey, HostOwner> Owners { get; init; } = [];
+
+    /// <summary>The hosts whose record is out of date or in its grace period.</summary>
+    public ImmutableDictionary<HostKey, HostOwner> PendingOwners { get; init; } = [];
 }
 
 /// <summary>The result for one of Clarion's IngressClasses.</summary>
@@ -39,4 +46,10 @@ public sealed record IngressResult(
 {
     /// <summary>The entries of <see cref="Problems"/> that the parser of the annotations has found.</summary>
     public IReadOnlyList<Diagnostic> AnnotationProblems { get; init; } = [];
+
+    /// <summary>The attempts of other namespaces to use the Ingress's hosts. They do not affect its state.</summary>
+    public IReadOnlyList<Diagnostic> Notices { get; init; } = [];
+
+    /// <summary>Whether other namespaces own all hosts of the Ingress, so that it must not show an address.</summary>
+    public bool IsRejected { get; init; }
 }

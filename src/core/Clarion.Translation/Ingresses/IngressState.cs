@@ -40,6 +40,7 @@ internal sealed class IngressState
         Class = ingressClass;
         this.backends = backends;
         Name = IngressNames.GetName(Key);
+        IsNginxClass = requestedClass == IngressClassSelector.NginxClassName;
         writesStatus = requestedClass == ingressClass.Name || ingressClass.WritesNginxStatus;
         Settings = parsed.Settings;
 
@@ -54,7 +55,7 @@ internal sealed class IngressState
 
         ValidatesClients = Settings.ClientValidation is not null
             || (!Settings.IsPassthrough && FindProblem("auth-tls-secret")?.FailsClosed == true);
-        spec = parsed.GetSpec(requestedClass == IngressClassSelector.NginxClassName, Settings.UsesRegex);
+        spec = parsed.GetSpec(IsNginxClass, Settings.UsesRegex);
         Secrets = [.. Hosts.SelectMany(host => host.Secrets).Distinct()];
         if (!IsCanary)
             Aliases = HostAlias.CreateAll(Settings, Hosts);
@@ -74,6 +75,9 @@ internal sealed class IngressState
     public string Name { get; }
 
     public IngressClassState Class { get; }
+
+    /// <summary>Whether the Ingress requests the class <c>nginx</c>.</summary>
+    public bool IsNginxClass { get; }
 
     /// <summary>Whether the Ingress may have access controls, so that it keeps its paths if it is rejected.</summary>
     public bool NeedsGuard { get; }
@@ -159,10 +163,6 @@ internal sealed class IngressState
         aliasesByHost ??= Aliases.ToDictionary(alias => alias.Host, StringComparer.Ordinal);
         return aliasesByHost[host];
     }
-
-    /// <summary>Returns whether the Ingress wins conflicts with another Ingress.</summary>
-    public bool IsOlderThan(IngressState other) =>
-        (Ingress.Metadata.CreationTimestamp, Key).CompareTo((other.Ingress.Metadata.CreationTimestamp, other.Key)) < 0;
 
     /// <summary>Returns a backend with the TLS settings of this Ingress.</summary>
     public Backend ApplyTls(Backend backend) =>

@@ -20,8 +20,9 @@ namespace Clarion.Translation.Ingresses;
 /// <item>The constructor or <see cref="Read"/> adds the changed Ingresses (<see cref="IngressState"/>) to the
 /// ledger.</item>
 /// <item>The caller updates the ledger's verdicts, which has the Ingresses read as far as the budgets allow.</item>
-/// <item><see cref="Attach"/> adds the backends, certificates and policies of those Ingresses to the snapshot, and
-/// merges each affected host again (<see cref="IngressHosts"/>).</item>
+/// <item><see cref="Attach"/> adds the backends, certificates and policies of those Ingresses to the snapshot,
+/// decides who may use each affected host (<see cref="HostOwners"/>), and merges the host again
+/// (<see cref="IngressHosts"/>).</item>
 /// <item>After it has attached the routes, the caller calls <see cref="UpdateResult"/>.</item>
 /// </list>
 /// The cost of a change depends on the Ingresses that share or refer to its hosts, and not on any others.
@@ -40,6 +41,7 @@ internal sealed class IngressTranslation
     private readonly IngressIndex<ObjectKey> serviceUsers = new();
     private readonly IngressIndex<ObjectKey> secretUsers = new();
     private readonly IngressIndex<ObjectKey> certificateUsers = new();
+    private readonly HostOwners owners;
     private readonly IngressHosts hosts;
 
     /// <summary>The latest input. The ledger can have an Ingress read long after it was added.</summary>
@@ -67,11 +69,12 @@ internal sealed class IngressTranslation
         this.usedPolicies = usedPolicies;
         this.ledger = ledger;
         this.changedParts = changedParts;
-        hosts = new IngressHosts(usedBackends, objects.Budgets, changedParts);
         selector = new IngressClassSelector(objects.Ingress.Classes);
         classes = IngressClassService.CreateAll(objects.Ingress)
             .Select(service => new IngressClassState(service, selector, objects, binder))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
+        owners = new HostOwners(classes, objects.Ingress.Ownerships);
+        hosts = new IngressHosts(classes, owners, usedBackends, objects.Budgets, changedParts);
         Result = IngressResults.Empty with
         {
             Classes = classes.ToImmutableDictionary(entry => entry.Key, entry => entry.Value.Result),
@@ -102,6 +105,8 @@ internal sealed class IngressTranslation
     public void Read(IngressChanges changes, GatewayObjects objects)
     {
         currentObjects = objects;
+        foreach (var (host, record) in changes.Ownerships)
+            owners.SetRecord(host, record);
         var versions = new Dictionary<ObjectKey, Ingress?>(changes.Ingresses);
         var dependents = changes.Services.SelectMany(key => serviceUsers[key])
             .Concat(changes.Secrets.SelectMany(key => secretUsers[key]));
@@ -128,7 +133,8 @@ internal sealed class IngressTranslation
 
         foreach (var key in changedIngresses.Where(ingresses.ContainsKey))
             AttachIngress(ingresses[key], objects);
-        changedIngresses.UnionWith(hosts.Merge(healthChecks));
+        var changedHosts = owners.Decide(objects.Ingress, changedIngresses);
+        changedIngresses.UnionWith(hosts.Merge(changedHosts, healthChecks));
     }
 
     /// <summary>Updates <see cref="Result"/> after <see cref="Attach"/>.</summary>
@@ -144,10 +150,15 @@ internal sealed class IngressTranslation
             withProblems.Remove(key);
             if (!ingresses.TryGetValue(key, out var state))
                 continue;
-            var errors = hosts.GetErrors(state).Append(healthChecks.FindWarning(state.Id));
-            var result = state.CreateResult(errors.OfType<Diagnostic>());
+            var errors = owners.GetErrors(state).Concat(hosts.GetErrors(state))
+                .Append(healthChecks.FindWarning(state.Id));
+            var result = state.CreateResult(errors.OfType<Diagnostic>()) with
+            {
+                Notices = owners.GetNotices(key),
+                IsRejected = owners.RejectsAllRules(state),
+            };
             served.Add(key, result);
-            if (result.Problems.Count > 0)
+            if (result.Problems.Count > 0 || result.Notices.Count > 0)
                 withProblems.Add(key, result);
         }
 
@@ -155,6 +166,8 @@ internal sealed class IngressTranslation
         {
             Served = served.ToImmutable(),
             WithProblems = withProblems.ToImmutable(),
+            Owners = owners.All.ToImmutable(),
+            PendingOwners = owners.Pending.ToImmutable(),
             Changes = Result.Changes.Append([.. changedIngresses.Select(key => new RouteId(IngressNames.Kind, key))]),
         };
         changedIngresses = [];
@@ -194,6 +207,7 @@ internal sealed class IngressTranslation
     private void AttachIngress(IngressState state, GatewayObjects objects)
     {
         state.ApplyVerdict(ledger.FindRejection(state.Id), objects);
+        owners.Add(state);
         hosts.Add(state);
         foreach (var policy in state.PolicyParts)
             usedPolicies.AddUser(policy);
@@ -213,6 +227,7 @@ internal sealed class IngressTranslation
 
     private void DetachIngress(IngressState state)
     {
+        owners.Remove(state);
         hosts.Remove(state);
         foreach (var policy in state.PolicyParts)
             usedPolicies.RemoveUser(policy);

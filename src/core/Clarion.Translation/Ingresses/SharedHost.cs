@@ -6,24 +6,25 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>
-/// Holds the specs of all Ingresses for one host of one class, the oldest first, and collects the errors of the specs
-/// that do not take full effect.
+/// Holds the specs of the admitted Ingresses for one host of one class, and collects the errors of the specs that
+/// do not take full effect.
 /// </summary>
 /// <remarks>
-/// The namespace of the oldest Ingress with a rule for the host owns the host. Other namespaces can add paths that are
+/// The namespace of the first Ingress with a rule for the host acts as its owner. Guests can add paths that are
 /// still free, but only the owner supplies the certificates, the default backend and the settings of TLS connections.
 /// </remarks>
 internal sealed class SharedHost
 {
     private readonly HashSet<string> regexNamespaces;
+    private HashSet<string>? namespaces;
     private ILookup<string, IngressState>? validatorsByNamespace;
     private ILookup<string, IngressState>? protectedByNamespace;
 
+    /// <param name="ingresses">The Ingresses in order of precedence.</param>
     public SharedHost(string host, IEnumerable<IngressState> ingresses)
     {
         Host = host;
-        var byIsCanary = ingresses.OrderBy(state => state.Ingress.Metadata.CreationTimestamp).ThenBy(state => state.Key)
-            .ToLookup(state => state.IsCanary, state => (state, state.GetSpec(host)));
+        var byIsCanary = ingresses.ToLookup(state => state.IsCanary, state => (state, state.GetSpec(host)));
         All = [.. byIsCanary[false]];
         Canaries = [.. byIsCanary[true]];
         WithRules = [.. All.Where(entry => entry.Spec.HasRule).Select(entry => entry.Ingress)];
@@ -43,6 +44,9 @@ internal sealed class SharedHost
     /// <summary>The Ingresses that have the host in <c>server-alias</c>, even if the alias is not served.</summary>
     public IReadOnlyList<IngressState> WithAliases { get; init; } = [];
 
+    /// <summary>The specs that lack consent, or null. They only show where an <c>auth-url</c> should lead.</summary>
+    public SharedHost? Rejected { get; init; }
+
     public IngressState? Owner => WithRules.FirstOrDefault();
 
     public Dictionary<ObjectKey, List<Diagnostic>> Errors { get; } = [];
@@ -50,10 +54,20 @@ internal sealed class SharedHost
     /// <summary>The indexes for the Ingresses that search the host.</summary>
     public HostPaths Paths => field ??= new HostPaths(this);
 
-    public string Description => Host.Length == 0 ? "requests for unknown hosts" : $"host {Host}";
+    public string Description => Describe(Host);
 
     /// <summary>The oldest Ingress of the owner's namespace that requests client certificates, or null.</summary>
     public IngressState? ClientValidator => Owner is null ? null : FindClientValidator(Owner.Key.Namespace);
+
+    /// <summary>Returns the name of a host in messages.</summary>
+    public static string Describe(string host) => host.Length == 0 ? "requests for unknown hosts" : $"host {host}";
+
+    /// <summary>Returns whether a namespace has an admitted rule for the host.</summary>
+    public bool ServesNamespace(string ns)
+    {
+        namespaces ??= [.. WithRules.Select(state => state.Key.Namespace)];
+        return namespaces.Contains(ns);
+    }
 
     /// <summary>Returns the oldest Ingress of a namespace that requests client certificates, or null.</summary>
     public IngressState? FindClientValidator(string ns)
@@ -75,9 +89,11 @@ internal sealed class SharedHost
     /// Returns whether an Ingress serves only HTTP-01 challenges on the host. cert-manager creates such an Ingress for
     /// each renewal, with source ranges that allow every client.
     /// </summary>
-    public bool IsSolver(IngressState ingress) => ingress.DefaultBackend is null
-        && ingress.GetSpec(Host).Paths is { Count: > 0 } paths
+    public static bool IsSolver(IngressState ingress, HostSpec spec) => ingress.DefaultBackend is null
+        && spec.Paths is { Count: > 0 } paths
         && paths.TrueForAll(path => PathSpec.IsAcmePath(path.Path));
+
+    public bool IsSolver(IngressState ingress) => IsSolver(ingress, ingress.GetSpec(Host));
 
     public bool IsOfOwner(IngressState ingress) => ingress.Key.Namespace == Owner?.Key.Namespace;
 
@@ -107,6 +123,6 @@ internal sealed class SharedHost
 
     public void ReportOtherOwner(IngressState ingress, string field) => Report(
         ingress, RoutingReason.IngressConflict,
-        $"{field} is not used for {Description}, because the older Ingress {Owner!.Key} is in another namespace.",
+        $"{field} is not used for {Description}, because Ingress {Owner!.Key} in another namespace has precedence.",
         $"Set it in an Ingress of namespace {Owner.Key.Namespace}, or use another host.");
 }

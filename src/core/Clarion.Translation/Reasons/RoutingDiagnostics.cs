@@ -56,6 +56,7 @@ public static class RoutingDiagnostics
     private static DiagnosticEffect GetEffect(RoutingReason reason) => reason switch
     {
         RoutingReason.SettingIgnored or RoutingReason.SettingAcknowledged or RoutingReason.ForeignPolicyIgnored
+            or RoutingReason.HostRequestRejected or RoutingReason.HostShared
             or RoutingReason.RouteShadowed or RoutingReason.Overridden => DiagnosticEffect.Ignored,
         RoutingReason.PolicyNotEnforceable or RoutingReason.ForeignPolicyBlocksTraffic
             or RoutingReason.NoValidCACertificate => DiagnosticEffect.FailsClosed,
@@ -63,7 +64,7 @@ public static class RoutingDiagnostics
             or RoutingReason.InvalidCertificateRef or RoutingReason.InvalidClientCertificateRef
             or RoutingReason.InvalidCACertificateRef or RoutingReason.InvalidCACertificateKind
             or RoutingReason.CertificateExpired or RoutingReason.CertificateNotYetValid
-            or RoutingReason.ProxyStale => DiagnosticEffect.Degraded,
+            or RoutingReason.HostOwnerNotRecorded or RoutingReason.ProxyStale => DiagnosticEffect.Degraded,
         RoutingReason.AddressNotAssigned or RoutingReason.AddressNotUsable
             or RoutingReason.NoResources => DiagnosticEffect.Down,
         _ => DiagnosticEffect.Rejected,

@@ -40,6 +40,10 @@ public enum RoutingReason
     BudgetExceeded,
     RouteShadowed,
     IngressConflict,
+    HostNotOwned,
+    HostRequestRejected,
+    HostShared,
+    HostOwnerNotRecorded,
     CertificateExpired,
     CertificateNotYetValid,
     Invalid,
@@ -127,6 +131,19 @@ public static class RoutingReasons
         RoutingReason.IngressConflict => (
             "A path, default backend or TLS entry of an Ingress is not used because another Ingress takes precedence.",
             "Use another host or path, or remove the entry from one of the Ingresses."),
+        RoutingReason.HostNotOwned => (
+            "An Ingress is not served for a host because the host or its wildcard belongs to another namespace.",
+            "Use another host, or get the consent of the owner or the cluster operator."),
+        RoutingReason.HostRequestRejected => (
+            "Another namespace tried to use a host of this Ingress, and receives none of its requests.",
+            "If you trust that namespace, add it to the annotation clarion-lb.dev/share-hosts-with."),
+        RoutingReason.HostShared => (
+            "Another namespace has added paths to a host of this Ingress, which the class nginx allows by default.",
+            "If you trust that namespace, add it to the annotation clarion-lb.dev/share-hosts-with. Otherwise, use "
+                + "another class or the Helm value ingress.shareHosts=false."),
+        RoutingReason.HostOwnerNotRecorded => (
+            "A HostOwnership cannot be written, so a restart of the gateway controller can change a host's owner.",
+            "Install the CRD hostownerships.clarion-lb.dev, and check the permissions of the gateway controller."),
         RoutingReason.UnsupportedProtocol => (
             "The protocol of a listener or backend is not supported as configured.",
             "Use HTTP, HTTPS with tls.mode Terminate, TLS, TCP or UDP, and a BackendTLSPolicy for a TLS backend."),

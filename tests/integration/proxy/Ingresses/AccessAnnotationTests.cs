@@ -9,9 +9,10 @@ namespace Clarion.Tests.Integration.Proxy.Ingresses;
 public sealed class AccessAnnotationTests : AnnotationTest
 {
     private const string Shop = "http://shop.example/";
-    private const string DefaultClass = "ingressclass.kubernetes.io/is-default-class: 'true'";
 
     private static readonly Action<HttpRequestMessage> Session = Header("Cookie", "user=ann");
+
+    public AccessAnnotationTests() => Cluster.ShareHosts();
 
     [Theory]
     [Covers("allowlist-source-range whitelist-source-range denylist-source-range")]
@@ -144,7 +145,7 @@ public sealed class AccessAnnotationTests : AnnotationTest
         Assert.Equal("500", await GetOutcomeAsync(Shop, Session));
         AssertProblem("a/site", "add sso/auth to the Helm value ingress.authServices");
 
-        Cluster.PutClass("clarion", $"{DefaultClass}, ingress.clarion-lb.dev/auth-services: sso/auth");
+        Cluster.ShareHosts("auth-services=sso/auth");
 
         await AssertOutcomesAsync($"{Shop} -> 302 https://login.example/start?rd=http://shop.example%2F");
         Assert.Contains("X-Seen: auth.sso.svc.cluster.local/check?a=b", await GetLinesAsync(Shop, Session));
@@ -222,7 +223,7 @@ public sealed class AccessAnnotationTests : AnnotationTest
     public async Task Auth_url_with_a_served_hostname_ignores_namespaces_that_the_class_does_not_list()
     {
         await StartServiceAsync("sso/auth", handler: AuthorizeAsync);
-        Cluster.PutClass("clarion", $"{DefaultClass}, ingress.clarion-lb.dev/auth-services: sso/auth");
+        Cluster.ShareHosts("auth-services=sso/auth");
         PutSite("auth-url=https://login.example/check", "auth-response-headers=X-Seen");
         await AssertOutcomesAsync($"{Shop} -> 500");
         AssertProblem("a/site", "gateway.allowExternalNames");

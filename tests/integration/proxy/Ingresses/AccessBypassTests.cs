@@ -8,6 +8,8 @@ public sealed class AccessBypassTests : AnnotationTest
     private const string Shop = "http://shop.example/";
     private const string Private = "allowlist-source-range=192.0.2.1";
 
+    public AccessBypassTests() => Cluster.ShareHosts();
+
     [Fact]
     public async Task Older_namespace_cannot_remove_a_protected_regex_with_a_literal_path()
     {
@@ -26,10 +28,11 @@ public sealed class AccessBypassTests : AnnotationTest
     [Fact]
     public async Task Older_namespace_cannot_remove_a_protected_path_with_a_regex_of_low_precedence()
     {
-        PutSite();
+        Put("c/owner", "Prefix /c web");
         Cluster.PutIngress(
             "b/evil", $"rules: [{Rule("shop.example", "Prefix /admin web", "Prefix /(long|padding) web")}]",
             Nginx("use-regex=true"));
+        PutSite();
         Put("a/admin", "Prefix /admin web", Private);
 
         await AssertOutcomesAsync($"{Shop}admin/users -> 500");
@@ -247,7 +250,7 @@ public sealed class AccessBypassTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Older_Ingress_takes_over_a_host_when_it_is_edited()
+    public async Task Older_Ingress_does_not_take_over_a_shared_host_when_it_is_edited()
     {
         Cluster.PutIngress("b/old", $"rules: [{Rule("blog.example", "Prefix / web")}]");
         PutSite();
@@ -255,7 +258,7 @@ public sealed class AccessBypassTests : AnnotationTest
 
         Put("b/old", "Prefix / web");
 
-        await AssertOutcomesAsync($"{Shop} -> b/web");
-        AssertProblem("a/site", "the older Ingress b/old");
+        await AssertOutcomesAsync($"{Shop} -> a/web");
+        AssertProblem("b/old", "Ingress a/site uses it");
     }
 }

@@ -11,6 +11,8 @@ public sealed class AliasTests : AnnotationTest
     private const string Alias = "server-alias=store.example";
     private const string Private = "allowlist-source-range=192.0.2.1";
 
+    public AliasTests() => Cluster.ShareHosts();
+
     [Fact]
     public async Task Rule_of_another_namespace_does_not_let_an_alias_replace_a_protected_rule()
     {
@@ -71,7 +73,7 @@ public sealed class AliasTests : AnnotationTest
     {
         PutSite(Alias);
         PutPaths("b/paths", 400);
-        Put("a/admin", "Prefix /p0 web", Private);
+        Put("c/admin", "Prefix /p0 web", Private);
 
         await AssertOutcomesAsync($"{Store}p0 -> 403", $"{Store} -> a/web", $"{Shop}p0 -> b/web");
     }
@@ -79,15 +81,14 @@ public sealed class AliasTests : AnnotationTest
     [Fact]
     public async Task Alias_has_the_canary_and_the_authorization_server_of_a_path_that_only_it_serves()
     {
-        Cluster.PutClass(
-            "clarion",
-            "ingressclass.kubernetes.io/is-default-class: 'true', ingress.clarion-lb.dev/auth-services: b/web");
+        Cluster.ShareHosts("auth-services=b/web");
         PutSite(Alias);
         PutPaths("b/paths", 400);
-        Put("a/app", "Prefix /p0 web", "auth-url=http://$host/p1");
-        Put("a/canary", "Prefix /p0 api", "canary=true", "canary-weight=100");
+        await StartServicesAsync("c/web", "c/api");
+        Put("c/app", "Prefix /p0 web", "auth-url=http://$host/p1");
+        Put("c/canary", "Prefix /p0 api", "canary=true", "canary-weight=100");
 
-        await AssertOutcomesAsync($"{Store}p0 -> a/api");
+        await AssertOutcomesAsync($"{Store}p0 -> c/api");
     }
 
     [Fact]

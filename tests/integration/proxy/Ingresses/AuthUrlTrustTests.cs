@@ -9,6 +9,8 @@ public sealed class AuthUrlTrustTests : AnnotationTest
 {
     private const string Login = "login.corp.example";
 
+    public AuthUrlTrustTests() => Cluster.ShareHosts();
+
     public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();
@@ -45,9 +47,7 @@ public sealed class AuthUrlTrustTests : AnnotationTest
         Assert.Null(FindServer());
         AssertProblem("a/site", "If you trust namespace b");
 
-        Cluster.PutClass(
-            "clarion",
-            "ingressclass.kubernetes.io/is-default-class: 'true', ingress.clarion-lb.dev/auth-services: a/api");
+        Cluster.ShareHosts("auth-services=a/api");
         Assert.Equal("a/api:80", FindServer());
     }
 

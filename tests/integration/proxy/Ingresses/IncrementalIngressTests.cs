@@ -86,6 +86,9 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
             AssertIsComplete(incremental.Snapshot);
             Assert.True(proxy.TryApply(incremental.Parts.Delta));
             Assert.Equal(DescribeHosts(full.Snapshot), DescribeHosts(proxy.Assemble()));
+            Assert.Equal(full.Ingresses.PendingOwners.Keys.ToHashSet(), [.. incremental.Ingresses.PendingOwners.Keys]);
+            if (random.Next(2) == 0)
+                cluster.WriteOwners(incremental, TimeSpan.FromMinutes(20 * step));
         }
 
         Assert.InRange(cluster.FullTranslationCount, 1, Steps / 2);
@@ -199,7 +202,8 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     private static List<string> Describe(IReadOnlyDictionary<ObjectKey, IngressResult> results) =>
     [
         .. results.OrderBy(entry => entry.Key).Select(entry =>
-            $"{entry.Key} {entry.Value.Ingress.Metadata.Generation} {string.Join(' ', entry.Value.Problems)}"),
+            $"{entry.Key} {entry.Value.Ingress.Metadata.Generation} {string.Join(' ', entry.Value.Problems)} "
+                + $"{entry.Value.IsRejected} {string.Join(' ', entry.Value.Notices)}"),
     ];
 
     private static List<string> DescribePolicies(TranslationResult result) =>
@@ -304,7 +308,9 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
                     $"tls: [{{hosts: [{Pick(Hosts[..3])}], secretName: {PickName()}}}]",
                 ];
                 var annotations = Pick(random.Next(10) == 0 ? SecretAnnotations : Annotations).Split(' ');
-                cluster.PutIngress(name, string.Join(", ", fields), Pick(["", Nginx(annotations), Nginx(annotations)]));
+                var consent = $"clarion-lb.dev/share-hosts-with: '{Pick(["", "*"])}'";
+                var metadata = random.Next(3) == 0 ? consent : $"{consent}, {Nginx(annotations)}";
+                cluster.PutIngress(name, string.Join(", ", fields), metadata);
                 break;
         }
 

@@ -8,6 +8,8 @@ namespace Clarion.Tests.Integration.Proxy.Ingresses;
 /// <summary>Tests that one namespace cannot weaken the Ingresses of another namespace or the proxies.</summary>
 public sealed class IngressIsolationTests : IngressProxyTest
 {
+    public IngressIsolationTests() => Cluster.ShareHosts();
+
     public override async ValueTask InitializeAsync() => await StartServicesAsync("a/web", "a/admin", "b/web");
 
     [Theory]

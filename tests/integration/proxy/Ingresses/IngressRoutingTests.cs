@@ -11,6 +11,8 @@ public sealed class IngressRoutingTests : IngressProxyTest
 
     private static readonly string ShopRules = $"rules: [{Rule("shop.example", "Prefix / web")}]";
 
+    public IngressRoutingTests() => Cluster.ShareHosts();
+
     public override async ValueTask InitializeAsync() => await StartServicesAsync("a/web", "a/api", "b/web");
 
     [Fact]

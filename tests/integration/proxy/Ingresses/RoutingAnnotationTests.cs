@@ -8,6 +8,8 @@ public sealed class RoutingAnnotationTests : AnnotationTest
 {
     private const string Shop = "http://shop.example/";
 
+    public RoutingAnnotationTests() => Cluster.ShareHosts();
+
     [Fact]
     [Covers("ssl-redirect force-ssl-redirect")]
     public async Task Redirect_to_HTTPS_is_decided_for_each_Ingress()
@@ -78,6 +80,7 @@ public sealed class RoutingAnnotationTests : AnnotationTest
     [Fact]
     public async Task Alias_and_www_redirect_take_no_host_from_an_older_Ingress_and_lose_none_to_a_newer_one()
     {
+        Cluster.ConfigureClass("host-owners=*.blog=a");
         Cluster.PutIngress(
             "a/site", $"rules: [{Rule("shop.example", "Prefix / web")}, {Rule("*.blog", "Prefix / web")}]",
             Nginx("server-alias=store"));
@@ -88,8 +91,8 @@ public sealed class RoutingAnnotationTests : AnnotationTest
 
         await AssertOutcomesAsync($"{Shop} -> a/web", "http://store/ -> a/web", "http://x.blog/ -> a/web");
         Assert.Empty(Cluster.GetProblems("a/site"));
-        AssertProblem("b/evil", "does not add host shop.example");
-        AssertProblem("b/alias", "does not add host x.blog");
+        AssertProblem("b/evil", "alias of the Ingress is not served for host shop.example");
+        AssertProblem("b/alias", "alias of the Ingress is not served for host x.blog");
     }
 
     [Theory]

@@ -18,6 +18,8 @@ public sealed class TlsAnnotationTests : AnnotationTest
     private const string SecureShop = "https://shop.example/";
     private const string Rejected = "rejected";
 
+    public TlsAnnotationTests() => Cluster.ShareHosts();
+
     public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();

@@ -115,6 +115,7 @@ public sealed class TranslationWorkTests : IAsyncDisposable
     [Fact]
     public void Paths_of_another_namespace_neither_hide_an_authorization_server_nor_use_the_steps_of_the_search()
     {
+        cluster.ShareHosts();
         Put("a/site", ["login"], ["/"], LongLogin);
         Put("b/paths", ["login"], [.. SlowToMatch(100), .. Names("/longer-path", 500)], Regex);
         Put("a/auth", ["login"], ["/check"]);

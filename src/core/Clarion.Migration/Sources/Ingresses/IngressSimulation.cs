@@ -7,6 +7,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
+using Clarion.Model.Ingresses;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation;
@@ -74,6 +75,14 @@ internal sealed class IngressSimulation(MigrationContext context)
             [IngressClassAnnotations.IsDefault] = "true",
             [IngressClassAnnotations.ServeNginxClass] = "true",
         };
+        var existing = new IngressClassSelector(
+            ReadAll(context, Kinds.IngressClass).DistinctBy(entry => entry.Metadata.Name)).Find(className);
+        foreach (var name in new[] { IngressClassAnnotations.ShareHosts, IngressClassAnnotations.HostOwners })
+        {
+            if (existing?.Metadata.Annotations?.GetValueOrDefault(name) is { } value)
+                annotations[name] = value;
+        }
+
         if (isPermissive)
         {
             annotations[IngressClassAnnotations.DefaultCertificate] = $"{ComponentNamespace}/default";

@@ -101,6 +101,7 @@ internal sealed class IngressSource : IMigrationSource
         var ingresses = candidates.ConvertAll(candidate => candidate.Ingress);
         var result = simulation.Translate(ingresses, className, isPermissive: true);
         var withDefaults = simulation.Translate(ingresses, className, isPermissive: false);
+        ListSharedHosts(candidates, result.Ingresses, className);
         var denied = FindDeniedRoutes(result.Snapshot);
         foreach (var candidate in candidates)
         {
@@ -117,6 +118,25 @@ internal sealed class IngressSource : IMigrationSource
                 else
                     candidate.Report.Notes.Add($"With default values: {DiagnosticText.Format(problem)}");
             }
+        }
+    }
+
+    private static void ListSharedHosts(List<Candidate> candidates, IngressResults results, string? className)
+    {
+        var usersByHost = candidates
+            .SelectMany(candidate => candidate.Ingress.Spec.Rules, (candidate, rule) => (rule.Host, User: candidate))
+            .ToLookup(entry => entry.Host?.ToLowerInvariant() ?? "", entry => entry.User);
+        foreach (var host in results.Owners.Values.Select(owner => owner.Spec))
+        {
+            var users = usersByHost[host.Host].Distinct().ToList();
+            var others = users.Select(user => user.Key.Namespace).Except([host.Owner]).Order(StringComparer.Ordinal)
+                .Select(ns => host.Guests.Contains(ns) ? $"{ns} adds paths" : $"{ns} would be rejected").ToList();
+            if (others.Count == 0)
+                continue;
+            var name = host.Host.Length > 0 ? host.Host : "Rules without a host";
+            var line = $"{name} (class {className ?? "not set"}): namespace {host.Owner} is the owner, "
+                + $"{string.Join(", ", others)}.";
+            users.ForEach(user => user.Report.SharedHosts.Add(line));
         }
     }
 
@@ -162,7 +182,11 @@ internal sealed class IngressSource : IMigrationSource
         }
 
         foreach (var problem in served.Problems.Except(served.AnnotationProblems))
-            report.Lose(problem);
+        {
+            var isRejected = problem.Code == nameof(RoutingReason.HostNotOwned);
+            report.Lose(problem, isRejected ? LossImpact.Invalid : LossImpact.Setting);
+        }
+
         if (failsClosed && !report.LosesAccessControl)
             report.Lose("", Rejection, "Resolve the other problems of the Ingress.", LossImpact.AccessControl);
     }

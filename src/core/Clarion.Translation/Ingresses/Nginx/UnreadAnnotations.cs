@@ -38,7 +38,8 @@ internal static class UnreadAnnotations
             {
                 problem = DescribeForeign(annotation, name, value, product);
             }
-            else if (prefix + "/" == Annotations.ClarionPrefix && annotation != Annotations.AcknowledgeUnsupported)
+            else if (prefix + "/" == Annotations.ClarionPrefix
+                && annotation is not (Annotations.AcknowledgeUnsupported or Annotations.ShareHostsWith))
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
             }

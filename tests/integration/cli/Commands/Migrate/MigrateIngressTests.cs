@@ -283,6 +283,20 @@ public sealed class MigrateIngressTests
             fields.AsObject().Select(field => field.Key)));
     }
 
+    [Theory]
+    [InlineData("nginx", "login adds paths", ExitCode.Success)]
+    [InlineData("traefik", "login would be rejected", ExitCode.ProblemFound)]
+    public async Task Shared_hosts_are_listed(string className, string effect, int exitCode)
+    {
+        var guest = CreateIngress("", className, "b\n  namespace: login")
+            .Replace("path: /,", "path: /oauth2,", StringComparison.Ordinal);
+
+        var run = await CliRun.RunAsync(["migrate", "-"], $"{CreateIngress("", className)}\n---\n{guest}");
+
+        Assert.Contains($"shop.example (class {className}): namespace default is the owner, {effect}.", run.Error);
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
     private static string CreateIngress(string annotations, string className = "nginx", string name = "a") => $$"""
         apiVersion: networking.k8s.io/v1
         kind: Ingress

@@ -101,6 +101,19 @@ public sealed class ValidateIngressTests
         Assert.Equal(exitCode, run.ExitCode);
     }
 
+    [Theory]
+    [InlineData("a: b", ExitCode.ProblemFound)]
+    [InlineData("clarion-lb.dev/share-hosts-with: other", ExitCode.Success)]
+    public async Task Path_on_the_host_of_another_namespace_needs_consent(string annotation, int exitCode)
+    {
+        var guest = CreateIngress("clarion", "a: b\n  namespace: other")
+            .Replace("path: /,", "path: /other,", StringComparison.Ordinal);
+
+        var run = await ValidateAsync(CreateIngress("clarion", $"{annotation}\n  namespace: first"), guest);
+
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
     private static string CreateIngress(string className, string annotations) => $$"""
         apiVersion: networking.k8s.io/v1
         kind: Ingress
