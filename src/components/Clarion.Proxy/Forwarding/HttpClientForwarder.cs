@@ -26,12 +26,9 @@ internal static class HttpClientForwarder
         using var deadlineSource = hasTimeout ? attempt.CreateDeadlineSource() : null;
         using var timer = attempt.StartTimer(deadlineSource);
         var body = attempt.OpenBody(timer);
-        var deadlineToken = deadlineSource?.Token ?? context.RequestAborted;
-        // SocketsHttpHandler may resend any request that has no content. Empty content prevents that for non-idempotent
-        // methods.
+        var deadlineToken = deadlineSource?.Token ?? attempt.ClientDisconnected;
         using var message = CreateRequest(
-            context, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target,
-            body is not null || IsIdempotent(context.Request.Method) ? body : new ByteArrayContent([]));
+            context, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target, body);
         message.IsLastResort = attempt.IsLastResort;
         message.ConnectTimeout = attempt.Settings?.ConnectTimeout;
         message.Timer = timer;
@@ -74,7 +71,8 @@ internal static class HttpClientForwarder
         {
             Version = version,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Content = content,
+            // SocketsHttpHandler may resend any request that has no content. Empty content prevents that.
+            Content = content ?? (IsIdempotent(context.Request.Method) ? null : new ByteArrayContent([])),
         };
         CopyHeaders(context, message, headerFilter);
         return message;

@@ -1,4 +1,4 @@
-using System.IO.Pipelines;
+using System.Buffers;
 using System.Net;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
@@ -7,7 +7,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding;
 
-/// <summary>Streams the client's request body to an endpoint.</summary>
+/// <summary>
+/// Streams the client's request body to an endpoint. It fails instead of sending a body that does not have the declared
+/// length. Every failure outside a write is attributed to the client, so that it does not count against the endpoint.
+/// </summary>
 /// <param name="declaredLength">See <see cref="RequestFraming.Length"/>.</param>
 /// <param name="replay">
 /// Records the body, and supplies the part that an earlier attempt has read. Null disables recording.
@@ -19,6 +22,7 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
     private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource copyFinished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int hasStarted;
+    private bool isWriting;
 
     /// <summary>The timer that measures the writes to the endpoint, or null.</summary>
     public TransferTimer? Timer { get; init; }
@@ -58,12 +62,10 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
             Timer?.SetUploading(true);
             await CopyAsync(TimedStream.Wrap(stream, Timer), linkedSource.Token);
         }
-        catch (BadHttpRequestException exception)
+        catch (Exception exception) when (!isWriting)
         {
-            Fault = exception.StatusCode == StatusCodes.Status413PayloadTooLarge
-                ? AttemptResult.BodyTooLarge
-                : AttemptResult.MalformedBody;
-            replay?.IsDiscarded = true;
+            if (exception is not OperationCanceledException || !linkedSource.IsCancellationRequested)
+                RecordClientFailure(exception);
             throw;
         }
         finally
@@ -85,13 +87,14 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
     private async Task CopyAsync(Stream stream, CancellationToken cancellationToken)
     {
         if (replay is { Bytes.Length: > 0 })
-            await stream.WriteAsync(replay.Bytes, cancellationToken);
+            await WriteAsync(stream, new ReadOnlySequence<byte>(replay.Bytes), cancellationToken);
         if (replay?.IsComplete == true)
             return;
-        if (!TryRead(out var readResult))
+        var reader = request.BodyReader;
+        if (!reader.TryRead(out var readResult))
         {
-            await stream.FlushAsync(cancellationToken);
-            readResult = await ReadAsync(cancellationToken);
+            await WriteAsync(stream, ReadOnlySequence<byte>.Empty, cancellationToken);
+            readResult = await reader.ReadMoreAsync(cancellationToken);
         }
 
         for (long length = replay?.Bytes.Length ?? 0; ;)
@@ -99,51 +102,53 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
             try
             {
                 length += readResult.Buffer.Length;
-                if (length > maxLength)
-                {
-                    throw new BadHttpRequestException(
-                        $"The request body exceeds the limit of {maxLength} bytes.",
-                        StatusCodes.Status413PayloadTooLarge);
-                }
+                CheckLength(length, readResult.IsCompleted);
                 replay?.Add(readResult.Buffer, readResult.IsCompleted);
-                foreach (var segment in readResult.Buffer)
-                    await stream.WriteAsync(segment, cancellationToken);
+                await WriteAsync(stream, readResult.Buffer, cancellationToken);
             }
             finally
             {
-                request.BodyReader.AdvanceTo(readResult.Buffer.End);
+                reader.AdvanceTo(readResult.Buffer.End);
             }
 
-            await stream.FlushAsync(cancellationToken);
             if (readResult.IsCompleted)
                 return;
-            readResult = await ReadAsync(cancellationToken);
+            readResult = await reader.ReadMoreAsync(cancellationToken);
         }
     }
 
-    private bool TryRead(out ReadResult readResult)
+    /// <summary>Writes and flushes data. If that fails, <see cref="isWriting"/> remains set.</summary>
+    private async ValueTask WriteAsync(Stream stream, ReadOnlySequence<byte> data, CancellationToken cancellationToken)
     {
-        try
-        {
-            return request.BodyReader.TryRead(out readResult);
-        }
-        catch (IOException exception) when (exception is not BadHttpRequestException)
-        {
-            IsAbandoned = true;
-            throw;
-        }
+        isWriting = true;
+        foreach (var segment in data)
+            await stream.WriteAsync(segment, cancellationToken);
+        await stream.FlushAsync(cancellationToken);
+        isWriting = false;
     }
 
-    private async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken)
+    private void CheckLength(long length, bool isComplete)
     {
-        try
+        if (length > maxLength)
         {
-            return await request.BodyReader.ReadMoreAsync(cancellationToken);
+            throw new BadHttpRequestException(
+                $"The request body exceeds the limit of {maxLength} bytes.", StatusCodes.Status413PayloadTooLarge);
         }
-        catch (IOException exception) when (exception is not BadHttpRequestException)
+
+        if (length > declaredLength || (isComplete && length < declaredLength))
+            throw new BadHttpRequestException($"The request body does not have the declared {declaredLength} bytes.");
+    }
+
+    private void RecordClientFailure(Exception exception)
+    {
+        Fault = exception switch
         {
-            IsAbandoned = true;
-            throw;
-        }
+            BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } => AttemptResult.BodyTooLarge,
+            // Kestrel reports a chunk size of 2 GiB or more as an overflow.
+            BadHttpRequestException or { InnerException: OverflowException } => AttemptResult.MalformedBody,
+            _ => null,
+        };
+        IsAbandoned = Fault is null;
+        replay?.IsDiscarded = true;
     }
 }

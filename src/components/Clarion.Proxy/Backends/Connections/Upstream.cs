@@ -31,7 +31,7 @@ internal sealed class Upstream
     {
         this.tls = tls;
         this.clientCertificate = clientCertificate;
-        http = new Lazy<HttpMessageInvoker>(CreateClient);
+        http = new Lazy<HttpMessageInvoker>(() => new EndpointClient(CreateHandler(), isShared: !IsPrivate));
     }
 
     /// <summary>The client. It accepts only <see cref="EndpointRequest"/> messages.</summary>
@@ -43,8 +43,11 @@ internal sealed class Upstream
     /// <summary>The SNI hostname, or null for cleartext.</summary>
     public string? Hostname => tls?.Hostname;
 
+    /// <summary>Whether the connections serve only one client.</summary>
+    public bool IsPrivate { get; private init; }
+
     /// <summary>Creates a client with the same settings that shares no connections with this one.</summary>
-    public Upstream CreatePrivateCopy() => new Upstream(tls, clientCertificate);
+    public Upstream CreatePrivateCopy() => new Upstream(tls, clientCertificate) { IsPrivate = true };
 
     /// <summary>Closes the connections of <see cref="Http"/> as soon as they are idle.</summary>
     public void CloseConnections()
@@ -107,7 +110,7 @@ internal sealed class Upstream
             : new Failure(FailureCause.TlsError, $"The TLS handshake failed: {exception.GetBaseException().Message}");
     }
 
-    private HttpMessageInvoker CreateClient() => new HttpMessageInvoker(new SocketsHttpHandler
+    private SocketsHttpHandler CreateHandler() => new SocketsHttpHandler
     {
         UseProxy = false,
         AllowAutoRedirect = false,
@@ -118,7 +121,7 @@ internal sealed class Upstream
         // Latin-1 passes header bytes above 127 through unchanged.
         RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
         ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-    });
+    };
 
     private async ValueTask<Stream> ConnectForRequestAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)

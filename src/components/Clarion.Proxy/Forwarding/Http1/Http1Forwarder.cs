@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
@@ -45,8 +46,6 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             return attempt.Fail(failure, body: null, isCommitted: false, isConnectFailure: true);
         }
 
-        if (!attempt.ReusesConnections && attempt.Upgrade is null)
-            attempt.Context.Request.Headers.Connection = "close";
         reaper.Add(connection);
         var result = await ForwardAsync(attempt, connection);
         return result == AttemptResult.StaleConnection ? AttemptResult.Failed : result;
@@ -66,6 +65,9 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         var isReusable = false;
         var hasResponseBody = false;
         var bodyUpload = Task.CompletedTask;
+        var isLastRequest = IsLastRequest(attempt);
+        if (isLastRequest && attempt.Upgrade is null)
+            context.Request.Headers.Connection = "close";
         connection.BeginRequest(attempt.Deadline, attempt.ClientDisconnected);
         try
         {
@@ -103,7 +105,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         finally
         {
             timer?.Dispose();
-            isReusable &= attempt.ReusesConnections && timer?.Failure is null;
+            isReusable &= !isLastRequest && timer?.Failure is null;
             // Closing the connection also stops a body upload that is still in progress.
             if (!isReusable)
                 reaper.Close(connection);
@@ -114,6 +116,9 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 attempt.ConnectionPool.Return(connection, reaper);
         }
     }
+
+    private static bool IsLastRequest(Attempt attempt) => !attempt.ReusesConnections || ConnectionReuse.IsLastRequest(
+        attempt.Context.Request.Method, attempt.Framing.HasBody, isShared: attempt.Login is null);
 
     /// <summary>
     /// Returns whether the endpoint refused an upgrade. Its parser may have left HTTP mode nevertheless, so the
@@ -164,7 +169,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             await body.CopyToAsync(stream);
             await stream.FinishAsync();
         }
-        catch (HttpRequestException exception) when (exception.InnerException is BadHttpRequestException)
+        catch (Exception) when (body.Fault is not null || body.IsAbandoned)
         {
             // Otherwise the endpoint would wait indefinitely for the rest of the body, and the client for the response.
             connection.Dispose();

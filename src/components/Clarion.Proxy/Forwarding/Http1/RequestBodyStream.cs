@@ -3,10 +3,7 @@ using Clarion.Proxy.Exchanges;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
-/// <summary>
-/// Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown. It fails instead of
-/// sending a body that does not have the announced length.
-/// </summary>
+/// <summary>Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown.</summary>
 internal sealed class RequestBodyStream(Http1Connection connection, RequestFraming framing) : Stream
 {
     private const int MaxChunkLength = 16 * 1024;
@@ -15,7 +12,6 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
     private const int FramingLength = 16;
 
     private readonly byte[] chunk = framing.IsChunked ? new byte[MaxChunkLength + FramingLength] : [];
-    private long sentBytes;
 
     public override bool CanRead => false;
 
@@ -34,9 +30,6 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
     public override async ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        sentBytes += buffer.Length;
-        if (sentBytes > framing.Length)
-            throw new IOException($"The request body is longer than its declared length of {framing.Length} bytes.");
         while (framing.IsChunked && buffer.Length > 0)
         {
             var part = buffer[..Math.Min(buffer.Length, MaxChunkLength)];
@@ -53,11 +46,8 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
     }
 
     /// <summary>Ends the body. For chunked encoding, this sends the last chunk.</summary>
-    /// <exception cref="IOException">The body is incomplete.</exception>
     public async ValueTask FinishAsync()
     {
-        if (sentBytes < framing.Length)
-            throw new IOException($"The request body is shorter than its declared length of {framing.Length} bytes.");
         if (!framing.IsChunked)
             return;
         "0\r\n\r\n"u8.CopyTo(chunk);

@@ -62,11 +62,11 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
 
         if (!isChunked && response.Status is not (101 or 204))
             headers.ContentLength = length;
-        // Methods are case-sensitive (RFC 9110, section 9.1), so the response to "head" can have a body.
-        if (context.Request.Method == "HEAD" || response.Status == StatusCodes.Status304NotModified)
+        // ConnectionReuse keeps other clients off the connection of a HEAD request.
+        if (context.Request.Method == "HEAD")
             return new ResponseFraming(0, false, isReusable);
-        // A 204 response must not declare a body. If it does, the body may follow and look like the next response.
-        if (response.Status == StatusCodes.Status204NoContent)
+        // These responses have no body. If they declare one, it may follow and look like the next response.
+        if (response.Status is StatusCodes.Status204NoContent or StatusCodes.Status304NotModified)
             return new ResponseFraming(0, false, isReusable && !isChunked && (length ?? 0) == 0);
         // Reuse the connection only if exactly one of Content-Length and Transfer-Encoding is present. With both, the
         // end of the body is ambiguous.

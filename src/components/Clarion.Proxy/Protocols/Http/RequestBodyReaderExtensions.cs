@@ -15,12 +15,27 @@ internal static class RequestBodyReaderExtensions
         while (true)
         {
             ReadResult readResult;
-            using (cancellationToken.UnsafeRegister(static self => ((PipeReader)self!).CancelPendingRead(), reader))
+            using (cancellationToken.UnsafeRegister(static self => CancelRead((PipeReader)self!), reader))
                 readResult = await reader.ReadAsync(CancellationToken.None);
             if (!readResult.IsCanceled && !cancellationToken.IsCancellationRequested)
                 return readResult;
             reader.AdvanceTo(readResult.Buffer.Start);
             cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>
+    /// Cancels a read without throwing. An exception would reach the code that cancels the token, which can be a timer.
+    /// </summary>
+    private static void CancelRead(PipeReader reader)
+    {
+        try
+        {
+            reader.CancelPendingRead();
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            // The request has been aborted, so the pending read ends with the same cause.
         }
     }
 }

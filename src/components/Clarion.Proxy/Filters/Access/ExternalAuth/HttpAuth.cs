@@ -56,7 +56,9 @@ internal sealed class HttpAuth : IAuthProtocol
         var message = HttpClientForwarder.CreateRequest(
             exchange.Context, upstream, endpoint, server.UsesHttp2 ? HttpVersion.Version20 : HttpVersion.Version11,
             target.StartsWith('/') ? target : "/" + target, new ByteArrayContent(body),
-            name => subrequest is null ? IsSentToServer(name, server.Settings.Http) : IsSentInSubrequest(name));
+            name => subrequest is null
+                ? IsSentToServer(name, server.Settings.Http)
+                : HeaderRules.IsAccessibleToAuthServer(name));
         if (subrequest is not null)
         {
             DescribeSubrequest(message, exchange, subrequest);
@@ -150,10 +152,6 @@ internal sealed class HttpAuth : IAuthProtocol
         message.Headers.Remove(name);
         message.Headers.TryAddWithoutValidation(name, value);
     }
-
-    /// <summary>A subrequest has no body, so it must not wait for <c>100 Continue</c>.</summary>
-    private static bool IsSentInSubrequest(string name) =>
-        HeaderRules.IsAccessibleToAuthServer(name) && !name.Equals("Expect", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns whether a request header is sent to the authorization server.</summary>
     private static bool IsSentToServer(string name, ExternalAuthSettings? settings) =>

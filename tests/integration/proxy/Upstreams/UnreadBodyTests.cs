@@ -1,0 +1,114 @@
+using System.Threading.Channels;
+using Clarion.Api.Gateways;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
+
+/// <summary>Tests that a body that a server leaves unread or receives only in part affects no other request.</summary>
+public sealed class UnreadBodyTests
+{
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("GET", "hello", "close")]
+    [InlineData("OPTIONS", "hello", "close")]
+    [InlineData("DELETE", "hello", "close")]
+    [InlineData("HEAD", "", "close")]
+    [InlineData("GET", "", "")]
+    [InlineData("DELETE", "", "")]
+    [InlineData("POST", "hello", "")]
+    [InlineData("PROPFIND", "hello", "")]
+    public async Task Every_server_is_told_to_close_after_HEAD_or_an_unusual_body(
+        string method, string body, string expected)
+    {
+        var auth = new HttpExternalAuth("HTTP", new BackendReference("")) { ForwardBody = new(100) };
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        rig.Rule = rig.Rule with { Mirrors = [new Mirror("pod", 1, 1)], AuthServers = [new AuthServer("pod", auth)] };
+
+        var values = await RecordHeaderAsync(
+            rig, "Connection", 3, $"{method} / HTTP/1.1\r\nHost: a\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+
+        Assert.Equal([expected, expected, expected], values);
+    }
+
+    [Theory]
+    [InlineData("GET", "hello", "close")]
+    [InlineData("HEAD", "", "")]
+    public async Task Login_keeps_its_connection_after_HEAD_but_not_after_an_unusual_body(
+        string method, string body, string expected)
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+
+        var values = await RecordHeaderAsync(
+            rig, "Connection", 1, $"{method} / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM TlRMTVNTUAAB\r\n"
+                + $"Content-Length: {body.Length}\r\n\r\n{body}");
+
+        Assert.Equal([expected], values);
+    }
+
+    [Theory]
+    [InlineData(UpstreamProtocol.Http1)]
+    [InlineData(UpstreamProtocol.H2c)]
+    public async Task Expect_reaches_neither_an_endpoint_nor_a_mirror(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        rig.Rule = rig.Rule with { Mirrors = [new Mirror("pod", 1, 1, rig.IsHttp2)] };
+
+        var values = await RecordHeaderAsync(
+            rig, "Expect", 2, "POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\nab");
+
+        Assert.Equal(["", ""], values);
+    }
+
+    [Fact]
+    public async Task Mirror_that_closes_its_connection_does_not_receive_a_POST_again()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        var copies = 0;
+        var mirror = rig.CreateEndpoint(connection =>
+        {
+            Interlocked.Increment(ref copies);
+            return connection.CloseAsync();
+        });
+        rig.OtherBackends["mirror"] = [mirror.Address];
+        rig.Rule = rig.Rule with { Mirrors = [new Mirror("mirror", 1, 1)] };
+        await rig.ServeAsync(connection => connection.RespondAsync("ok"));
+
+        using var response = await rig.PostAsync(0);
+        await rig.WaitForLogAsync("Mirror mirror: ");
+
+        Assert.Equal(1, copies);
+    }
+
+    [Theory]
+    [InlineData(UpstreamProtocol.Http1, "zz\r\n")]
+    [InlineData(UpstreamProtocol.Http1, "ffffffff\r\n")]
+    [InlineData(UpstreamProtocol.H2c, "ffffffff\r\n")]
+    public async Task Invalid_chunk_is_rejected_while_the_endpoint_waits_for_the_body(
+        UpstreamProtocol protocol, string chunk)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        await rig.ServeAsync(connection => connection.DiscardAsync());
+
+        using var client = await rig.SendRawAsync(
+            $"POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n{chunk}");
+        var statusLine = client.ReadLineAsync(Cancellation).AsTask();
+
+        Assert.Equal("HTTP/1.1 400 Bad Request", await statusLine.WaitAsync(UpstreamRig.WaitTimeout, Cancellation));
+    }
+
+    /// <summary>Sends a request, and returns a header of each of the requests that it causes.</summary>
+    private static async Task<List<string>> RecordHeaderAsync(UpstreamRig rig, string name, int count, string request)
+    {
+        var values = Channel.CreateUnbounded<string>();
+        await using var backend = await TestBackend.StartAsync(async context =>
+        {
+            await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
+            values.Writer.TryWrite(context.Request.Headers[name].ToString());
+        });
+        await rig.SetEndpointsAsync(rig.IsHttp2 ? backend.Http2Endpoint : backend.Endpoint);
+        using var client = await rig.SendRawAsync(request);
+        return await values.Reader.ReadAllAsync(Cancellation).Take(count).ToListAsync(Cancellation).AsTask()
+            .WaitAsync(UpstreamRig.WaitTimeout, Cancellation);
+    }
+}
