@@ -13,6 +13,8 @@ internal sealed class TestLogs : ILoggerFactory, ILogger
     public IEnumerable<string> Warnings =>
         lines.Where(line => line.Level >= LogLevel.Warning).Select(line => line.Text);
 
+    public void Clear() => lines.Clear();
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider)

@@ -52,6 +52,18 @@ public sealed class RunningCommand : IAsyncDisposable
         }
     }
 
+    /// <summary>Removes the complete lines from <see cref="Output"/> and returns those that are not empty.</summary>
+    public string[] TakeOutputLines()
+    {
+        lock (output)
+        {
+            var text = output.ToString();
+            var length = text.LastIndexOf('\n') + 1;
+            output.Remove(0, length);
+            return text[..length].Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        }
+    }
+
     /// <summary>Waits until the process has exited and all its output has been read.</summary>
     /// <exception cref="CommandFailedException">
     /// The process exceeded the command's time limit and was killed.
