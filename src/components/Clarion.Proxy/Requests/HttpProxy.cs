@@ -106,6 +106,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         RequestSpans.Begin(exchange);
         if (IsDraining && context.Request.Protocol != "HTTP/2")
             context.Response.Headers.Connection = "close";
+        if (channel.MayBeWithinBody)
+            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+        channel.HasCarriedHttp1Body |= exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2";
         if (HttpMethods.IsConnect(context.Request.Method))
         {
             if (!ProtocolUpgrade.IsExtendedConnect(context))

@@ -61,6 +61,30 @@ public sealed class UnreadBodyTests
     }
 
     [Fact]
+    public async Task Body_on_a_closed_client_connection_is_not_routed_as_a_request()
+    {
+        const string Hidden = "GET /hidden HTTP/1.1\r\nHost: a\r\n\r\n";
+        var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        await using (rig)
+        {
+            var arrival = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            await rig.ServeAsync(connection =>
+            {
+                arrival.TrySetResult();
+                return connection.DiscardAsync();
+            });
+
+            using var client = await rig.SendRawAsync("GET /slow HTTP/1.1\r\nHost: a\r\n\r\n"
+                + $"POST /outer HTTP/1.1\r\nHost: a\r\nContent-Length: {Hidden.Length}\r\n\r\n{Hidden}");
+            await arrival.Task.WaitAsync(UpstreamRig.WaitTimeout, Cancellation);
+            client.Close();
+            await rig.WaitForLogAsync("/slow");
+        }
+
+        Assert.DoesNotContain(rig.Logs.Lines, line => line.Contains("/hidden", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Mirror_that_closes_its_connection_does_not_receive_a_POST_again()
     {
         await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
