@@ -11,7 +11,7 @@ internal static partial class Log
     public static partial void ControllerUnreachable(ILogger logger, string address, string error);
 
     [LoggerMessage(1503, LogLevel.Warning,
-        "Cannot use snapshot file {File}: {Error}. After a restart, the proxy must wait for a gateway controller")]
+        "Cannot use snapshot file {File}: {Error}. Without it, a starting proxy waits for a gateway controller")]
     public static partial void SnapshotFileFailed(ILogger logger, string file, string error);
 
     [LoggerMessage(1504, LogLevel.Error,
@@ -19,11 +19,16 @@ internal static partial class Log
         + "report it")]
     public static partial void SnapshotApplyFailed(ILogger logger, Exception exception);
 
+    [LoggerMessage(1527, LogLevel.Error,
+        "Closing all ports, because the proxy cannot determine which traffic an unreadable snapshot restricts. Run the "
+        + "same version in proxies and controllers. {Error}")]
+    public static partial void SnapshotUnreadable(ILogger logger, string error);
+
     [LoggerMessage(1513, LogLevel.Warning, "Cannot listen for proxies on port {Port}, retrying: {Error}")]
     public static partial void SnapshotServerListenFailed(ILogger logger, int port, string error);
 
-    [LoggerMessage(1526, LogLevel.Warning, "Cannot apply a part of the configuration of Gateway {Gateway}: {Error}")]
-    public static partial void PartNotApplied(ILogger logger, string gateway, string error);
+    [LoggerMessage(1526, LogLevel.Warning, "Cannot apply a part of the configuration of {Subject}: {Error}")]
+    public static partial void PartNotApplied(ILogger logger, string subject, string error);
 
     [LoggerMessage(1521, LogLevel.Warning, "Proxy {Pod} reports an error: {Error}")]
     public static partial void ProxyReportedError(ILogger logger, string pod, string error);

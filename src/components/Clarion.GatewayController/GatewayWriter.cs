@@ -66,7 +66,7 @@ internal sealed class GatewayWriter(
             await Supervisor.RunTogetherAsync(
                 cancellationToken,
                 proxies.RunAsync,
-                token => IngressEventScheduler.RunAsync(client, translation, ownerships, time, logger, token),
+                token => IngressEventScheduler.RunAsync(client, translation, ownerships, proxies, time, logger, token),
                 token => RunWriteLoopAsync(
                     ownershipSignal, desired => ownerships.GetWrites(desired.Ingresses, time.GetUtcNow()),
                     ownerships.WriteErrors, HostOwnershipReconciler.ResyncInterval, token),

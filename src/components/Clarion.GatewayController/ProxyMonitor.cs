@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Distribution;
 using Clarion.Distribution.Server;
@@ -30,6 +31,10 @@ internal sealed class ProxyMonitor(
 
     /// <summary>The latest result. The instance changes only when its content does.</summary>
     public ProxyHealth Health => health;
+
+    /// <summary>The problems in <see cref="Health"/> that are reported as Events.</summary>
+    public IEnumerable<(ObjectReference Target, Diagnostic Problem)> Problems =>
+        ProxyErrorEvents.Find(health, informers);
 
     public void AddMetrics(Meter meter) => meter.CreateObservableGauge(
         "clarion_gateway_proxy_stale", MeasureStaleProxies, null,

@@ -169,13 +169,12 @@ public sealed class AccessRevocationTests : ProxyTest
     }
 
     [Fact]
-    public async Task Source_ranges_of_a_disabled_route_close_a_WebSocket()
+    public async Task Guard_of_an_unreadable_rule_closes_a_WebSocket()
     {
         await ApplyAsync(CreatePort(CreateRule()));
         using var socket = await OpenWebSocketAsync(Revoked, 1);
-        var restricted = CreateRule() with { Policies = AllowOnly(KeptRange) };
 
-        await ApplyAsync(CreatePort(UnusableMatches.Disable(restricted)));
+        await ApplyAsync(CreatePort(CreateRule() with { Policies = [PartGuard.Policy], Backends = [] }));
 
         Assert.False(await EchoesAsync(socket));
     }

@@ -197,7 +197,7 @@ public sealed class DistributionTests : IAsyncDisposable
         client.Acknowledge("v2", errors);
         client.Reject(new InvalidOperationException("Rejected as a whole."));
 
-        Assert.True(HasWarning("Gateway victim/g"));
+        Assert.True(HasWarning("of victim/g"));
         Assert.True(HasWarning("Rejected as a whole."));
         Assert.Equal(1_002, rig.Logs.Warnings.Count());
         time.Advance(ErrorThrottle.Interval);
@@ -259,9 +259,9 @@ public sealed class DistributionTests : IAsyncDisposable
 
         await WaitForAsync("the acknowledgment", () => leader.Received?.Report.Version == leader.Source.Version.Name);
         var errors = leader.Received!.Report.Errors;
-        Assert.All(errors, error => Assert.Equal("b/front", error.Gateway));
+        Assert.Equal(["b/front", "b/front:443/https"], errors.Select(error => error.Subject).Distinct());
         Assert.Collection(
-            errors,
+            errors.Where(error => error.Subject == "b/front"),
             error => Assert.StartsWith("Cannot load certificate b/tls: ", error.Message, StringComparison.Ordinal),
             error => Assert.StartsWith(
                 $"Cannot listen on port {occupiedPort}", error.Message, StringComparison.Ordinal),
@@ -269,6 +269,24 @@ public sealed class DistributionTests : IAsyncDisposable
         using var http = new HttpClient();
         using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{freePort}/"), Cancellation);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Proxy_stops_serving_if_it_cannot_determine_which_traffic_a_change_affects()
+    {
+        var leader = rig.StartReplica(isLeader: true);
+        StartClient(rig.CreateConnector(leader.Port));
+        var snapshot = CreateSnapshot(1);
+        await PublishAndWaitAsync(leader, snapshot);
+        var withoutListeners = new RoutePart(null, null!, [], []);
+
+        leader.Source.Publish(snapshot.ReplaceAll(
+            [.. snapshot.FullUpdate.Parts, new(new PartKey(PartKind.Route, "a/new"), Route: withoutListeners)]));
+
+        await WaitForAsync("the rejection", () => leader.Received?.Report.Rejection is not null);
+        Assert.True(changes.Last() is { From: null, Parts: [] });
+        Assert.True(HasWarning("Closing all ports"));
+        await PublishAndWaitAsync(leader, CreateSnapshot(2));
     }
 
     [Fact]
@@ -304,9 +322,11 @@ public sealed class DistributionTests : IAsyncDisposable
             await AssertRestoredAsync(port);
         }
 
-        // Simulate a partial record from a process that crashed while writing.
-        await File.AppendAllTextAsync(file, "\0\0\0\u0009{", Cancellation);
-        await AssertRestoredAsync(19);
+        // A change that cannot be saved must not leave the previous version behind. The lock makes appending fail.
+        first.Apply(lastSnapshot.FullUpdate);
+        await using (File.Open(file, FileMode.Open, FileAccess.Read, FileShare.None))
+            first.Apply(new SnapshotChange(lastSnapshot.Version, "next", [], []));
+        Assert.Null(await new SnapshotCache(file, NullLogger.Instance).RestoreAsync(Cancellation));
 
         async Task AssertRestoredAsync(int port)
         {

@@ -20,10 +20,10 @@ public sealed class SnapshotCache(string? file, ILogger logger)
     /// <summary>The version of the cached snapshot, or an empty string if there is none.</summary>
     public string Version => assembler.Version;
 
-    /// <summary>The errors of the routes that are disabled in the snapshot.</summary>
+    /// <summary>The errors of the parts that this version of the proxy cannot read.</summary>
     public IEnumerable<ProxyError> Errors => assembler.Errors;
 
-    /// <returns>The snapshot to serve until a controller responds, or null if none was saved.</returns>
+    /// <returns>The snapshot to serve until a controller responds, or null if none is readable.</returns>
     public async Task<RoutingSnapshot?> RestoreAsync(CancellationToken cancellationToken)
     {
         try
@@ -31,21 +31,22 @@ public sealed class SnapshotCache(string? file, ILogger logger)
             if (file is null || !File.Exists(file))
                 return null;
             using var messages = File.OpenRead(file);
-            while (messages.Position < messages.Length)
+            do
             {
                 ApplyInMemory(await SnapshotMessages.ReadAsync(
                     messages, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes,
                     cancellationToken) ?? throw new IOException("The snapshot file contains an empty message."));
             }
+            while (messages.Position < messages.Length);
+            return Version.Length == 0 ? null : assembler.Assemble();
         }
-        catch (Exception exception)
-            when (exception is IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            // A crash can leave the last message truncated. The messages before it remain valid.
-            Log.SnapshotFileFailed(logger, file!, exception.Message);
+            // The messages before the damage are ignored too, because the rest may have added an access control.
+            assembler = new SnapshotAssembler();
+            Log.SnapshotFileFailed(logger, file!, exception.Message.TrimEnd('.'));
+            return null;
         }
-
-        return Version.Length == 0 ? null : assembler.Assemble();
     }
 
     /// <returns>The updated snapshot.</returns>
@@ -63,9 +64,8 @@ public sealed class SnapshotCache(string? file, ILogger logger)
     public void Clear()
     {
         assembler = new SnapshotAssembler();
-        bytesUntilCompaction = 0;
         if (file is not null)
-            File.Delete(file);
+            Delete(file);
     }
 
     private void ApplyInMemory(SnapshotChange change)
@@ -77,7 +77,8 @@ public sealed class SnapshotCache(string? file, ILogger logger)
     }
 
     /// <summary>
-    /// Appends the change or rewrites the file. In both cases, a crash leaves the previous snapshot readable.
+    /// Appends the change or rewrites the file. If that fails, the file is deleted, because a restart would
+    /// otherwise restore a version that may allow more than the active one.
     /// </summary>
     private void Save(string path, SnapshotChange change)
     {
@@ -100,7 +101,21 @@ public sealed class SnapshotCache(string? file, ILogger logger)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            bytesUntilCompaction = 0;
+            Log.SnapshotFileFailed(logger, path, exception.Message);
+            Delete(path);
+        }
+    }
+
+    private void Delete(string path)
+    {
+        bytesUntilCompaction = 0;
+        try
+        {
+            if (File.Exists(path))
+                File.Delete(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
             Log.SnapshotFileFailed(logger, path, exception.Message);
         }
     }

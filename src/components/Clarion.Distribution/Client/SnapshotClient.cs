@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using System.Text.Json;
 using System.Threading.Channels;
 using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
@@ -48,7 +49,7 @@ public sealed class SnapshotClient(ControllerConnector connector, string pod, Ti
         }
 
         foreach (var error in partErrors.Where(loggedPartErrors.Add))
-            Log.PartNotApplied(logger, error.Gateway, error.Message);
+            Log.PartNotApplied(logger, error.Subject, error.Message);
         loggedPartErrors = [.. partErrors];
         SetReport(new ProxyReport(pod, version, partErrors));
     }
@@ -139,6 +140,13 @@ public sealed class SnapshotClient(ControllerConnector connector, string pod, Ti
         }
         catch (InvalidDataException exception)
         {
+            // Fail closed: the message could restrict any of the traffic that the current version allows.
+            if (exception.InnerException is JsonException && report.Version.Length > 0)
+            {
+                Log.SnapshotUnreadable(logger, exception.Message);
+                await onMessage(new SnapshotChange(null, "", [], []));
+            }
+
             // The next connection starts with this report.
             SetReport(report with { Rejection = exception.Message });
             throw;

@@ -61,7 +61,7 @@ public sealed class ProxySession(Stream proxy, SnapshotSource source, ProxyRegis
         var report = await SnapshotMessages.ReceiveAsync(
             proxy, SnapshotJson.Default.ProxyReport, SnapshotMessages.MaxReportBytes, time, cancellationToken);
         if (report is not { Pod.Length: <= SnapshotMessages.MaxPodNameLength, Version: not null, Errors: not null }
-            || report.Errors.Any(error => error is not { Gateway: not null, Message: not null }))
+            || report.Errors.Any(error => error is not { Subject: not null, Message: not null }))
             throw new InvalidDataException("The proxy's report lacks a required field or has an invalid pod name.");
         return report.Truncate();
     }

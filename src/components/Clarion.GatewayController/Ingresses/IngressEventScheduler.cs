@@ -34,8 +34,8 @@ internal sealed class IngressEventScheduler
 
     /// <summary>Records the Events until the leadership term ends.</summary>
     public static Task RunAsync(
-        KubernetesClient client, TranslationLoop translation, HostOwnershipReconciler ownerships, TimeProvider time,
-        ILogger logger, CancellationToken cancellationToken)
+        KubernetesClient client, TranslationLoop translation, HostOwnershipReconciler ownerships, ProxyMonitor proxies,
+        TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
         var recorder = new EventRecorder(client, new EventSource("clarion-gateway-controller"), time, logger);
         return Supervisor.RunTogetherAsync(cancellationToken, recorder.RunAsync, ScheduleAsync);
@@ -48,7 +48,7 @@ internal sealed class IngressEventScheduler
                 await Task.Delay(Interval, time, token);
                 var results = translation.LeaderResult?.Ingresses ?? IngressResults.Empty;
                 var otherProblems = ForeignPolicyEvents.Find(translation.LeaderResult)
-                    .Concat(ownerships.FindProblems(results));
+                    .Concat(ownerships.FindProblems(results)).Concat(proxies.Problems);
                 foreach (var (target, problem) in scheduler.TakeDue(results, Instant.Now(time), otherProblems))
                     recorder.Record(target, EventSeverity.Warning, problem.Code, DiagnosticText.Format(problem));
             }

@@ -42,8 +42,8 @@ public sealed record ProxyReport(
     /// </summary>
     public ProxyReport Truncate()
     {
-        var listed = Errors.Interleave(error => error.Gateway).Interleave(GetNamespace).Take(MaxErrors).ToList();
-        var unlisted = Errors.ExceptBy(listed.Select(error => error.Gateway), error => error.Gateway)
+        var listed = Errors.Interleave(error => error.Subject).Interleave(GetNamespace).Take(MaxErrors).ToList();
+        var unlisted = Errors.ExceptBy(listed.Select(error => error.Subject), error => error.Subject)
             .Select(GetNamespace).Union(UnlistedNamespaces ?? []).ToList();
         if (unlisted.Count > MaxUnlistedNamespaces)
             unlisted = [AllNamespaces];
@@ -55,16 +55,20 @@ public sealed record ProxyReport(
         };
     }
 
-    private static string GetNamespace(ProxyError error) => error.Gateway.Split('/')[0];
+    private static string GetNamespace(ProxyError error) => error.Subject.Split('/')[0];
 
     private static string Truncate(string text) =>
         text.Length > MaxErrorLength ? $"{text[..(MaxErrorLength - 3)]}..." : text;
 }
 
 /// <summary>A part of a snapshot that a proxy cannot apply. The proxy applies all other parts.</summary>
-/// <param name="Gateway">The NAMESPACE/NAME of the affected Gateway.</param>
+/// <param name="Subject">The NAMESPACE/NAME of an affected Gateway, or NAMESPACE/NAME (KIND) of another object.</param>
 /// <param name="Message">A complete sentence that names the part and the cause.</param>
-public sealed record ProxyError(string Gateway, string Message);
+public sealed record ProxyError(string Subject, string Message)
+{
+    /// <summary>Returns the subject for an error in a part that other parts refer to, such as a policy.</summary>
+    public static string GetSubject(PartKey key) => $"{key.Name} ({key.Kind})";
+}
 
 /// <summary>The latest report of a proxy.</summary>
 /// <param name="IsConnected">Whether the connection that delivered the report is still open.</param>

@@ -11,9 +11,8 @@ namespace Clarion.Routing.Distribution;
 public sealed class SnapshotAssembler
 {
     private readonly Dictionary<PartKey, SnapshotPart> parts = [];
-    private readonly Dictionary<PartKey, string> routeErrors = [];
+    private readonly HashSet<PartKey> unreadableKeys = [];
     private readonly Dictionary<ListenerId, ListenerRoutes> routesByListener = [];
-    private readonly Dictionary<PartKey, ProxyError> hostErrors = [];
     private readonly Dictionary<string, ClassHosts> hostsByGateway = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, GatewayPort[]> portsByGateway = new(StringComparer.Ordinal);
     private readonly HashSet<string> changedGateways = new(StringComparer.Ordinal);
@@ -21,6 +20,7 @@ public sealed class SnapshotAssembler
     private readonly TrieBuilder<BackendTlsSettings> backendTls = new();
     private readonly TrieBuilder<TlsCertificate> certificates = new();
     private readonly TrieBuilder<ProxyPolicy> policies = new();
+    private List<ProxyError>? errors;
 
     /// <summary>The version after the last change, or an empty string before the first change.</summary>
     public string Version { get; private set; } = "";
@@ -28,15 +28,8 @@ public sealed class SnapshotAssembler
     /// <summary>The current parts, as a change that applies to any version.</summary>
     public SnapshotChange FullUpdate => new(null, Version, [.. parts.Values], []);
 
-    /// <summary>The routes and hosts that are disabled because they cannot be compiled.</summary>
-    public IEnumerable<ProxyError> Errors => RouteErrors.Concat(
-        hostErrors.OrderBy(entry => entry.Key.Name, StringComparer.Ordinal).Select(entry => entry.Value));
-
-    /// <summary>The errors of the disabled routes, once for each Gateway.</summary>
-    private IEnumerable<ProxyError> RouteErrors =>
-        from entry in routeErrors.OrderBy(entry => entry.Key.Name, StringComparer.Ordinal)
-        from gateway in parts[entry.Key].Route!.Listeners.Select(listener => listener.Gateway).Distinct()
-        select new ProxyError(gateway, $"Route {entry.Key.Name} is disabled because its {entry.Value}.");
+    /// <summary>The errors of the unreadable parts. If there are any, all parts are searched for users.</summary>
+    public IEnumerable<ProxyError> Errors => unreadableKeys.Count == 0 ? [] : errors ??= PartErrors.Find(parts.Values);
 
     /// <summary>Applies a change. Returns false and changes nothing if it is a delta from another version.</summary>
     public bool TryApply(SnapshotChange change)
@@ -52,6 +45,7 @@ public sealed class SnapshotAssembler
             Add(part);
         }
 
+        errors = null;
         Version = change.To;
         return true;
     }
@@ -79,6 +73,8 @@ public sealed class SnapshotAssembler
     private void Add(SnapshotPart part)
     {
         parts.Add(part.Key, part);
+        if (part.Unreadable is not null)
+            unreadableKeys.Add(part.Key);
         var name = part.Key.Name;
         if (part.Ports is not null)
             changedGateways.Add(name);
@@ -91,26 +87,9 @@ public sealed class SnapshotAssembler
         if (part.Policy is not null)
             policies[name] = part.Policy;
         if (part.Host is not null)
-            AddHost(part.Key, part.Host);
+            SetHost(part.Host, part.Host.Listener, part.Host.TlsListener ?? part.Host.Listener);
         if (part.Route is not null)
             AddRoute(part.Key, part.Route);
-    }
-
-    /// <summary>
-    /// A host with an unusable match loses all rules, so that no request can bypass an access control.
-    /// </summary>
-    private void AddHost(PartKey key, HostPart host)
-    {
-        var tlsListener = host.TlsListener ?? host.Listener;
-        if (UnusableMatches.FindError(host.Listener.Rules.Concat(host.TlsListener?.Rules ?? [])) is not { } error)
-        {
-            SetHost(host, host.Listener, tlsListener);
-            return;
-        }
-
-        var message = $"Host \"{host.Listener.Hostname}\" is disabled because its {error}.";
-        hostErrors.Add(key, new ProxyError(host.Gateway, message));
-        SetHost(host, host.Listener with { Rules = [] }, tlsListener with { Rules = [] });
     }
 
     /// <summary>Sets the listeners of a host, or removes the host if they are null.</summary>
@@ -129,12 +108,6 @@ public sealed class SnapshotAssembler
 
     private void AddRoute(PartKey key, RoutePart route)
     {
-        if (UnusableMatches.FindError(route) is { } error)
-        {
-            routeErrors.Add(key, error);
-            route = UnusableMatches.Disable(route);
-        }
-
         var rules = RuleList<HttpRule>.Rank(route.Rules, route.CreatedAt, key.Name);
         var streams = RuleList<StreamRule>.Rank(route.Streams, route.CreatedAt, key.Name);
         foreach (var listener in route.Listeners)
@@ -168,8 +141,7 @@ public sealed class SnapshotAssembler
             policies[key.Name] = null;
         if (part.Host is not null)
             SetHost(part.Host, null, null);
-        hostErrors.Remove(key);
-        routeErrors.Remove(key);
+        unreadableKeys.Remove(key);
         foreach (var listener in part.Route?.Listeners ?? [])
         {
             var routes = routesByListener[listener];

@@ -12,6 +12,7 @@ namespace Clarion.Routing.Distribution;
     Converters = [typeof(PrefixConverter)])]
 [JsonSerializable(typeof(RoutingSnapshot))]
 [JsonSerializable(typeof(SnapshotChange))]
+[JsonSerializable(typeof(SnapshotPart))]
 [JsonSerializable(typeof(ControllerGreeting))]
 [JsonSerializable(typeof(ProxyReport))]
 public sealed partial class SnapshotJson : JsonSerializerContext;

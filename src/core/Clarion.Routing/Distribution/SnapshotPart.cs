@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Distribution;
@@ -17,6 +19,9 @@ public sealed record SnapshotPart(
 {
     /// <summary>The listener for one host of an IngressClass.</summary>
     public HostPart? Host { get; init; }
+
+    /// <summary>The part as it was received if this part is its <see cref="PartGuard"/>. Otherwise null.</summary>
+    internal UnreadablePart? Unreadable { get; init; }
 
     /// <summary>
     /// Splits a snapshot that was not translated from Gateway API objects, such as the fixed configuration of the lab.
@@ -52,7 +57,15 @@ public sealed record SnapshotPart(
         port with { Listeners = [.. port.Listeners.Select(listener => listener.WithRules([], []))] };
 }
 
+/// <summary>A part that this version of the proxy does not understand.</summary>
+/// <param name="Path">The JSONPath of the first error.</param>
+internal sealed record UnreadablePart(JsonElement Json, string Path, string Error);
+
 /// <summary>The kinds of <see cref="SnapshotPart"/>.</summary>
+/// <remarks>
+/// A part of a new kind must take effect through a new field in the rules, listeners or ports that it applies to. An
+/// older proxy then rejects their traffic, which it could not identify from the part alone.
+/// </remarks>
 public enum PartKind
 {
     Gateway,
@@ -97,5 +110,16 @@ public sealed record HostPart(string Gateway, GatewayListener Listener)
 /// <param name="To">The resulting version.</param>
 /// <param name="Parts">The parts that were added or replaced.</param>
 /// <param name="Removed">The keys of the parts that were removed.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record SnapshotChange(
-    string? From, string To, IReadOnlyList<SnapshotPart> Parts, IReadOnlyList<PartKey> Removed);
+    string? From,
+    string To,
+    [property: JsonConverter(typeof(PartListConverter))] IReadOnlyList<SnapshotPart> Parts,
+    IReadOnlyList<PartKey> Removed) : IJsonOnDeserialized
+{
+    void IJsonOnDeserialized.OnDeserialized()
+    {
+        if (To is null || Parts is null || Removed is null)
+            throw new JsonException("A snapshot message needs the fields to, parts and removed.");
+    }
+}

@@ -81,8 +81,9 @@ internal sealed class CompiledMatch
     };
 
     /// <summary>The precedence among matches with the same path. The greatest value wins.</summary>
-    public (bool IsGrpc, int SuffixLength, bool HasMethod, int HeaderCount, int ParameterCount) Specificity =>
-        (Rule.IsGrpc, suffix.Length, method is not null, headers.Length, parameters.Length);
+    public (bool WinsTies, bool IsGrpc, int SuffixLength, bool HasMethod, int HeaderCount, int ParameterCount)
+        Specificity =>
+        (Rule.WinsTies, Rule.IsGrpc, suffix.Length, method is not null, headers.Length, parameters.Length);
 
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>
     public bool Matches(CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)

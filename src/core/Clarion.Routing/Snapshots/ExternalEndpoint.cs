@@ -17,8 +17,10 @@ public sealed record ExternalEndpoint(string Host, int Port)
         if (endpoints is not [var text] || !text.StartsWith(Scheme, StringComparison.Ordinal))
             return null;
         var colon = text.LastIndexOf(':');
-        return new ExternalEndpoint(
-            text[Scheme.Length..colon], int.Parse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture));
+        return colon >= Scheme.Length
+            && ushort.TryParse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var port)
+            ? new ExternalEndpoint(text[Scheme.Length..colon], port)
+            : null;
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Scheme}{Host}:{Port}");

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Clarion.Api.Gateways;
 
 namespace Clarion.Routing.Snapshots;
@@ -30,6 +31,12 @@ public sealed record HttpRule(
 
     /// <summary>The length with which a <see cref="RegexPrefix"/> match competes, or null for its own.</summary>
     public int? PrefixPrecedence { get; init; }
+
+    /// <summary>
+    /// Whether the rule precedes all rules with the same path. It stands in for a rule with unknown conditions.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WinsTies { get; init; }
 
     /// <summary>The backend that replaces a selected backend which is invalid or has no endpoints, or null.</summary>
     public WeightedBackend? FallbackBackend { get; init; }

@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Distribution;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Results;
@@ -22,10 +23,10 @@ public enum StaleCause
 
 /// <summary>A ready proxy that does not serve the current configuration.</summary>
 /// <param name="Detail">A complete sentence with the pod and the cause. It contains no time and no version.</param>
-/// <param name="Gateway">The NAMESPACE/NAME of the only affected Gateway, or null.</param>
+/// <param name="Subject">The only affected object, as in <see cref="ProxyError.Subject"/>, or null.</param>
 /// <param name="Namespace">The only affected namespace, or null.</param>
 public sealed record StaleProxy(
-    string Pod, StaleCause Cause, string Detail, string? Gateway = null, string? Namespace = null);
+    string Pod, StaleCause Cause, string Detail, string? Subject = null, string? Namespace = null);
 
 /// <summary>The result of comparing the proxies' reports with the current configuration.</summary>
 /// <param name="Stale">The stale proxies by pod name. A proxy has one entry for each part that it cannot apply.</param>
@@ -66,7 +67,7 @@ public sealed record ProxyHealth(ImmutableArray<StaleProxy> Stale, bool IsComple
 
         var name = gateway.Metadata.Key.ToString();
         var ns = gateway.Metadata.Key.Namespace;
-        var problems = Stale.Where(proxy => (proxy.Gateway ?? name) == name && (proxy.Namespace ?? ns) == ns).ToList();
+        var problems = Stale.Where(proxy => (proxy.Subject ?? name) == name && (proxy.Namespace ?? ns) == ns).ToList();
         if (problems.Count == 0)
             return null;
         var listed = problems.Take(MaxListedProblems).ToList();

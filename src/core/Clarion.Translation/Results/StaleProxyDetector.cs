@@ -85,7 +85,7 @@ public sealed class StaleProxyDetector(Instant termStart)
         return
         [
             .. received!.Report.Errors.Select(error => new StaleProxy(
-                name, StaleCause.PartiallyApplied, $"{subject} reports an error: {error.Message}", error.Gateway)),
+                name, StaleCause.PartiallyApplied, $"{subject} reports an error: {error.Message}", error.Subject)),
             .. (received.Report.UnlistedNamespaces ?? []).Select(ns => CreateUnlistedProblem(name, subject, ns)),
         ];
     }

@@ -125,6 +125,7 @@ internal sealed class ExampleCluster(JsonObject objects)
     {
         var inputs = ToGatewayObjects();
         var result = Translator.Translate(inputs);
+        AssertReadableByProxy(result);
         var service = GatewayService.Build(inputs.Gateways.Single(), []);
         return string.Join('\n',
         [
@@ -132,6 +133,14 @@ internal sealed class ExampleCluster(JsonObject objects)
             JsonSerializer.Serialize(service, ApiJson.Default.Service),
             .. DescribeConditions(result),
         ]);
+    }
+
+    /// <summary>Asserts that a proxy of the same version understands everything that the controller sends.</summary>
+    public static void AssertReadableByProxy(TranslationResult result)
+    {
+        var json = JsonSerializer.Serialize(result.Parts.FullUpdate, SnapshotJson.Default.SnapshotChange);
+        var received = JsonSerializer.Deserialize(json, SnapshotJson.Default.SnapshotChange)!;
+        Assert.All(received.Parts, part => Assert.Null(part.Unreadable));
     }
 
     /// <summary>Returns a line for each condition, which starts with the kind of its object.</summary>

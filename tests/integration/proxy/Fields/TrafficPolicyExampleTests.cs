@@ -73,6 +73,7 @@ public sealed class TrafficPolicyExampleTests
 
         var conditions = result.TrafficPolicies[new ObjectKey("a", name)].Status.Ancestors!.Single().Conditions;
         Assert.Equal(["Accepted", "ResolvedRefs"], conditions.Select(condition => condition.Reason));
+        ExampleCluster.AssertReadableByProxy(result);
         var json = JsonSerializer.Serialize(result.Snapshot, SnapshotJson.Default.RoutingSnapshot);
         var text = json.Replace("\"", "", StringComparison.Ordinal) + result.ServiceSettings.Values.Single();
         Assert.All(expected, part => Assert.Contains(part, text, StringComparison.Ordinal));

@@ -201,6 +201,7 @@ public abstract class IngressProxyTest : IAsyncLifetime
         var change = parts.Delta.From == assembler.Version ? parts.Delta : parts.FullUpdate;
         var json = JsonSerializer.Serialize(change, SnapshotJson.Default.SnapshotChange);
         Assert.True(assembler.TryApply(JsonSerializer.Deserialize(json, SnapshotJson.Default.SnapshotChange)!));
+        Assert.Empty(assembler.Errors);
         await proxy.ApplySnapshotAsync(assembler.Assemble());
         Assert.Empty(proxy.Errors);
     }

@@ -1,0 +1,100 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Clarion.Api.Gateways;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Routing.Distribution;
+
+/// <summary>
+/// Defines what this version of the proxy understands. At any depth, reading fails on an unknown field, an undefined
+/// enum value or an unexpected null. A string that selects a behavior must have one of the values that are listed here.
+/// </summary>
+internal static class StrictJson
+{
+    private static readonly JsonSerializerOptions Options = new(SnapshotJson.Default.Options)
+    {
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        TypeInfoResolver = SnapshotJson.Default.WithAddedModifier(AddChecks),
+    };
+
+    /// <summary>Returns a contract that throws <see cref="JsonException"/> for unknown input.</summary>
+    public static JsonTypeInfo<T> GetContract<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+
+    private static void AddChecks(JsonTypeInfo type)
+    {
+        if (type.Kind != JsonTypeInfoKind.Object)
+            return;
+        JsonPropertyInfo[] properties = [.. type.Properties.Where(property => property.Get is not null)];
+        type.OnDeserialized = value =>
+        {
+            foreach (var property in properties)
+                CheckProperty(property, property.Get!(value));
+            CheckStrings(value);
+        };
+    }
+
+    private static void CheckProperty(JsonPropertyInfo property, object? value)
+    {
+        if ((value is null && !property.IsGetNullable) || (value is IEnumerable<object?> items && items.Contains(null)))
+            throw new JsonException($"The field {property.Name} lacks a value.");
+        if (value is Enum && !Enum.IsDefined(value.GetType(), value))
+            throw new JsonException($"The field {property.Name} has the unknown value {value}.");
+    }
+
+    private static void CheckStrings(object value)
+    {
+        switch (value)
+        {
+            case HttpRouteFilter filter:
+                CheckOneOf(
+                    filter.Type, "RequestHeaderModifier", "ResponseHeaderModifier", "RequestRedirect", "URLRewrite",
+                    "RequestMirror", "CORS", "ExternalAuth");
+                break;
+            case HttpPathMatch path:
+                CheckOneOf(
+                    path.Type, "Exact", "PathPrefix", StringMatcher.RegularExpression, StringMatcher.StartsWith,
+                    MatchTypes.LastElement, MatchTypes.StringPrefix, MatchTypes.RegexPrefix);
+                CheckPattern(path.Type, path.Value ?? "/");
+                break;
+            case HttpValueMatch match:
+                CheckOneOf(match.Type, "Exact", StringMatcher.RegularExpression, StringMatcher.StartsWith);
+                CheckPattern(match.Type, match.Value);
+                break;
+            case HttpPathModifier modifier:
+                CheckOneOf(modifier.Type, "ReplaceFullPath", "ReplacePrefixMatch");
+                break;
+            case HttpExternalAuth auth:
+                CheckOneOf(auth.Protocol, "HTTP", "GRPC");
+                break;
+            case BackendTlsSettings tls:
+                CheckOneOf(tls.MinVersion, "1.2", "1.3");
+                break;
+            case GatewayPort { Addresses: { } addresses } when !addresses.All(text => IpAddress.TryParse(text, out _)):
+                throw new JsonException("The field addresses has an unknown format.");
+            case SnapshotPart { Endpoints: { } endpoints } when ExternalEndpoint.Find(endpoints) is null
+                && !endpoints.All(text => IPEndPoint.TryParse(text, out _)):
+                throw new JsonException("The field endpoints has an unknown format.");
+        }
+    }
+
+    private static void CheckOneOf(string? value, params ReadOnlySpan<string> known)
+    {
+        if (value is not null && !known.Contains(value))
+            throw new JsonException($"The value {UserText.Quote(value)} is unknown.");
+    }
+
+    private static void CheckPattern(string? matchType, string pattern)
+    {
+        var error = matchType switch
+        {
+            StringMatcher.RegularExpression => StringMatcher.ValidatePattern(pattern),
+            MatchTypes.RegexPrefix => RegexPrefixes.Validate(pattern),
+            _ => null,
+        };
+        if (error is not null)
+            throw new JsonException($"The regular expression {UserText.Quote(pattern)} {error}.");
+    }
+}
