@@ -3,6 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Distribution;
 using Clarion.Distribution.Server;
+using Clarion.Routing.Distribution;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
@@ -79,7 +80,11 @@ internal sealed class ProxyMonitor(
         health = next;
     }
 
+    /// <summary>
+    /// A tenant's key set URL must not alert the operator. An unreadable policy counts through its users.
+    /// </summary>
     private IEnumerable<Measurement<long>> MeasureStaleProxies() => health.Stale
+        .Where(proxy => proxy.Subject?.EndsWith($"({PartKind.Policy})", StringComparison.Ordinal) != true)
         .DistinctBy(proxy => proxy.Pod)
         .Select(proxy => new Measurement<long>(
             1,

@@ -80,8 +80,8 @@ internal sealed class ProxyServer : IAsyncDisposable
 
     public ProxyCapacity Capacity { get; }
 
-    /// <summary>The ports and certificates of the active snapshot that are not in effect.</summary>
-    public IEnumerable<ProxyError> Errors => currentSnapshot.Errors.Concat(listenErrors);
+    /// <summary>The ports, certificates and key sets of the active snapshot that are not in effect.</summary>
+    public IEnumerable<ProxyError> Errors => currentSnapshot.Errors.Concat(listenErrors).Concat(access.Errors);
 
     /// <summary>Activates a snapshot for all new requests and connections.</summary>
     public async Task ApplySnapshotAsync(RoutingSnapshot snapshot)

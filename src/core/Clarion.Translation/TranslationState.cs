@@ -237,9 +237,7 @@ internal sealed class TranslationState
             changedParts[certificateKey] = new SnapshotPart(certificateKey, Certificate: certificate.Value);
         }
 
-        var ports = gateway.Ports.ToList();
-        if (backends.AllowsExternalNames)
-            ports = ports.ConvertAll(port => port with { Addresses = gateway.ServiceAddresses });
+        var ports = gateway.Ports.Select(port => port with { Addresses = gateway.ServiceAddresses }).ToList();
         var key = new PartKey(PartKind.Gateway, gateway.Key.ToString());
         if (ports.Count > 0)
             changedParts[key] = new SnapshotPart(key, ports);

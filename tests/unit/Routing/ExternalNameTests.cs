@@ -129,7 +129,8 @@ public sealed class ExternalNameTests
     [InlineData("::ffff:10.0.0.1 64:ff9b::808:808 2002:808:808::1", false)]
     public void Loopback_link_local_and_metadata_addresses_are_forbidden_in_every_form(string list, bool expected) =>
         Assert.All(
-            list.Split(' '), text => Assert.Equal(expected, ForbiddenAddresses.IsForbidden(IPAddress.Parse(text))));
+            list.Split(' '),
+            text => Assert.Equal(expected, Destinations.Classify(IPAddress.Parse(text)) == DestinationKind.Forbidden));
 
     private void AddService(string name, string externalName) => cluster.AddService(name).ModifyService(
         name, spec => spec with { Type = "ExternalName", ExternalName = externalName, Ports = null });

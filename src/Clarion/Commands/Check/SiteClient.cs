@@ -50,6 +50,7 @@ internal sealed class SiteClient(TimeProvider time)
             ConnectCallback = (_, token) => attempt.ConnectAsync(token),
             SslOptions = new SslClientAuthenticationOptions
             {
+                CertificateChainPolicy = Distribution.ChainPolicies.Create(null),
                 RemoteCertificateValidationCallback = (_, _, chain, errors) => attempt.AcceptCertificate(chain, errors),
             },
         };

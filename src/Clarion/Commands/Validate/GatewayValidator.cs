@@ -275,6 +275,9 @@ internal sealed class GatewayValidator
                 notChecked.Add("Helm value gateway.allowExternalNames", $"required for {endpoint.Host}");
         }
 
+        foreach (var url in result.Snapshot.Policies.Values.Select(policy => policy.Jwt?.JwksUrl).OfType<string>())
+            notChecked.Add("Helm value gateway.allowExternalNames", $"required if {new Uri(url).Host} is private");
+
         foreach (var gateway in objects.Gateways.Where(gateway => !result.Gateways.ContainsKey(gateway.Metadata.Key)))
             notChecked.Add("Gateway", $"{gateway.Metadata.Key} of class \"{gateway.Spec.GatewayClassName}\"");
         foreach (var (kind, route) in objects.Routes)

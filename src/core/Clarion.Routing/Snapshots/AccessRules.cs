@@ -51,7 +51,11 @@ public sealed record JwtRule(
     IReadOnlyList<string>? Audiences = null,
     string? Jwks = null,
     string? JwksUrl = null,
-    IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders = null);
+    IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders = null)
+{
+    /// <summary>The ranges in which the URL may lead to a private address, or null for none.</summary>
+    public IReadOnlyList<Prefix>? PrivateJwksRanges { get; init; }
+}
 
 /// <summary>
 /// The settings for querying an HTTP authorization server as ingress-nginx's <c>auth-url</c> does. The server receives

@@ -65,8 +65,8 @@ public sealed record GatewayPort(
     public IEnumerable<GatewayListener> AllListeners => Listeners.Concat(Hosts?.Values ?? []);
 
     /// <summary>
-    /// The Gateway's load balancer and cluster IPs, to which the name of a backend must not resolve, or null if such
-    /// backends are disabled.
+    /// The Gateway's load balancer and cluster IPs, or null if they are unknown. They count as private addresses, and
+    /// the name of a backend must not resolve to them.
     /// </summary>
     public IReadOnlyList<string>? Addresses { get; init; }
 

@@ -63,7 +63,7 @@ public static class ExternalNames
         {
             return RoutingReason.InvalidKind.ToDiagnostic(
                 $"{source}, but backends by DNS name are disabled.",
-                "Ask the cluster operator to set the Helm value gateway.allowExternalNames (--allow-external-names), "
+                $"{Destinations.ConsentRemedy}, "
                     + "or use a Service without a selector and an EndpointSlice with the server's address.");
         }
 
@@ -75,7 +75,7 @@ public static class ExternalNames
         }
 
         var isAddress = IPAddress.TryParse(endpoint.Host, out var address);
-        if (isAddress && ForbiddenAddresses.IsForbidden(address!))
+        if (isAddress && Destinations.Classify(address!) == DestinationKind.Forbidden)
         {
             return RoutingReason.RefNotPermitted.ToDiagnostic(
                 $"{source}, which is a loopback, link-local, multicast or metadata address.",

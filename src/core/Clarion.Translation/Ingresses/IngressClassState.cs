@@ -23,7 +23,7 @@ internal sealed class IngressClassState
     private readonly bool deniesAll;
 
     /// <summary>See <see cref="GatewayPort.Addresses"/>.</summary>
-    private readonly IReadOnlyList<string>? serviceAddresses;
+    private readonly IReadOnlyList<string> serviceAddresses;
 
     public IngressClassState(
         IngressClassService service, IngressClassSelector selector, GatewayObjects objects, PolicyBinder binder)
@@ -55,13 +55,9 @@ internal sealed class IngressClassState
                 errors.Add(RoutingReason.NoResources.ToDiagnostic($"No proxy port is available for port {port}."));
         }
 
-        if (objects.AllowsExternalNames)
-        {
-            var existing = objects.FindService(service.Key);
-            var isOwned = existing is not null && GatewayService.IsOwnedBy(service.StandIn, existing.Metadata);
-            serviceAddresses = ExternalNames.GetGatewayAddresses(isOwned ? existing : null);
-        }
-
+        var existing = objects.FindService(service.Key);
+        var isOwned = existing is not null && GatewayService.IsOwnedBy(service.StandIn, existing.Metadata);
+        serviceAddresses = ExternalNames.GetGatewayAddresses(isOwned ? existing : null);
         var addresses = ReadAddresses(objects);
         var problems = RoutingDiagnostics.ForObject(Kinds.IngressClass.Kind, service.Class.Metadata.Key, errors);
         Result = new IngressClassResult(service, addresses, proxyPorts, problems);

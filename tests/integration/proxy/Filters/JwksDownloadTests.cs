@@ -2,9 +2,11 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Primitives;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Filters.Access.Jwt;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Proxy.NameResolution;
@@ -24,13 +26,12 @@ public sealed class JwksDownloadTests : AccessFilterTest
     private int connections;
 
     public JwksDownloadTests()
-        : base(new AccessOptions { IsForbiddenAddress = _ => false, JwksCaCertificates = Authority.CertificatePem })
+        : base(new AccessOptions { JwksCaCertificates = Authority.CertificatePem })
     {
         server = new LoopbackListener(RespondAsync);
         dns.Records["id.test"] = ("127.0.0.1", 60);
         dns.Records["keycloak.auth.svc.cluster.local"] = ("127.0.0.1", 60);
-        Proxy.DnsBackends.Resolver = new DnsResolver(
-            dns.Settings with { ClusterDomain = "cluster.local" }, TimeProvider.System);
+        ClassifyAddresses(_ => DestinationKind.Public);
     }
 
     private string Url => $"https://id.test:{IPEndPoint.Parse(server.Endpoint).Port}/keys";
@@ -125,19 +126,15 @@ public sealed class JwksDownloadTests : AccessFilterTest
     [InlineData("keycloak.auth", "DNS name keycloak.auth does not exist (NXDOMAIN).")]
     public async Task Service_name_resolves_only_with_its_svc_suffix(string host, string? error)
     {
-        var options = new AccessOptions
-        {
-            IsForbiddenAddress = _ => false,
-            JwksCaCertificates = Authority.CertificatePem,
-        };
-        using var client = new JwksClient(options, Proxy.DnsBackends, Time);
+        var options = new AccessOptions { JwksCaCertificates = Authority.CertificatePem };
+        var client = new JwksClient(options, Proxy.DnsBackends, Time);
         Assert.Equal(error, (await client.DownloadAsync($"https://{host}:{new Uri(Url).Port}/keys")).Error);
     }
 
     [Fact]
     public async Task Exhausted_download_budget_is_logged_once_per_interval()
     {
-        using var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
         while (client.Downloads.TryAcquire("a"))
             continue;
         var source = new JwksSource("a/policy", new JwtRule(TestIssuer.Name, JwksUrl: Url), client, Time, Logs);
@@ -168,27 +165,51 @@ public sealed class JwksDownloadTests : AccessFilterTest
     [InlineData("http://id.test", "HTTPS")]
     public async Task Forbidden_URL_is_never_contacted(string origin, string cause)
     {
-        using var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
-        var keySet = await client.DownloadAsync($"{origin}:{new Uri(Url).Port}/keys");
+        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+        ClassifyAddresses(Destinations.Classify);
+        var keySet = await client.DownloadAsync(
+            $"{origin}:{new Uri(Url).Port}/keys", [Prefix.Create(IpAddress.ParseOrThrow("0.0.0.0"), 0)]);
         Assert.Contains(cause, keySet.Error, StringComparison.Ordinal);
         Assert.Equal(0, Connections);
     }
 
     [Theory]
-    [InlineData("169.254.169.254", true)]
-    [InlineData("fe80::1", true)]
-    [InlineData("fd00:ec2::254", true)]
-    [InlineData("10.0.0.1", false)]
-    public void Link_local_and_metadata_addresses_are_forbidden(string address, bool isForbidden) =>
-        Assert.Equal(isForbidden, new AccessOptions().IsForbiddenAddress(IPAddress.Parse(address)));
+    [InlineData(DestinationKind.Private, "192.0.2.1")]
+    [InlineData(DestinationKind.Public, "127.0.0.1")]
+    public async Task Name_of_a_private_address_or_a_Gateway_is_contacted_only_with_consent(
+        DestinationKind kind, string gatewayAddress)
+    {
+        ClassifyAddresses(_ => kind);
+        Assert.Equal(503, await ServeAndGetAsync(null));
+        Assert.Equal(503, await ServeAndGetAsync([Prefix.Create(IpAddress.ParseOrThrow("10.96.0.7"), 32)]));
+        Assert.Equal(0, Connections);
+        var error = Assert.Single(Proxy.Errors);
+        Assert.Equal("a/policy (Policy)", error.Subject);
+        Assert.Contains("gateway.allowExternalNames", error.Message, StringComparison.Ordinal);
+
+        Assert.Equal(200, await ServeAndGetAsync([Prefix.Create(IpAddress.ParseOrThrow("0.0.0.0"), 0)]));
+        Assert.Empty(Proxy.Errors);
+        Assert.Equal(503, await ServeAndGetAsync(null));
+
+        async Task<int> ServeAndGetAsync(Prefix[]? ranges)
+        {
+            var jwt = new JwtRule(TestIssuer.Name, JwksUrl: Url) { PrivateJwksRanges = ranges };
+            var rule = CreateRule() with { Policies = AddPolicy(new ProxyPolicy { Jwt = jwt }) };
+            await ServeAsync(CreatePort(rule) with { Addresses = [gatewayAddress] });
+            return await GetStatusAsync(First, rsaBearer);
+        }
+    }
 
     [Fact]
     public async Task Server_with_an_untrusted_certificate_is_rejected()
     {
-        using var client = new JwksClient(
-            new AccessOptions { IsForbiddenAddress = _ => false }, Proxy.DnsBackends, Time);
+        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
         Assert.Contains("certificate", (await client.DownloadAsync(Url)).Error, StringComparison.Ordinal);
     }
+
+    private void ClassifyAddresses(Func<IPAddress, DestinationKind> classify) => Proxy.DnsBackends.Resolver =
+        new DnsResolver(
+            dns.Settings with { ClusterDomain = "cluster.local", Classify = classify }, TimeProvider.System);
 
     private Task ServeUrlAsync() => ServeAsync(new ProxyPolicy { Jwt = new JwtRule(TestIssuer.Name, JwksUrl: Url) });
 

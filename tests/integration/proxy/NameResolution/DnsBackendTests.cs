@@ -28,7 +28,8 @@ public sealed class DnsBackendTests : ProxyTest
         dns.Records[Host] = ("127.0.0.1", 60);
         var settings = dns.Settings with
         {
-            IsForbidden = address => !address.Equals(IPAddress.Loopback) && ForbiddenAddresses.IsForbidden(address),
+            Classify = address =>
+                address.Equals(IPAddress.Loopback) ? DestinationKind.Private : Destinations.Classify(address),
         };
         Proxy.DnsBackends.Resolver = new DnsResolver(settings, TimeProvider.System);
         manualBackends = new DnsBackends(time, Logs) { Resolver = Proxy.DnsBackends.Resolver };

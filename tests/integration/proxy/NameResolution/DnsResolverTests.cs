@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Proxy.Backends.Dns;
+using Clarion.Routing.Addresses;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
@@ -73,9 +74,10 @@ public sealed class DnsResolverTests
 
         Assert.Equal("10.96.0.10:53 [fd00::a]:53", string.Join(' ', settings.NameServers));
         Assert.Equal("corp.lan", settings.ClusterDomain);
-        Assert.True(settings.IsForbidden(own));
-        Assert.True(settings.IsForbidden(IPAddress.Parse("169.254.169.254")));
-        Assert.False(settings.IsForbidden(IPAddress.Parse("10.244.0.6")));
+        Assert.Equal(DestinationKind.Forbidden, settings.Classify(own));
+        Assert.Equal(DestinationKind.Forbidden, settings.Classify(IPAddress.Parse($"64:ff9b::{own}")));
+        Assert.Equal(DestinationKind.Forbidden, settings.Classify(IPAddress.Parse("169.254.169.254")));
+        Assert.Equal(DestinationKind.Private, settings.Classify(IPAddress.Parse("10.244.0.6")));
         Assert.False(settings.PrefersIPv6);
         Assert.True(DnsSettings.Create(ResolvConf, [IPAddress.Loopback, IPAddress.Parse("fd00::5")]).PrefersIPv6);
         Assert.Equal("DnsError", await DescribeAsync(DnsSettings.Create("", []), "www.example.com"));

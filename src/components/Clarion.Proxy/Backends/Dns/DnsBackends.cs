@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -12,7 +13,8 @@ namespace Clarion.Proxy.Backends.Dns;
 internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposable
 {
     private readonly Dictionary<string, DnsBackend> backends = [];
-    private volatile HashSet<IPEndPoint> gatewayEndpoints = [];
+    private volatile HashSet<(IpAddress Address, int Port)> gatewayEndpoints = [];
+    private volatile HashSet<IpAddress> gatewayAddresses = [];
 
     /// <summary>The resolver. If it is null, the first name that is resolved creates it.</summary>
     public DnsResolver? Resolver { get; set; }
@@ -43,15 +45,16 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     /// <summary>Blocks the addresses and ports of the Gateways, through which traffic would loop.</summary>
     public void SetGateways(IReadOnlyList<GatewayPort> ports)
     {
-        HashSet<IPEndPoint> endpoints =
+        HashSet<(IpAddress Address, int Port)> endpoints =
         [
             .. from port in ports
                from address in port.Addresses ?? []
-               select new IPEndPoint(IPAddress.Parse(address), port.Port),
+               select (Destinations.Unwrap(IPAddress.Parse(address)), port.Port),
         ];
         if (endpoints.SetEquals(gatewayEndpoints))
             return;
         gatewayEndpoints = endpoints;
+        gatewayAddresses = [.. endpoints.Select(endpoint => endpoint.Address)];
         foreach (var backend in backends.Values)
             backend.UpdatePool();
     }
@@ -73,7 +76,22 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
         return await Resolver.ResolveAsync(host);
     }
 
-    /// <summary>Returns whether a result of <see cref="ResolveAsync"/> is blocked. Any thread can call it.</summary>
-    public bool IsForbidden(IPEndPoint endpoint) =>
-        Resolver!.Settings.IsForbidden(endpoint.Address) || gatewayEndpoints.Contains(endpoint);
+    /// <summary>
+    /// Classifies a result of <see cref="ResolveAsync"/>. Any thread can call this method. Even a Gateway's public IP
+    /// is private, because the request would arrive from an address in the cluster, which source ranges often allow.
+    /// </summary>
+    public DestinationKind Classify(IPAddress address)
+    {
+        var kind = Resolver!.Settings.Classify(address);
+        return kind == DestinationKind.Public && gatewayAddresses.Contains(Destinations.Unwrap(address))
+            ? DestinationKind.Private
+            : kind;
+    }
+
+    /// <summary>
+    /// Returns whether an address is forbidden for a backend, or would cause a loop. Private addresses are allowed,
+    /// because a snapshot contains backends by name only with the operator's consent.
+    /// </summary>
+    public bool IsForbidden(IPEndPoint endpoint) => Classify(endpoint.Address) == DestinationKind.Forbidden
+        || gatewayEndpoints.Contains((Destinations.Unwrap(endpoint.Address), endpoint.Port));
 }

@@ -17,8 +17,8 @@ internal sealed record DnsSettings(IReadOnlyList<IPEndPoint> NameServers, string
     /// <summary>Whether AAAA records take precedence over A records.</summary>
     public bool PrefersIPv6 { get; init; }
 
-    /// <summary>Returns whether the proxy must not connect to an address.</summary>
-    public Func<IPAddress, bool> IsForbidden { get; init; } = ForbiddenAddresses.IsForbidden;
+    /// <summary>Classifies an address that a name has resolved to.</summary>
+    public Func<IPAddress, DestinationKind> Classify { get; init; } = Destinations.Classify;
 
     /// <summary>The timeout for one query to one server, in real time. Each server gets two attempts.</summary>
     public TimeSpan QueryTimeout { get; init; } = TimeSpan.FromSeconds(2);
@@ -59,9 +59,11 @@ internal sealed record DnsSettings(IReadOnlyList<IPEndPoint> NameServers, string
 
         return new DnsSettings(servers, clusterDomain)
         {
-            PrefersIPv6 = !ownAddresses.Any(address =>
-                address.AddressFamily == AddressFamily.InterNetwork && !ForbiddenAddresses.IsForbidden(address)),
-            IsForbidden = address => ForbiddenAddresses.IsForbidden(address) || ownAddresses.Contains(address),
+            PrefersIPv6 = !ownAddresses.Any(address => address.AddressFamily == AddressFamily.InterNetwork
+                && Destinations.Classify(address) != DestinationKind.Forbidden),
+            Classify = address => ownAddresses.Select(Destinations.Unwrap).Contains(Destinations.Unwrap(address))
+                ? DestinationKind.Forbidden
+                : Destinations.Classify(address),
         };
     }
 }

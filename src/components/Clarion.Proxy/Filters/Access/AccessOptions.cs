@@ -1,15 +1,10 @@
-using System.Net;
 using Clarion.Proxy.Capacity.Cpu;
-using Clarion.Routing.Addresses;
 
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>The environment of the access controls. Tests replace the defaults.</summary>
 internal sealed record AccessOptions
 {
-    /// <summary>Returns whether the proxy must not fetch a key set from an address.</summary>
-    public Func<IPAddress, bool> IsForbiddenAddress { get; init; } = ForbiddenAddresses.IsForbidden;
-
     /// <summary>The CA certificates for key set URLs in PEM format, or null for the system trust store.</summary>
     public string? JwksCaCertificates { get; init; }
 

@@ -4,6 +4,7 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -54,6 +55,10 @@ internal sealed class AccessState : IDisposable
 
     public Quota PendingPasswords { get; } = new(MaxPendingPasswords);
 
+    /// <summary>The errors of the policies whose key sets cannot be loaded.</summary>
+    public IEnumerable<ProxyError> Errors =>
+        entries.Select(entry => (entry.Value.State as TokenVerifier)?.Source.Error).OfType<ProxyError>();
+
     /// <summary>Returns the namespace of a key in <see cref="RoutingSnapshot.Policies"/>.</summary>
     public static string GetNamespace(string policy) => Quota.GetNamespace(policy).ToString();
 
@@ -81,8 +86,8 @@ internal sealed class AccessState : IDisposable
         GetOrAdd(policy, null, current => current.BasicAuth is not null, () => new PasswordVerifier(policy, this));
 
     public TokenVerifier GetTokenVerifier(string policy, JwtRule rule) => GetOrAdd(
-        policy, (rule.Jwks, rule.JwksUrl),
-        current => current.Jwt is { } other && other.Jwks == rule.Jwks && other.JwksUrl == rule.JwksUrl,
+        policy, GetKeySource(rule),
+        current => current.Jwt is { } other && GetKeySource(other) == GetKeySource(rule),
         () => new TokenVerifier(policy, new JwksSource(policy, rule, jwksClient, Time, Logger), this));
 
     /// <summary>Drops the state that the policies of a new snapshot do not use.</summary>
@@ -96,11 +101,10 @@ internal sealed class AccessState : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        timer.Dispose();
-        jwksClient.Dispose();
-    }
+    public void Dispose() => timer.Dispose();
+
+    private static (string? Jwks, string? Url, string Ranges) GetKeySource(JwtRule rule) =>
+        (rule.Jwks, rule.JwksUrl, string.Join(',', rule.PrivateJwksRanges ?? []));
 
     /// <param name="settings">The settings whose change requires new state.</param>
     /// <param name="create">Creates the state. It can run more than once, so it must not acquire anything.</param>

@@ -50,8 +50,7 @@ internal sealed class AccessReader(PolicyContext context)
             context.Reject("spec.jwt.issuer", "is empty", "Set it to the iss claim of the tokens.");
         if ((jwt.Jwks?.Url is null) == (jwt.Jwks?.ConfigMapRef is null))
             context.Reject("spec.jwt.jwks", "does not have exactly one source", "Set either configMapRef or url.");
-        if (jwt.Jwks?.Url is { } url && !ValueReader.IsUrl(url, "https"))
-            context.RejectValue("spec.jwt.jwks.url", url, "Use an https:// URL without credentials or a fragment.");
+        var privateRanges = jwt.Jwks?.Url is { } url ? JwksUrlReader.Read(context, url) : null;
         var headers = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var entry in jwt.ClaimsToHeaders ?? [])
         {
@@ -63,7 +62,10 @@ internal sealed class AccessReader(PolicyContext context)
         return new JwtRule(
             jwt.Issuer, jwt.Audiences, jwt.Jwks?.ConfigMapRef is { } reference ? ReadJwks(reference) : null,
             jwt.Jwks?.Url,
-            jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList());
+            jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList())
+        {
+            PrivateJwksRanges = privateRanges,
+        };
     }
 
     public AuthServer Read(ExternalAuthPolicy auth)

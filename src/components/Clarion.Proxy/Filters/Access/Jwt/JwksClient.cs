@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Protocols.Tls;
+using Clarion.Routing.Addresses;
 
 namespace Clarion.Proxy.Filters.Access.Jwt;
 
@@ -11,7 +12,8 @@ namespace Clarion.Proxy.Filters.Access.Jwt;
 /// Downloads key sets. A tenant chooses the URL, so the client protects against server-side request forgery (SSRF): it
 /// checks each resolved address before it connects, and follows neither redirects nor the URLs in certificates.
 /// </summary>
-internal sealed class JwksClient : IDisposable
+/// <param name="dns">Resolves names. The system resolver would block a thread for each slow name.</param>
+internal sealed class JwksClient(AccessOptions options, DnsBackends dns, TimeProvider time)
 {
     /// <summary>The size limit of a key set. Sets that include certificate chains have about 20 KB.</summary>
     internal const int MaxBytes = Routing.Snapshots.JwksLimits.MaxBytes;
@@ -21,31 +23,19 @@ internal sealed class JwksClient : IDisposable
 
     internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private readonly AccessOptions options;
-    private readonly DnsBackends dns;
-    private readonly TimeProvider time;
-    private readonly Lazy<HttpClient> http;
-
-    /// <param name="dns">Resolves names. The system resolver would block a thread for each slow name.</param>
-    public JwksClient(AccessOptions options, DnsBackends dns, TimeProvider time)
-    {
-        this.dns = dns;
-        this.options = options;
-        this.time = time;
-        http = new Lazy<HttpClient>(CreateHttpClient);
-    }
-
     public Quota Downloads { get; } = new(MaxDownloads);
 
+    /// <param name="privateRanges">The ranges in which private addresses are allowed, or null for none.</param>
     /// <returns>The keys, or a set with the cause of the failure.</returns>
-    public async Task<SigningKeySet> DownloadAsync(string? url)
+    public async Task<SigningKeySet> DownloadAsync(string? url, IReadOnlyList<Prefix>? privateRanges = null)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme != Uri.UriSchemeHttps)
             return SigningKeySet.CreateFailure("The URL is not an absolute HTTPS URL.");
         using var timeoutSource = new CancellationTokenSource(Timeout, time);
         try
         {
-            using var response = await http.Value.GetAsync(uri, timeoutSource.Token);
+            using var http = CreateHttpClient(privateRanges ?? []);
+            using var response = await http.GetAsync(uri, timeoutSource.Token);
             if (response.StatusCode != HttpStatusCode.OK)
                 return SigningKeySet.CreateFailure($"The server responded with status {(int)response.StatusCode}.");
             var content = await response.Content.ReadAsByteArrayAsync(timeoutSource.Token);
@@ -62,35 +52,18 @@ internal sealed class JwksClient : IDisposable
         }
     }
 
-    public void Dispose()
+    /// <summary>Each download has its own client, so that it cannot use a connection of another policy.</summary>
+    private HttpClient CreateHttpClient(IReadOnlyList<Prefix> privateRanges)
     {
-        if (http.IsValueCreated)
-            http.Value.Dispose();
-    }
-
-    private HttpClient CreateHttpClient()
-    {
-        var chainPolicy = new X509ChainPolicy
-        {
-            DisableCertificateDownloads = true,
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
-        if (options.JwksCaCertificates is { } caCertificates)
-        {
-            chainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chainPolicy.CustomTrustStore.ImportFromPem(caCertificates);
-        }
-
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
             ActivityHeadersPropagator = null,
-            ConnectCallback = ConnectAsync,
+            ConnectCallback = (context, token) => ConnectAsync(context, privateRanges, token),
             ConnectTimeout = Timeout,
-            PooledConnectionLifetime = TimeSpan.Zero,
-            SslOptions = { CertificateChainPolicy = chainPolicy },
+            SslOptions = { CertificateChainPolicy = TrustedCas.CreateChainPolicy(options.JwksCaCertificates) },
         };
         return new HttpClient(handler)
         {
@@ -100,18 +73,24 @@ internal sealed class JwksClient : IDisposable
     }
 
     private async ValueTask<Stream> ConnectAsync(
-        SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+        SocketsHttpConnectionContext context, IReadOnlyList<Prefix> privateRanges, CancellationToken cancellationToken)
     {
         var host = context.DnsEndPoint.Host.TrimEnd('.');
         var result = await dns.ResolveAsync(host).WaitAsync(cancellationToken);
         if (result.Failure is { } failure)
             throw new IOException(failure.Detail);
-        var resolved = result.Addresses;
-        var allowed = resolved.Where(address => !options.IsForbiddenAddress(address)).ToArray();
+        var byKind = result.Addresses.ToLookup(dns.Classify);
+        IPAddress[] allowed =
+        [
+            .. byKind[DestinationKind.Public],
+            .. byKind[DestinationKind.Private].Where(address => SourceRanges.IsAllowed(privateRanges, address)),
+        ];
         if (allowed.Length == 0)
         {
-            throw new IOException(
-                $"Host {host} has only loopback, link-local or metadata addresses: {string.Join(", ", resolved)}.");
+            throw new IOException(byKind[DestinationKind.Private].FirstOrDefault() is { } address
+                ? $"{address} is a private address or belongs to a Gateway. {Destinations.ConsentRemedy}."
+                : $"Host {host} has only loopback, link-local or metadata addresses, or those of this proxy: "
+                    + $"{string.Join(", ", result.Addresses)}.");
         }
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);

@@ -1,4 +1,5 @@
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -36,6 +37,13 @@ internal sealed partial class JwksSource(
                 return IsInline || time.GetElapsedTime(loadedAt) < MaxAge ? keys : null;
         }
     }
+
+    /// <summary>The error for the proxy's report if the last attempt has failed and left no keys, or null.</summary>
+    public ProxyError? Error => lastError is not null && Keys is null
+        ? new ProxyError(
+            ProxyError.GetSubject(new PartKey(PartKind.Policy, policy)),
+            FailureLog.ToPrintable(DescribeFailure().Detail))
+        : null;
 
     private bool IsInline => rule.Jwks is not null;
 
@@ -104,7 +112,7 @@ internal sealed partial class JwksSource(
 
     private async Task DownloadAsync()
     {
-        var keySet = await client.DownloadAsync(rule.JwksUrl);
+        var keySet = await client.DownloadAsync(rule.JwksUrl, rule.PrivateJwksRanges);
         client.Downloads.Release(ns);
         Complete(keySet);
     }

@@ -28,6 +28,8 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
     private readonly DigestCache signatures =
         new(CacheIdleTimeout, AccessState.GetNamespace(policy), state.CachedCredentials, state.Time);
 
+    public JwksSource Source => source;
+
     /// <summary>Checks a token as far as a socket thread can.</summary>
     /// <returns>The result, or null if the caller must continue with <see cref="VerifyAsync"/>.</returns>
     public TokenResult? TryVerifyFromCache(JwtRule rule, string text)
