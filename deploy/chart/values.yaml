@@ -153,8 +153,8 @@ gateway:
     # Create a PodDisruptionBudget that allows the eviction of one gateway controller at a time. The budget is omitted
     # if `singleNode` is set.
     enabled: true
-  # Allow ExternalName Services as backends. Users who can create Services and routes can then publish any host that the
-  # proxies can reach, including the Services of other namespaces.
+  # Allow ExternalName Services as backends, and private addresses in JWKS URLs. Users who can create Services and
+  # routes can then publish any host that the proxies can reach, including the Services of other namespaces.
   allowExternalNames: false
   # Limits on what the Gateways, routes, Ingresses and policies of one namespace can use. The budgets are
   # `translationSteps`, `rules`, `hosts`, `aliases`, `expressions`, `regexMatchCost`, `routeBytes`, `configBytes`,

@@ -34,7 +34,8 @@ internal sealed class GatewayControllerCommand : ComponentCommand
 
     private readonly Option<bool> allowExternalNames = new("--allow-external-names")
     {
-        Description = "Allow ExternalName Services as backends. Routes can then reach any host that the proxies can.",
+        Description = "Allow ExternalName Services and private JWKS URLs. Routes can then reach any host that the "
+            + "proxies can.",
     };
 
     private readonly Setting<string> defaultClass = new(

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Checks.Evaluation;
+using Clarion.Distribution;
 
 namespace Clarion.Commands.Check;
 
@@ -50,7 +51,7 @@ internal sealed class SiteClient(TimeProvider time)
             ConnectCallback = (_, token) => attempt.ConnectAsync(token),
             SslOptions = new SslClientAuthenticationOptions
             {
-                CertificateChainPolicy = Distribution.ChainPolicies.Create(null),
+                CertificateChainPolicy = ChainPolicies.Create(null),
                 RemoteCertificateValidationCallback = (_, _, chain, errors) => attempt.AcceptCertificate(chain, errors),
             },
         };

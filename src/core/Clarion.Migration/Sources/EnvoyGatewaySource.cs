@@ -49,7 +49,9 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     private static Equivalent FindSecurityField(string path) => path switch
     {
         "basicAuth" => Equivalent.Policy("basicAuth"),
-        "jwt" => Equivalent.Policy("jwt"),
+        "jwt" => new Equivalent(
+            "Use jwt in a TrafficPolicy. A JWKS URL with a private address needs the Helm value "
+                + "gateway.allowExternalNames."),
         "extAuth" => Equivalent.Policy("externalAuth"),
         "oidc" => Equivalent.Policy("externalAuth with oauth2-proxy"),
         "apiKeyAuth" => Equivalent.Policy("externalAuth with a server that checks the keys"),

@@ -49,28 +49,28 @@ internal static class StrictJson
         switch (value)
         {
             case HttpRouteFilter filter:
-                CheckOneOf(
+                CheckKnown(
                     filter.Type, "RequestHeaderModifier", "ResponseHeaderModifier", "RequestRedirect", "URLRewrite",
                     "RequestMirror", "CORS", "ExternalAuth");
                 break;
             case HttpPathMatch path:
-                CheckOneOf(
+                CheckKnown(
                     path.Type, "Exact", "PathPrefix", StringMatcher.RegularExpression, StringMatcher.StartsWith,
                     MatchTypes.LastElement, MatchTypes.StringPrefix, MatchTypes.RegexPrefix);
                 CheckPattern(path.Type, path.Value ?? "/");
                 break;
             case HttpValueMatch match:
-                CheckOneOf(match.Type, "Exact", StringMatcher.RegularExpression, StringMatcher.StartsWith);
+                CheckKnown(match.Type, "Exact", StringMatcher.RegularExpression, StringMatcher.StartsWith);
                 CheckPattern(match.Type, match.Value);
                 break;
             case HttpPathModifier modifier:
-                CheckOneOf(modifier.Type, "ReplaceFullPath", "ReplacePrefixMatch");
+                CheckKnown(modifier.Type, "ReplaceFullPath", "ReplacePrefixMatch");
                 break;
             case HttpExternalAuth auth:
-                CheckOneOf(auth.Protocol, "HTTP", "GRPC");
+                CheckKnown(auth.Protocol, "HTTP", "GRPC");
                 break;
             case BackendTlsSettings tls:
-                CheckOneOf(tls.MinVersion, "1.2", "1.3");
+                CheckKnown(tls.MinVersion, "1.2", "1.3");
                 break;
             case GatewayPort { Addresses: { } addresses } when !addresses.All(text => IpAddress.TryParse(text, out _)):
                 throw new JsonException("The field addresses has an unknown format.");
@@ -80,7 +80,7 @@ internal static class StrictJson
         }
     }
 
-    private static void CheckOneOf(string? value, params ReadOnlySpan<string> known)
+    private static void CheckKnown(string? value, params ReadOnlySpan<string> known)
     {
         if (value is not null && !known.Contains(value))
             throw new JsonException($"The value {UserText.Quote(value)} is unknown.");

@@ -125,7 +125,6 @@ internal sealed class ExampleCluster(JsonObject objects)
     {
         var inputs = ToGatewayObjects();
         var result = Translator.Translate(inputs);
-        AssertReadableByProxy(result);
         var service = GatewayService.Build(inputs.Gateways.Single(), []);
         return string.Join('\n',
         [

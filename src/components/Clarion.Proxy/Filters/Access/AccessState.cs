@@ -4,6 +4,7 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Routing.Collections;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -55,9 +56,13 @@ internal sealed class AccessState : IDisposable
 
     public Quota PendingPasswords { get; } = new(MaxPendingPasswords);
 
-    /// <summary>The errors of the policies whose key sets cannot be loaded.</summary>
+    /// <summary>
+    /// The errors of the policies whose key sets cannot be loaded. They take at most half of a report, because a report
+    /// that overflows marks Gateways as not programmed.
+    /// </summary>
     public IEnumerable<ProxyError> Errors =>
-        entries.Select(entry => (entry.Value.State as TokenVerifier)?.Source.Error).OfType<ProxyError>();
+        entries.Select(entry => (entry.Value.State as TokenVerifier)?.Source.Error).OfType<ProxyError>()
+            .Interleave(error => GetNamespace(error.Subject)).Take(ProxyReport.MaxErrors / 2);
 
     /// <summary>Returns the namespace of a key in <see cref="RoutingSnapshot.Policies"/>.</summary>
     public static string GetNamespace(string policy) => Quota.GetNamespace(policy).ToString();

@@ -107,6 +107,9 @@ internal sealed class IngressSimulation(MigrationContext context)
         static bool IsValidName(string name) => !StringFormats.Validate("dns1123Subdomain", name).Any();
     }
 
+    /// <summary>Returns whether the input has a Service that is usable only with the operator's consent.</summary>
+    public bool IsExternalName(ObjectKey key) => services[key].Any(service => service.Spec.Type == "ExternalName");
+
     /// <summary>Returns the errors because of which a class's default policy would be rejected.</summary>
     public IEnumerable<Diagnostic> ValidateClassPolicy(JsonObject spec)
     {

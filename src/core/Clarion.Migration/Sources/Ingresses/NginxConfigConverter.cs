@@ -45,6 +45,9 @@ internal sealed class NginxConfigConverter(
         {
             report.Output.Add(new MigratedObject(IngressSimulation.CreateGrant(backend), []));
             report.Notes.Add("The ReferenceGrant in the output requires the Gateway API CRDs.");
+            var service = new ObjectKey(backend.Namespace ?? "", backend.Name);
+            if (simulation.IsExternalName(service))
+                report.Notes.Add($"ExternalName Service {service} needs the Helm value gateway.allowExternalNames.");
         }
 
         report.Output.Add(new MigratedObject(policy, []));

@@ -16,6 +16,7 @@ public sealed class MigrateIngressTests
     [InlineData("nginx", "N/auth-url: 'http://auth.login.svc.cluster.local:4180/auth'", "ingress.authServices")]
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: users", "global access controls were not checked")]
     [InlineData("nginx", "N/auth-url: 'https://login.example/auth'", "gateway.allowExternalNames")]
+    [InlineData("nginx", "N/auth-url: 'http://192.168.1.5:9091/auth'", "gateway.allowExternalNames")]
     [InlineData("nginx", "N/websocket-services: web", "ingress-nginx ignores it too")]
     [InlineData("nginx", "N/force-ssl-redirect: 'true'", "ingress.defaultCertificate")]
     [InlineData("traefik", "", "ingress.className=traefik")]
@@ -169,6 +170,16 @@ public sealed class MigrateIngressTests
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
         Assert.Contains("loadBalancerIPs={192.0.2.7}", GetNotes(reports[0]), StringComparison.Ordinal);
         Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Global_authorization_through_an_ExternalName_names_the_required_consent()
+    {
+        var (_, reports) = await MigrateAsync(
+            "controller: {config: {global-auth-url: 'http://auth.login.svc/a'}}",
+            "{apiVersion: v1, kind: Service, metadata: {name: auth, namespace: login}, "
+                + "spec: {type: ExternalName, externalName: sso.lan}}");
+        Assert.Contains("gateway.allowExternalNames", GetNotes(reports[1]), StringComparison.Ordinal);
     }
 
     [Fact]
