@@ -46,6 +46,9 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     /// <summary>A token that is canceled when the client disconnects.</summary>
     public CancellationToken Closed { get; init; }
 
+    /// <summary>Whether an HTTP/1.x request on this connection has had a body.</summary>
+    public bool HasCarriedHttp1Body { get; set; }
+
     /// <summary>The client's NTLM and Negotiate logins, or null if it has sent no such credentials.</summary>
     public ConnectionLogins? Logins => Volatile.Read(ref logins);
 

@@ -23,14 +23,4 @@ internal sealed class RequestChannel(IFeatureCollection features)
 
     /// <summary>The current request, or null between requests. Each request gets a new instance.</summary>
     public Exchange? Exchange { get; set; }
-
-    /// <summary>Whether an HTTP/1.x request on this connection has had a body.</summary>
-    public bool HasCarriedHttp1Body { get; set; }
-
-    /// <summary>
-    /// Whether the new request may really be a part of an earlier body. After a connection has been aborted, Kestrel
-    /// no longer skips unread bodies, but continues to parse its buffer. Behind a trusted proxy, such a request would
-    /// bypass that proxy's checks and could forge the client IP.
-    /// </summary>
-    public bool MayBeWithinBody => HasCarriedHttp1Body && Context.RequestAborted.IsCancellationRequested;
 }

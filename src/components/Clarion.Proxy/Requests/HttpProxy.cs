@@ -106,9 +106,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         RequestSpans.Begin(exchange);
         if (IsDraining && context.Request.Protocol != "HTTP/2")
             context.Response.Headers.Connection = "close";
-        if (channel.MayBeWithinBody)
+        if (MayBeWithinBody(exchange))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
-        channel.HasCarriedHttp1Body |= exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2";
+        exchange.Downstream.HasCarriedHttp1Body |= exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2";
         if (HttpMethods.IsConnect(context.Request.Method))
         {
             if (!ProtocolUpgrade.IsExtendedConnect(context))
@@ -149,6 +149,14 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         else if (await new ExternalAuthFilter(exchange.Listener!.AuthServers!, admission).AuthorizeAsync(exchange))
             await RouteAsync(exchange, table);
     }
+
+    /// <summary>
+    /// Returns whether a request may really be a part of an earlier body. After a connection has been aborted, Kestrel
+    /// no longer skips unread bodies, but continues to parse its buffer. Behind a trusted proxy, such a request would
+    /// bypass that proxy's checks and could forge the client IP.
+    /// </summary>
+    private static bool MayBeWithinBody(Exchange exchange) =>
+        exchange.Downstream.HasCarriedHttp1Body && exchange.Context.RequestAborted.IsCancellationRequested;
 
     /// <summary>Sets the canonical request, whose method is also the one that filters and backends see.</summary>
     /// <returns>False for another spelling of HEAD, for which Kestrel would expect a response with a body.</returns>
