@@ -96,9 +96,16 @@ public sealed class CanonicalRequestTests : ProxyTest
     {
         await ServeAsync(CreatePort(CreateRule(), CreateQueryRule("list"), Protect(CreateQueryRule("delete"))));
         Assert.Equal(expected, await SendAsync($"GET /{query}"));
+    }
 
-        static HttpRule CreateQueryRule(string value) =>
-            CreateRule() with { Matches = [new HttpRouteMatch(QueryParams: [new HttpValueMatch("action", value)])] };
+    [Theory]
+    [InlineData("?action=list&action=delete", Rejected)]
+    [InlineData("?ACTION=delete&action=list", Rejected)]
+    [InlineData("?action=list&action=list", "GET /?action=list&action=list")]
+    public async Task Repeated_query_parameter_cannot_claim_an_exception_to_a_policy(string query, string expected)
+    {
+        await ServeAsync(CreatePort(CreateQueryRule("list"), Protect(CreateRule())));
+        Assert.Equal(expected, await SendAsync($"GET /{query}"));
     }
 
     [Theory]
@@ -140,6 +147,9 @@ public sealed class CanonicalRequestTests : ProxyTest
 
     private static HttpRule CreateRule(string type, string path) =>
         CreateRule() with { Matches = [new HttpRouteMatch(new HttpPathMatch(type, path))] };
+
+    private static HttpRule CreateQueryRule(string value) =>
+        CreateRule() with { Matches = [new HttpRouteMatch(QueryParams: [new HttpValueMatch("action", value)])] };
 
     private HttpRule Protect(HttpRule rule) => rule with { Policies = AllowOnly() };
 

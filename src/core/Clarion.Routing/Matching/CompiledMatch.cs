@@ -112,7 +112,7 @@ internal sealed class CompiledMatch
             return false;
         foreach (var (name, value) in parameters)
         {
-            if (!MatchesAnyValue(request.Query, name, value, meter))
+            if (!HasValue(request.Query, name, value, isMatch: true, meter))
                 return false;
         }
 
@@ -124,16 +124,30 @@ internal sealed class CompiledMatch
         };
     }
 
+    /// <summary>Returns whether a matching request repeats a parameter with a value that does not match.</summary>
+    public bool IsContradicted(CanonicalRequest request, MatchMeter meter)
+    {
+        foreach (var (name, value) in parameters)
+        {
+            if (HasValue(request.Query, name, value, isMatch: false, meter))
+                return true;
+        }
+
+        return false;
+    }
+
     private static (string Name, StringMatcher Value)[] CreateMatchers(IReadOnlyList<HttpValueMatch>? matches) =>
         [.. (matches ?? []).Select(match => (match.Name, new StringMatcher(match.Type, match.Value)))];
 
-    private static bool MatchesAnyValue(ReadOnlySpan<char> query, string name, StringMatcher value, MatchMeter meter)
+    /// <summary>Returns whether matching has the given result for any value of a parameter, in any case.</summary>
+    private static bool HasValue(
+        ReadOnlySpan<char> query, string name, StringMatcher value, bool isMatch, MatchMeter meter)
     {
         meter.TrySpend(1 + query.Length);
         while (!meter.IsExhausted
             && CanonicalRequest.ReadQueryParameter(ref query, name, StringComparison.OrdinalIgnoreCase) is { } actual)
         {
-            if (value.MatchesField(actual, meter))
+            if (value.MatchesField(actual, meter) == isMatch)
                 return true;
         }
 

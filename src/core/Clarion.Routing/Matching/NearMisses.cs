@@ -66,7 +66,7 @@ internal sealed class NearMisses
         match.Length - (match.Path.Length - match.FoldedPath.Length));
 
     /// <summary>Returns whether the selected rule can reach another rule's application without its controls.</summary>
-    private static bool Bypasses(HttpRule selected, HttpRule rule, MatchContext context)
+    public static bool Bypasses(HttpRule selected, HttpRule rule, MatchContext context)
     {
         if (!context.Meter.TrySpend((long)CountReferences(selected) * CountReferences(rule)))
             return true;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
@@ -47,11 +46,12 @@ internal sealed class PathTable
 
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>
     /// <returns>The match with the highest precedence, or null if there is none or the meter is exhausted.</returns>
-    public CompiledMatch? FindMatch(CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)
+    public CompiledMatch? FindMatch(in MatchContext context, ReadOnlySpan<char> path)
     {
-        var match = FindFirst(exact.Find(path, meter), request, path, meter)
-            ?? FindFirst(expressions, request, path, meter)
-            ?? FindPrefix(request, path, meter);
+        var meter = context.Meter;
+        var match = FindFirst(exact.Find(path, meter), context, path)
+            ?? FindFirst(expressions, context, path)
+            ?? FindPrefix(context, path);
         if (!meter.IsExhausted)
             return match;
         meter.ExhaustingRoute ??= Rules.FirstOrDefault()?.Route;
@@ -62,11 +62,14 @@ internal sealed class PathTable
         [.. rule.Matches.Select(match => new CompiledMatch(rule, match))];
 
     private static CompiledMatch? FindFirst(
-        ReadOnlySpan<CompiledMatch> matches, CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)
+        ReadOnlySpan<CompiledMatch> matches, in MatchContext context, ReadOnlySpan<char> path)
     {
+        var request = context.Request;
+        var meter = context.Meter;
         foreach (var match in matches)
         {
-            if (match.Matches(request, path, meter))
+            if (match.Matches(request, path, meter)
+                && !(context.SkipsContradictedMatches && match.IsContradicted(request, meter)))
                 return match;
             if (meter.IsExhausted)
             {
@@ -78,14 +81,15 @@ internal sealed class PathTable
         return null;
     }
 
-    private CompiledMatch? FindPrefix(CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)
+    private CompiledMatch? FindPrefix(in MatchContext context, ReadOnlySpan<char> path)
     {
-        var stringMatch = FindFirst(stringPrefixes, request, path, meter);
+        var stringMatch = FindFirst(stringPrefixes, context, path);
         var minLength = stringMatch?.Length ?? 0;
         var position = 0;
-        while (segmentPrefixes.FindNext(path, ref position, meter) is { } matches && matches[0].Length >= minLength)
+        while (segmentPrefixes.FindNext(path, ref position, context.Meter) is { } matches
+            && matches[0].Length >= minLength)
         {
-            if (FindFirst(matches, request, path, meter) is { } segmentMatch)
+            if (FindFirst(matches, context, path) is { } segmentMatch)
                 return segmentMatch;
         }
 

@@ -68,14 +68,7 @@ public sealed class RouteTable
         if (FindListenerTable(request.Host, meter) is not { Hosts: var hosts })
             return null;
         meter ??= new MatchMeter(long.MaxValue);
-        var position = -1;
-        while (hosts.FindNext(request.Host, ref position, meter) is { } paths)
-        {
-            if (paths.FindMatch(request, request.Path, meter) is { } match)
-                return match.Rule;
-        }
-
-        return null;
+        return new MatchContext(request, hosts, RoutingSnapshot.Empty.Policies, meter).FindMatch(request.Path)?.Rule;
     }
 
     /// <summary>Finds the rule for a request, and the spelling of the path that its backend may receive.</summary>
