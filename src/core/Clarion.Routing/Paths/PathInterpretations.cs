@@ -33,8 +33,8 @@ internal static class PathInterpretations
             ResolveDots,
         ],
 
-        // Node.js's url.parse.
-        [ReplaceBackslashes, Decode],
+        // Node.js's url.parse, and file servers that use it.
+        [ReplaceBackslashes, Decode, DecodeSlashes, MergeSlashes, ResolveDots],
 
         // Spring and Jetty.
         [RemoveParameters, Decode, ResolveDots],
