@@ -41,8 +41,9 @@ public sealed class RequestPathTests : ProxyTest
     [InlineData("/public/a/..%2Fsecret", Rejected)]
     [InlineData("/public/%40secret", "500")]
     [InlineData("/public/s%c3%a9cret", "500")]
-    // In these two paths, only a backend that applies some of the normalizations reaches the other rule.
+    // In these paths, only a backend that applies some of the normalizations reaches the other rule.
     [InlineData("/public/a%5Cb%2F..%2Fsecret", Rejected)]
+    [InlineData("/public/x%5Cx//.%2e\\secret", Rejected)]
     [InlineData("/public/secret%2F%2F..%2Fa", Rejected)]
     public async Task Path_that_could_select_another_rule_is_normalized_or_rejected(string target, string expected)
     {

@@ -92,7 +92,8 @@ public sealed class RegexSubstitution
 
     private static (RegexSubstitution? Substitution, string? Error) Create(string pattern, string text, bool isRedirect)
     {
-        var (root, captureCount, patternError) = PatternParser.ParseTree(PathPatterns.Canonicalize(pattern), MaxCaptures);
+        var canonical = PathPatterns.Canonicalize(pattern);
+        var (root, captureCount, patternError) = PatternParser.ParseTree(canonical, MaxCaptures);
         if (root is null)
             return (null, $"The pattern {UserText.Quote(pattern)} {patternError}. Use RE2 syntax.");
         var (template, templateError) = TargetTemplate.Parse(text, captureCount, isRedirect);

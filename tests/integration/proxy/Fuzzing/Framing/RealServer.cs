@@ -75,7 +75,8 @@ internal sealed class RealServer : IAsyncDisposable
             fields[0].GetInt32(), fields[1].GetString()!, fields[2].GetString()!, fields[3].GetBoolean());
     }
 
-    private static string FindProgram(string name)
+    /// <summary>Returns the path of a server program, or skips the test if it is not installed.</summary>
+    public static string FindProgram(string name)
     {
         var path = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':')
             .Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);

@@ -1,0 +1,84 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing.Snapshots;
+using Clarion.Testing.Fuzzing;
+
+namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
+
+/// <summary>
+/// Sends disguised requests for a protected resource through the proxy. For each target that the proxy forwards, the
+/// <see cref="PathOracles"/> decide which resource it names.
+/// </summary>
+public sealed class PathFuzzTests : ProxyTest
+{
+    private const int RequestsPerSeed = 40;
+
+    [Fact]
+    public async Task No_spelling_that_a_server_reads_as_a_protected_path_avoids_the_policy()
+    {
+        await using var oracles = new PathOracles();
+        await oracles.StartAsync();
+        var seeds = 0;
+        var forwarded = 0;
+        foreach (var seed in FuzzSeeds.Enumerate(nameof(PathFuzzTests), count: 50))
+        {
+            forwarded += await RunAsync(oracles, seed);
+            seeds++;
+            Logs.Clear();
+        }
+
+        // A proxy that rejects every unusual path would also have the property.
+        Assert.InRange(forwarded, seeds, int.MaxValue);
+    }
+
+    private static HttpRule CreateRule(HttpPathMatch path) =>
+        CreateRule() with { Matches = [new HttpRouteMatch(path)] };
+
+    /// <summary>Compares paths as a lenient application does, which ignores case and a trailing slash.</summary>
+    private static bool Covers(string? type, string resource, string path) => type switch
+    {
+        "PathPrefix" => $"{path}/".StartsWith($"{resource}/", StringComparison.OrdinalIgnoreCase),
+        "StringPrefix" or "RegexPrefix" => path.StartsWith(resource, StringComparison.OrdinalIgnoreCase),
+        _ => path.TrimEnd('/').Equals(resource, StringComparison.OrdinalIgnoreCase),
+    };
+
+    /// <summary>Protects a resource within a public area, which is either the site or a part of it.</summary>
+    /// <returns>The number of disguised requests that the proxy has forwarded.</returns>
+    private async Task<int> RunAsync(PathOracles oracles, int seed)
+    {
+        var generator = new PathGenerator(seed);
+        string[] area = generator.IsChosen(30) ? ["public"] : [];
+        var areaPath = string.Concat(area.Select(segment => $"/{segment}"));
+        var (match, segments) = generator.CreateMatch(area);
+        var context = $"The protected path is {match}. {FuzzSeeds.DescribeReproduction(seed)}";
+
+        await ServeAsync(CreateRule(match));
+        var ordinary = generator.Spell(segments);
+        Assert.True(await ForwardAsync(oracles, ordinary) is not null, $"{ordinary} misses its own rule. {context}");
+        var resources = await oracles.InterpretAsync(ordinary);
+        Assert.Equal((await oracles.InterpretAsync("/")).Keys, resources.Keys);
+
+        await ServeAsync(CreatePort(
+            CreateRule(new HttpPathMatch("PathPrefix", $"{areaPath}/")),
+            CreateRule(match) with { Policies = AllowOnly() },
+            CreateRule() with { Policies = AllowOnly() }));
+        var forwardedCount = 0;
+        for (var i = 0; i < RequestsPerSeed; i++)
+        {
+            var target = generator.Disguise(segments);
+            if (await ForwardAsync(oracles, target) is not { } forwarded)
+                continue;
+            forwardedCount++;
+            foreach (var (server, path) in await oracles.InterpretAsync(forwarded))
+            {
+                var isPublic = Covers("PathPrefix", areaPath, path) && !Covers(match.Type, resources[server], path);
+                Assert.True(isPublic, $"{target} was sent as {forwarded}, which {server} reads as {path}. {context}");
+            }
+        }
+
+        return forwardedCount;
+    }
+
+    /// <summary>Returns the target that the backend received, or null if the proxy refused the request.</summary>
+    private async Task<string?> ForwardAsync(PathOracles oracles, string target) =>
+        (await oracles.GetAsync($"127.0.0.1:{Port}", target))?.Split('\n')[0]["GET ".Length..];
+}
