@@ -20,6 +20,7 @@ namespace Clarion.Translation;
 /// </summary>
 internal sealed class TranslationState
 {
+    private readonly GrantIndex? grants;
     private readonly BackendResolver backends;
     private readonly UsedBackends usedBackends;
     private readonly PolicyBinder trafficPolicies;
@@ -46,6 +47,7 @@ internal sealed class TranslationState
     /// <param name="previous">The previous translation, or null. Its unchanged routes are not read again.</param>
     public TranslationState(GatewayObjects objects, TranslationState? previous)
     {
+        grants = objects.Grants;
         backends = new BackendResolver(objects, previous?.backends);
         usedBackends = new UsedBackends(backends, changedParts);
         trafficPolicies = new PolicyBinder(objects, backends);
@@ -60,7 +62,8 @@ internal sealed class TranslationState
         foreach (var (kind, route) in objects.Routes)
             AddRoute(kind, route, objects, reusableRoutes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key)));
         ingresses = new IngressTranslation(
-            objects, backends, usedBackends, trafficPolicies, usedPolicies, ledger, changedParts, previous?.ingresses);
+            objects, backends, usedBackends, trafficPolicies, usedPolicies, ledger, changedParts);
+        ingresses.ReadAll(previous?.ingresses);
         ingresses.Attach(ledger.UpdateVerdicts(), objects, healthChecks);
         foreach (var state in routes.Values)
             Attach(state);
@@ -108,6 +111,8 @@ internal sealed class TranslationState
     /// <summary>Applies changes to routes and endpoints, and updates <see cref="Result"/>.</summary>
     public void Apply(TranslationChanges changes, GatewayObjects objects)
     {
+        // A change to a ReferenceGrant needs a full translation, so the index is still valid.
+        objects = objects with { Grants = grants };
         var refreshedBackends = backends.Refresh(objects, changes.EndpointServices, ledger);
         foreach (var (id, route) in changes.Routes)
         {

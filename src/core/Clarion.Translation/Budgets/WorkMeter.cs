@@ -16,8 +16,11 @@ namespace Clarion.Translation.Budgets;
 /// <param name="maxSteps">The number of steps after which the work stops.</param>
 internal sealed class WorkMeter(long maxSteps)
 {
-    /// <summary>The steps for visiting a host, a rule or a reference.</summary>
+    /// <summary>The steps for visiting a rule or a reference.</summary>
     public const int StepsPerItem = 150;
+
+    /// <summary>The steps for visiting a host of an Ingress, which becomes a part of the snapshot.</summary>
+    public const int StepsPerHost = 1_500;
 
     /// <summary>The steps for parsing a character or compiling an instruction.</summary>
     public const int StepsPerSymbol = 16;
@@ -40,11 +43,11 @@ internal sealed class WorkMeter(long maxSteps)
     public void Spend(long steps) => Steps += steps;
 
     /// <summary>Charges each item as it is enumerated. The sequence ends early if the meter is exhausted.</summary>
-    public IEnumerable<T> Visit<T>(IEnumerable<T> items)
+    public IEnumerable<T> Visit<T>(IEnumerable<T> items, int stepsPerItem = StepsPerItem)
     {
         foreach (var item in items)
         {
-            Spend(StepsPerItem);
+            Spend(stepsPerItem);
             if (IsExhausted)
                 yield break;
             yield return item;

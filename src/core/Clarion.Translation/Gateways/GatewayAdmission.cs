@@ -40,8 +40,7 @@ public sealed class GatewayAdmission
 
         objects = objects with
         {
-            GrantsByNamespace = objects.ReferenceGrants.ToLookup(
-                grant => grant.Metadata.Key.Namespace, StringComparer.Ordinal),
+            Grants = new GrantIndex(objects.ReferenceGrants),
             ListenerSetsByParent = objects.ListenerSets.ToLookup(set => set.GetParentKey()),
         };
         var admission = new GatewayAdmission(objects);

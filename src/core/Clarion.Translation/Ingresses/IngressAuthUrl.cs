@@ -23,7 +23,7 @@ internal sealed class IngressAuthUrl
     private readonly NginxExternalAuth auth;
 
     public IngressAuthUrl(
-        NginxExternalAuth auth, IngressState ingress, IngressBackends backends, GatewayObjects objects,
+        NginxExternalAuth auth, IngressState ingress, ResolvedBackends backends, GatewayObjects objects,
         BackendResolver resolver)
     {
         this.auth = auth;

@@ -23,9 +23,9 @@ internal static class IngressCharges
         if (state.Settings.Policy.RegexRedirect is { } redirect)
             meter.Spend((long)redirect.Location.Length * WorkMeter.StepsPerSymbol);
         meter.Add(Budget.AnnotationSecrets, CountSecretCopies(state));
-        foreach (var spec in meter.Visit(state.Hosts))
+        foreach (var spec in meter.Visit(state.Hosts, WorkMeter.StepsPerHost))
             AddHost(meter, state, spec);
-        foreach (var alias in meter.Visit(state.Aliases))
+        foreach (var alias in meter.Visit(state.Aliases, WorkMeter.StepsPerHost))
         {
             // AliasSource limits what a server alias copies.
             AddListener(meter, alias.Host, state.GetSpec(alias.Source));

@@ -23,7 +23,7 @@ internal sealed class IngressState
     private readonly IngressReader spec;
     private readonly BackendResolver backends;
     private readonly bool writesStatus;
-    private IngressBackends? resolved;
+    private ResolvedBackends? resolved;
     private Dictionary<string, HostAlias>? aliasesByHost;
     private AnnotationSecrets? annotationSecrets;
     private List<Diagnostic> errors = [];
@@ -188,7 +188,7 @@ internal sealed class IngressState
         if (!meter.TryAddSpec(Parsed.Length, objects.Budgets.GetLimit(Key.Namespace, Budget.RouteBytes)))
             return;
         var references = objects.Ingress.References ?? objects;
-        resolved = new IngressBackends(Ingress, references, backends);
+        resolved = new ResolvedBackends(Ingress, references, backends);
         foreach (var backend in meter.Visit(spec.Backends))
             resolved.Add(backend);
         if (!IsCanary && Settings.DefaultBackend is { } service)
@@ -202,7 +202,7 @@ internal sealed class IngressState
     /// <summary>Charges the rules that the Ingress has in <see cref="IngressMode.Guard"/>.</summary>
     public void ReadGuard(WorkMeter meter)
     {
-        foreach (var host in meter.Visit(Hosts))
+        foreach (var host in meter.Visit(Hosts, WorkMeter.StepsPerHost))
             IngressCharges.AddGuard(meter, this, host);
     }
 

@@ -17,7 +17,7 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 /// <remarks>
 /// <list type="number">
-/// <item>The constructor or <see cref="Read"/> adds the changed Ingresses (<see cref="IngressState"/>) to the
+/// <item><see cref="ReadAll"/> or <see cref="Read"/> adds the changed Ingresses (<see cref="IngressState"/>) to the
 /// ledger.</item>
 /// <item>The caller updates the ledger's verdicts, which has the Ingresses read as far as the budgets allow.</item>
 /// <item><see cref="Attach"/> adds the backends, certificates and policies of those Ingresses to the snapshot,
@@ -51,7 +51,6 @@ internal sealed class IngressTranslation
     private HashSet<ObjectKey> changedIngresses = [];
 
     /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
-    /// <param name="previous">The previous translation, or null. Its Ingresses are not parsed again.</param>
     public IngressTranslation(
         GatewayObjects objects,
         BackendResolver backends,
@@ -59,8 +58,7 @@ internal sealed class IngressTranslation
         PolicyBinder binder,
         UsedPolicies usedPolicies,
         RouteLedger ledger,
-        Dictionary<PartKey, SnapshotPart?> changedParts,
-        IngressTranslation? previous)
+        Dictionary<PartKey, SnapshotPart?> changedParts)
     {
         currentObjects = objects;
         this.backends = backends;
@@ -86,8 +84,6 @@ internal sealed class IngressTranslation
             usedPolicies.AddUser(binding.Part!);
         foreach (var certificate in classes.Values.Select(state => state.DefaultCertificate))
             TrackValidity(certificate, objects.Now);
-        foreach (var ingress in objects.Ingress.Ingresses)
-            Add(ingress, previous?.ingresses.GetValueOrDefault(ingress.Metadata.Key));
     }
 
     public IngressResults Result { get; private set; }
@@ -99,6 +95,14 @@ internal sealed class IngressTranslation
         var isServed = ingress is not null && selector.Find(selector.GetRequestedName(ingress)) is not null;
         return ingresses.GetValueOrDefault(key)?.NamesSecrets == true
             || binder.AffectsNamedObjects(IngressNames.Kind, key, isServed);
+    }
+
+    /// <summary>Adds all Ingresses to a new instance.</summary>
+    /// <param name="previous">The previous translation, or null. Its Ingresses are not parsed again.</param>
+    public void ReadAll(IngressTranslation? previous)
+    {
+        foreach (var ingress in currentObjects.Ingress.Ingresses)
+            Add(ingress, previous?.ingresses.GetValueOrDefault(ingress.Metadata.Key));
     }
 
     /// <summary>Replaces the Ingresses that have changed or whose references have changed.</summary>

@@ -149,11 +149,8 @@ public sealed record GatewayObjects
     /// </summary>
     internal IReadOnlyDictionary<(string Kind, ObjectKey Key), Diagnostic>? BudgetErrors { get; init; }
 
-    /// <summary>
-    /// The ReferenceGrants of each namespace, so that one namespace's grants do not slow down the checks for another.
-    /// Null before <c>GatewayAdmission</c>.
-    /// </summary>
-    internal ILookup<string, ReferenceGrant>? GrantsByNamespace { get; init; }
+    /// <summary>The index of <see cref="ReferenceGrants"/>. Null before <c>GatewayAdmission</c>.</summary>
+    internal GrantIndex? Grants { get; init; }
 
     /// <summary>The ListenerSets of each Gateway. Null before <c>GatewayAdmission</c>.</summary>
     internal ILookup<ObjectKey?, ListenerSet>? ListenerSetsByParent { get; init; }

@@ -1,5 +1,4 @@
 using Clarion.Api;
-using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Translation.Reasons;
 
@@ -17,8 +16,7 @@ internal static class ReferenceGrantValidator
     public static Diagnostic? Validate(
         GatewayObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
     {
-        var grants = objects.GrantsByNamespace?[target.Namespace] ?? objects.ReferenceGrants;
-        if (target.Namespace == from.Namespace || grants.Any(grant => Allows(grant, from, targetKind, target)))
+        if (target.Namespace == from.Namespace || Allows(objects, from, targetKind, target))
             return null;
 
         var fix = from.Kind == Kinds.Ingress.Kind
@@ -33,22 +31,14 @@ internal static class ReferenceGrantValidator
     }
 
     private static bool Allows(
-        ReferenceGrant grant, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
+        GatewayObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
     {
-        if (grant.Metadata.Namespace != target.Namespace)
-            return false;
-
         var group = from.Kind switch
         {
             "TrafficPolicy" => Kinds.TrafficPolicy.Group,
             "Ingress" => Kinds.Ingress.Group,
             _ => Kinds.GatewayGroup,
         };
-        var allowsSource = grant.Spec.From.Any(entry =>
-            entry.Group == group && entry.Kind == from.Kind && entry.Namespace == from.Namespace);
-
-        // An entry without a name allows every object of its kind.
-        return allowsSource && grant.Spec.To.Any(entry => entry.Kind == targetKind && entry.Group.Length == 0
-            && (string.IsNullOrEmpty(entry.Name) || entry.Name == target.Name));
+        return (objects.Grants ?? new GrantIndex(objects.ReferenceGrants)).Allows(group, from, targetKind, target);
     }
 }

@@ -57,7 +57,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     [InlineData(4, "configBytes=2500")]
     [InlineData(5, "aliases=1,annotationSecrets=1")]
     [InlineData(6, "expressions=3")]
-    [InlineData(7, "translationSteps=16000")]
+    [InlineData(7, "translationSteps=28000")]
     public void Incremental_translation_matches_a_full_translation_after_random_changes(int seed, string budgets)
     {
         const int Steps = 150;
@@ -241,7 +241,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         var objects = GatewayObjects.Empty with
         {
             Ingress = new IngressObjects([ingressClass], Enumerable.Range(0, count).Select(CreateSite), "edge"),
-            Budgets = NamespaceBudgets.Unlimited,
+            Budgets = NamespaceBudgets.Parse("certificates=10000"),
             FindService = _ => new Service { Spec = new ServiceSpec { Ports = [new ServicePort(Port: 80)] } },
             FindCertificate = key => new TlsCertificate(key.Name, key.Name),
             FindProxyPort = (_, port) => port,

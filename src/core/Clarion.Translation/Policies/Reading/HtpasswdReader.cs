@@ -20,7 +20,7 @@ internal static class HtpasswdReader
     private static readonly SearchValues<char> Base64Characters = SearchValues.Create("+/" + Alphanumeric);
 
     /// <summary>Caches each parsed file for as long as its text is alive.</summary>
-    private static readonly ConditionalWeakTable<string, ParsedFile> FilesByText = [];
+    private static readonly ConditionalWeakTable<object, ParsedFile> FilesBySource = [];
 
     /// <summary>Reads the key <c>auth</c> or <c>.htpasswd</c>. After an error, the result has no users.</summary>
     /// <returns>The password hash of each user name.</returns>
@@ -28,7 +28,7 @@ internal static class HtpasswdReader
     {
         if (context.ReadSecret(secret, field, "auth", ".htpasswd") is not { } text)
             return ImmutableDictionary<string, string>.Empty;
-        return GetUsers(context, secret, FilesByText.GetValue(text, Parse));
+        return GetUsers(context, secret, FilesBySource.GetValue(text, _ => Parse(text)));
     }
 
     /// <summary>Reads a Secret in which each key is a user name, as a file with one line for each key.</summary>
@@ -38,7 +38,7 @@ internal static class HtpasswdReader
         if (content.Entries is not { } entries)
             return ImmutableDictionary<string, string>.Empty;
         var lines = entries.Select(entry => $"{entry.Key}:{entry.Value.Trim()}").Order(StringComparer.Ordinal);
-        return GetUsers(context, secret, Parse(string.Join('\n', lines)));
+        return GetUsers(context, secret, FilesBySource.GetValue(content, _ => Parse(string.Join('\n', lines))));
     }
 
     private static IReadOnlyDictionary<string, string> GetUsers(

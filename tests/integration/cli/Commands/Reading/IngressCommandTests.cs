@@ -250,7 +250,7 @@ public sealed class IngressCommandTests
     [InlineData("", "problem +Ingress/shop/large .*regexMatchCost")]
     [InlineData("shop/translationSteps=100000", "problem +Ingress/shop/large .*25,000 steps")]
     [InlineData("shop/regexMatchCost=30000", "^(?!.*budget)")]
-    [InlineData("ofAnotherVersion=1", "notice +Ingress/shop/large .*assumes the default budgets")]
+    [InlineData("ofAnotherVersion=1", "problem +Ingress/shop/large .*assumes the default budgets")]
     public async Task Ingress_is_checked_against_the_budgets_of_the_gateway_controller(string budgets, string expected)
     {
         await using var api = await StartAsync();

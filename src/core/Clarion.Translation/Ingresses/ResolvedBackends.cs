@@ -11,7 +11,7 @@ namespace Clarion.Translation.Ingresses;
 
 /// <summary>Resolves the backends of one Ingress. It reads no endpoints, because the Ingress may not fit.</summary>
 /// <param name="references">The source of Services.</param>
-internal sealed class IngressBackends(Ingress ingress, GatewayObjects references, BackendResolver resolver)
+internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects references, BackendResolver resolver)
 {
     private readonly Dictionary<BackendSpec, Backend> resolved = new(ReferenceEqualityComparer.Instance);
 
