@@ -47,8 +47,8 @@ internal sealed class PathExpression(string text)
         if (match.Type != MatchTypes.RegexPrefix)
             return match.Type == "Exact" ? path == value : path.StartsWith(value, StringComparison.Ordinal);
         if (expression is not { IsSimple: false } || expression.Text != value)
-            return RegexPrefixes.MatchesSimple(value, path);
-        if (!RegexPrefixes.MatchesSimple(expression.LiteralPrefix, path))
+            return RegexPrefixes.MatchesSimple(value, path, meter);
+        if (!RegexPrefixes.MatchesSimple(expression.LiteralPrefix, path, meter))
             return false;
         expression.matcher ??= new StringMatcher(MatchTypes.RegexPrefix, value);
         return expression.matcher.Value.Matches(path, meter);
