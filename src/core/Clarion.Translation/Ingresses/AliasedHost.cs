@@ -15,6 +15,9 @@ internal sealed class AliasedHost
     private readonly string name;
     private readonly Func<string, IngressHost?> findHost;
 
+    /// <summary>The rules that take precedence. Searching again for each Ingress would take quadratic time.</summary>
+    private readonly Dictionary<(string Namespace, bool IsRedirect), IngressState?> siblings = [];
+
     /// <param name="ingresses">The owner's Ingresses that have the hostname as an alias, oldest first.</param>
     /// <param name="findHost">Returns a merged host of the class, or null if no Ingress names it.</param>
     public AliasedHost(string name, IEnumerable<IngressState> ingresses, Func<string, IngressHost?> findHost)
@@ -74,9 +77,14 @@ internal sealed class AliasedHost
             return $"another namespace owns host {alias.Source}";
 
         // As in nginx, a rule takes precedence. The alias would serve its paths without their access controls.
-        var host = findHost(name);
-        var sibling = FindRules(host).FirstOrDefault(other => other.Key.Namespace == ingress.Key.Namespace
-            && (!other.IsCanary || (other.ControlsAccess && !alias.IsRedirect)));
+        var key = (ingress.Key.Namespace, alias.IsRedirect);
+        if (!siblings.TryGetValue(key, out var sibling))
+        {
+            sibling = FindRules(findHost(name)).FirstOrDefault(other => other.Key.Namespace == key.Namespace
+                && (!other.IsCanary || (other.ControlsAccess && !key.IsRedirect)));
+            siblings.Add(key, sibling);
+        }
+
         if (sibling is not null)
             return $"Ingress {sibling.Key} has a rule for it";
         return !alias.IsRedirect && findHost(alias.Source)!.AliasPart is null
