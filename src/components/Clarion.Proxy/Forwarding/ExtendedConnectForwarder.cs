@@ -16,7 +16,7 @@ internal static class ExtendedConnectForwarder
         using var deadlineSource = attempt.CreateDeadlineSource();
         using var timer = attempt.StartTimer(deadlineSource);
         using var message = HttpClientForwarder.CreateRequest(
-            context, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target, content: null,
+            attempt.Exchange, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target, content: null,
             name => !ProtocolUpgrade.IsHttp1Header(name));
         message.Method = HttpMethod.Connect;
         message.Headers.Protocol = ProtocolUpgrade.WebSocket;

@@ -1,11 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Net.Http.Headers;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Proxy.Forwarding;
 
@@ -28,7 +30,7 @@ internal static class HttpClientForwarder
         var body = attempt.OpenBody(timer);
         var deadlineToken = deadlineSource?.Token ?? attempt.ClientDisconnected;
         using var message = CreateRequest(
-            context, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target, body);
+            attempt.Exchange, attempt.Upstream, attempt.Endpoint, HttpVersion.Version20, attempt.Target, body);
         message.IsLastResort = attempt.IsLastResort;
         message.ConnectTimeout = attempt.Settings?.ConnectTimeout;
         message.Timer = timer;
@@ -59,7 +61,7 @@ internal static class HttpClientForwarder
     /// <summary>Creates the upstream request for a client request.</summary>
     /// <param name="headerFilter">Selects the headers to copy, or null to copy all headers.</param>
     public static EndpointRequest CreateRequest(
-        HttpContext context,
+        Exchange exchange,
         Upstream upstream,
         BackendEndpoint endpoint,
         Version version,
@@ -67,14 +69,15 @@ internal static class HttpClientForwarder
         HttpContent? content,
         Func<string, bool>? headerFilter = null)
     {
-        var message = new EndpointRequest(HttpMethod.Parse(context.Request.Method), upstream, endpoint, target)
+        var method = exchange.Context.Request.Method;
+        var message = new EndpointRequest(HttpMethod.Parse(method), upstream, endpoint, target)
         {
             Version = version,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             // SocketsHttpHandler may resend any request that has no content. Empty content prevents that.
-            Content = content ?? (IsIdempotent(context.Request.Method) ? null : new ByteArrayContent([])),
+            Content = content ?? (IsIdempotent(method) ? null : new ByteArrayContent([])),
         };
-        CopyHeaders(context, message, headerFilter);
+        CopyHeaders(exchange.Headers, message, headerFilter);
         return message;
     }
 
@@ -91,37 +94,51 @@ internal static class HttpClientForwarder
     public static bool IsConnectFailure(Exception exception) =>
         exception.GetBaseException() is UpstreamException { IsConnectFailure: true };
 
-    private static void CopyHeaders(HttpContext context, HttpRequestMessage message, Func<string, bool>? headerFilter)
+    private static void CopyHeaders(RequestHeaders headers, HttpRequestMessage message, Func<string, bool>? filter)
     {
-        foreach (var (name, values) in context.Request.Headers)
+        foreach (var (name, values, _) in headers.Entries)
         {
             // The HTTP client derives the framing headers from the content.
-            if (!HeaderRules.IsFramingHeader(name) && headerFilter?.Invoke(name) != false
-                && !message.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
-                message.Content?.Headers.TryAddWithoutValidation(name, values.AsEnumerable());
+            if (HeaderRules.IsFramingHeader(name.Canonical) || name.IsSameHeader(HeaderName.Host)
+                || filter?.Invoke(name.Text) == false)
+                continue;
+            foreach (var value in values)
+            {
+                if (!message.Headers.TryAddWithoutValidation(name.Text, value))
+                    message.Content?.Headers.TryAddWithoutValidation(name.Text, value);
+            }
         }
 
         // Always send the Host header that was used for routing.
-        message.Headers.Remove("Host");
-        message.Headers.TryAddWithoutValidation("Host", context.Request.Headers.Host.ToString());
+        message.Headers.TryAddWithoutValidation("Host", headers.Host.ToString());
         // gRPC servers require "TE: trailers".
         if (message.Version.Major > 1)
-            message.Headers.TE.Add(new("trailers"));
+            message.Headers.TryAddWithoutValidation("TE", "trailers");
     }
+
+    private static StringValues ToStringValues(HeaderStringValues values) =>
+        values.Count == 1 ? new StringValues(values.ToString()) : new StringValues([.. values]);
 
     /// <summary>Copies the status code and the end-to-end headers of an upstream response.</summary>
     /// <returns>The header names that the response's <c>Connection</c> header lists.</returns>
     public static IReadOnlySet<string> CopyResponseHeaders(HttpResponseMessage source, HttpResponse destination)
     {
         destination.StatusCode = (int)source.StatusCode;
-        var connectionOptions = HeaderRules.ParseConnectionOptions(source.Headers.Connection);
-        foreach (var (name, values) in source.Headers.NonValidated.Concat(source.Content.Headers.NonValidated))
-        {
-            if (HeaderRules.IsEndToEnd(name, connectionOptions))
-                destination.Headers[name] = new Microsoft.Extensions.Primitives.StringValues([.. values]);
-        }
-
+        var connectionOptions = source.Headers.NonValidated.TryGetValues("Connection", out var connection)
+            ? HeaderRules.ParseConnectionOptions(connection)
+            : HeaderRules.NoConnectionOptions;
+        Copy(source.Headers);
+        Copy(source.Content.Headers);
         return connectionOptions;
+
+        void Copy(HttpHeaders headers)
+        {
+            foreach (var (name, values) in headers.NonValidated)
+            {
+                if (HeaderRules.IsEndToEnd(name, connectionOptions))
+                    destination.Headers[name] = ToStringValues(values);
+            }
+        }
     }
 
     /// <summary>Streams an upstream response, including its trailers, to the client.</summary>
@@ -161,7 +178,7 @@ internal static class HttpClientForwarder
         foreach (var (name, values) in response.TrailingHeaders.NonValidated)
         {
             if (context.Response.SupportsTrailers() && HeaderRules.IsEndToEnd(name, connectionOptions))
-                context.Response.AppendTrailer(name, new Microsoft.Extensions.Primitives.StringValues([.. values]));
+                context.Response.AppendTrailer(name, ToStringValues(values));
         }
     }
 }

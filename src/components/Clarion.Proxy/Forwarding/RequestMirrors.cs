@@ -58,7 +58,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         var bytes = MemoryCosts.Request + exchange.HeaderBytes + (replay?.Bytes.Length ?? 0)
             + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
         var message = HttpClientForwarder.CreateRequest(
-            exchange.Context, upstream, endpoint, EndpointRequest.GetHttpVersion(mirror.UsesHttp2),
+            exchange, upstream, endpoint, EndpointRequest.GetHttpVersion(mirror.UsesHttp2),
             attempt.Target,
             replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes),
             name => !ProtocolUpgrade.IsHttp1Header(name));

@@ -4,7 +4,7 @@ using Clarion.Routing.Matching;
 
 namespace Clarion.Proxy.Protocols.Http;
 
-/// <summary>One spelling of a request header's name, with its canonical form and its meaning. It is immutable.</summary>
+/// <summary>An immutable spelling of a request header's name, with its canonical form and its meaning.</summary>
 internal sealed class HeaderName
 {
     /// <summary>The number of names that each thread caches.</summary>

@@ -54,7 +54,7 @@ internal sealed class HttpAuth : IAuthProtocol
         if (IsGatewayFilter(server))
             target += exchange.Target;
         var message = HttpClientForwarder.CreateRequest(
-            exchange.Context, upstream, endpoint, server.UsesHttp2 ? HttpVersion.Version20 : HttpVersion.Version11,
+            exchange, upstream, endpoint, server.UsesHttp2 ? HttpVersion.Version20 : HttpVersion.Version11,
             target.StartsWith('/') ? target : "/" + target, new ByteArrayContent(body),
             name => subrequest is null
                 ? IsSentToServer(name, server.Settings.Http)
