@@ -69,6 +69,8 @@ public sealed class MetricsText : IDisposable
             if (instrument.Meter == meter && instrument.IsObservable)
                 self.EnableMeasurementEvents(instrument, GetOrAddMetric(metrics, instrument));
         };
+        listener.SetMeasurementEventCallback<int>((instrument, value, labels, text) =>
+            AppendSample((StringBuilder)text!, instrument.Name, FormatLabels(labels), value));
         listener.SetMeasurementEventCallback<long>((instrument, value, labels, text) =>
             AppendSample((StringBuilder)text!, instrument.Name, FormatLabels(labels), value));
         listener.SetMeasurementEventCallback<double>((instrument, value, labels, text) =>
@@ -83,7 +85,7 @@ public sealed class MetricsText : IDisposable
             return text;
         var type = instrument switch
         {
-            ObservableCounter<long> or ObservableCounter<double> => "counter",
+            ObservableCounter<int> or ObservableCounter<long> or ObservableCounter<double> => "counter",
             Histogram<double> => "histogram",
             _ => "gauge",
         };

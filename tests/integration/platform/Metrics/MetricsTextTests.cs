@@ -75,6 +75,21 @@ public sealed class MetricsTextTests : IDisposable
     }
 
     [Fact]
+    public void Gauge_of_32_bit_integers_has_samples()
+    {
+        meter.CreateObservableGauge("unhealthy", () => 3);
+        Assert.EndsWith("\nunhealthy 3\n", Render(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Histogram_counts_every_value_of_concurrent_threads()
+    {
+        var histogram = meter.CreateHistogram<double>("wait_seconds");
+        Parallel.For(0, 100_000, _ => histogram.Record(2));
+        Assert.EndsWith("wait_seconds_sum 200000\nwait_seconds_count 100000\n", Render(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Samples_of_instruments_with_the_same_name_are_grouped()
     {
         meter.CreateObservableGauge(
