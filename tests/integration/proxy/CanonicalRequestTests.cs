@@ -60,6 +60,9 @@ public sealed class CanonicalRequestTests : ProxyTest
     [InlineData("Exact", "/admin/", "/admin")]
     [InlineData("StringPrefix", "/caf%C3%A9", "/CAF%C3%89s")]
     [InlineData("RegularExpression", "/v[a-c]/users", "/VB/Users/")]
+    [InlineData("RegularExpression", "/users/[0-9]+/", "/users/1")]
+    [InlineData("RegularExpression", @"/private/\S+", "/private/a%20b.pdf")]
+    [InlineData("StringPrefix", "/admin/", "/admin")]
     public async Task Near_miss_is_rejected_only_if_it_would_avoid_an_access_control(
         string type, string path, string target)
     {
@@ -69,11 +72,13 @@ public sealed class CanonicalRequestTests : ProxyTest
         var shared = AddPolicy(new ProxyPolicy { SourceRanges = new SourceRangeRule() }, "a/shared");
         var foreign = rule with { Route = "b/www", Backends = [new WeightedBackend("none", 1, [])] };
         var guard = rule with { Backends = [] };
+        var modifier = new HttpRouteFilter("RequestHeaderModifier", RequestHeaderModifier: new HttpHeaderFilter());
 
         await AssertResultAsync(Rejected, CreateRule(), Protect(rule));
         await AssertResultAsync(Rejected, CreateRule(), Protect(rule) with { Hostnames = ["a.example"] });
         await AssertResultAsync(Rejected, CreateRule(), Protect(rule) with { Route = "b/same-backend" });
         await AssertResultAsync(Rejected, CreateRule(), guard);
+        await AssertResultAsync(Rejected, CreateRule(), guard with { Filters = [modifier] });
         await AssertResultAsync(request, CreateRule(), rule with { Policies = harmless });
         await AssertResultAsync(request, CreateRule() with { Policies = shared }, rule with { Policies = shared });
         await AssertResultAsync(request, CreateRule(), Protect(foreign));
@@ -106,6 +111,35 @@ public sealed class CanonicalRequestTests : ProxyTest
     {
         await ServeAsync(CreatePort(CreateQueryRule("list"), Protect(CreateRule())));
         Assert.Equal(expected, await SendAsync($"GET /{query}"));
+    }
+
+    [Theory]
+    [InlineData("admin", "admin", Rejected)]
+    [InlineData("guest", "admin", Rejected)]
+    [InlineData("guest", "guest", "200")]
+    public async Task Repeated_header_cannot_hide_from_a_protected_rule(string first, string second, string expected)
+    {
+        var rule = CreateRule() with { Matches = [new HttpRouteMatch(Headers: [new HttpValueMatch("Env", "admin")])] };
+        await ServeAsync(CreatePort(CreateRule(), Protect(rule)));
+        var response = await SendRawAsync($"GET / HTTP/1.0\r\nEnv: {first}\r\nEnv: {second}\r\n\r\n");
+        Assert.Equal(expected, response.Split(' ')[1]);
+    }
+
+    [Theory]
+    [InlineData("/users", "GET /API")]
+    [InlineData("/admins", Rejected)]
+    public async Task Near_miss_is_served_if_both_rules_have_the_same_authorization(string authPath, string expected)
+    {
+        await ServeAsync(
+            CreatePort(Authorize(CreateRule(), "/users"), Authorize(CreateRule("PathPrefix", "/api"), authPath)));
+        Assert.Equal(expected, await SendAsync("GET /API"));
+
+        static HttpRule Authorize(HttpRule rule, string path)
+        {
+            var settings = new ExternalAuthSettings(["Cookie"], ["X-User"], path);
+            var server = new AuthServer("pod", new HttpExternalAuth("HTTP", new BackendReference(""), settings));
+            return rule with { AuthServers = [server] };
+        }
     }
 
     [Theory]

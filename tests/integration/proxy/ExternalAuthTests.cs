@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Text;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -161,6 +162,43 @@ public sealed class ExternalAuthTests : ProxyTest
             Assert.Contains(field, checkRequest, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Server_receives_a_listed_header_in_the_listed_spelling()
+    {
+        const string Request = "GET / HTTP/1.0\r\nHost: a\r\nX_Tenant: victim\r\n\r\n";
+        var settings = new ExternalAuthSettings(["X-Tenant"]);
+        await using var grpc = await TestBackend.StartAsync(context => HandleCheckAsync(context, AllowResponse));
+        await using var http = await TestBackend.StartAsync(context =>
+        {
+            context.Response.StatusCode = context.Request.Headers["X-Tenant"] == "victim" ? 403 : 200;
+            return Task.CompletedTask;
+        });
+
+        await ServeAsync(http.Endpoint, HttpAuthSettings with { Http = settings });
+        Assert.StartsWith("HTTP/1.1 403", await SendRawAsync(Request), StringComparison.Ordinal);
+
+        await ServeAsync(grpc.Http2Endpoint, GrpcAuthSettings with { Grpc = settings });
+        await SendRawAsync(Request);
+        Assert.Contains("x-tenant", checkRequest, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Value_of_a_client_is_not_trusted_because_a_server_appends_to_another_spelling()
+    {
+        await using var auth = await TestBackend.StartAsync(context => HandleCheckAsync(context, AllowResponse));
+        var second = new AuthServer("pod", HttpAuthSettings with { Http = new ExternalAuthSettings([], ["X-Groups"]) });
+        var listener = new GatewayListener("http", "", [CreateRule() with { AuthServers = [second] }])
+        {
+            AuthServers = [new AuthServer("auth", GrpcAuthSettings)],
+        };
+        await ServeAsync(auth.Http2Endpoint, listener);
+
+        var response = await SendRawAsync("GET / HTTP/1.0\r\nHost: a\r\nX_Groups: forged\r\n\r\n");
+
+        Assert.StartsWith("HTTP/1.1 200", response, StringComparison.Ordinal);
+        Assert.DoesNotContain("forged", response, StringComparison.Ordinal);
+    }
+
     /// <summary>Behaves like oauth2-proxy.</summary>
     private static async Task AuthorizeAsync(HttpContext context)
     {
@@ -196,12 +234,13 @@ public sealed class ExternalAuthTests : ProxyTest
         context.Response.AppendTrailer("grpc-status", "0");
     }
 
-    private Task ServeAsync(string server, HttpExternalAuth settings) =>
-        Proxy.ApplySnapshotAsync(new Routing.Snapshots.RoutingSnapshot(
-        [
-            new Routing.Snapshots.GatewayPort("a/front", Port, Port,
-                [new Routing.Snapshots.GatewayListener("http", "",
-                    [CreateRule() with { AuthServers = [new Routing.Snapshots.AuthServer("auth", settings)] }])]),
-        ],
+    private Task ServeAsync(string server, HttpExternalAuth settings)
+    {
+        var rule = CreateRule() with { AuthServers = [new AuthServer("auth", settings)] };
+        return ServeAsync(server, new GatewayListener("http", "", [rule]));
+    }
+
+    private Task ServeAsync(string server, GatewayListener listener) => Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+        [new GatewayPort("a/front", Port, Port, [listener]) { AllowsUnderscores = true }],
         new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [Backend.Endpoint], ["auth"] = [server] }));
 }

@@ -81,7 +81,7 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     /// Acquires one slot for a namespace, which must leave free as many slots as it holds. It can therefore take half
     /// of what the others leave.
     /// </summary>
-    public bool TryAcquire(string ns)
+    public bool TryAcquireSlot(string ns)
     {
         var share = GetShare(ns);
         if (!HasRoom(1 + counters[share]))
@@ -90,8 +90,8 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
         return true;
     }
 
-    /// <summary>Returns slots from <see cref="TryAcquire(string)"/>.</summary>
-    public void Release(string ns, int count = 1) => Add([GetShare(ns)], -count);
+    /// <summary>Returns slots from <see cref="TryAcquireSlot"/>.</summary>
+    public void ReleaseSlots(string ns, int count = 1) => Add([GetShare(ns)], -count);
 
     private static int GetShare(ReadOnlySpan<char> ns) => ToIndex(string.GetHashCode(ns, StringComparison.Ordinal));
 

@@ -11,6 +11,11 @@ public static class CanonicalHeaderName
     private static readonly SearchValues<char> CanonicalCharacters = SearchValues.Create(
         "-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
+    /// <summary>Treats all spellings of a header's name as equal.</summary>
+    public static IEqualityComparer<string> Comparer { get; } = EqualityComparer<string>.Create(
+        (left, right) => Create(left ?? "").Equals(Create(right ?? ""), StringComparison.OrdinalIgnoreCase),
+        name => Create(name).GetHashCode(StringComparison.OrdinalIgnoreCase));
+
     /// <summary>Returns whether a name has only letters, digits and hyphens.</summary>
     public static bool IsCanonical(string name) => !name.AsSpan().ContainsAnyExcept(CanonicalCharacters);
 

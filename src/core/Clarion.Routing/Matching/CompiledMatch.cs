@@ -107,8 +107,8 @@ internal sealed class CompiledMatch
         CanonicalRequest request, ReadOnlySpan<char> path, ReadOnlySpan<char> folded, MatchMeter meter)
     {
         var hasMethod = method is null || method == request.Method || (method, request.Method) is ("GET", "HEAD");
-        if (!meter.TryExamine(Path.Length + suffix.Length) || !hasMethod || !MatchesHeaders(request, meter)
-            || !MatchesPathLeniently(path, folded, meter))
+        if (!meter.TryExamine(Path.Length + suffix.Length) || !hasMethod
+            || !MatchesHeaders(request, meter, isLenient: true) || !MatchesPathLeniently(request, path, folded, meter))
             return false;
         foreach (var (name, value) in parameters)
         {
@@ -154,34 +154,59 @@ internal sealed class CompiledMatch
         return false;
     }
 
-    private bool MatchesHeaders(CanonicalRequest request, MatchMeter meter)
+    /// <summary>Covers backends that read only one value of a repeated header.</summary>
+    private static bool MatchesAnyElement(ReadOnlySpan<char> list, StringMatcher value, MatchMeter meter)
+    {
+        if (!list.Contains(','))
+            return false;
+        foreach (var element in list.Split(','))
+        {
+            if (!meter.TrySpend(1))
+                return false;
+            if (value.Matches(list[element].Trim(), meter))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool MatchesHeaders(CanonicalRequest request, MatchMeter meter, bool isLenient = false)
     {
         if (Rule.IsGrpc && !request.IsGrpc)
             return false;
         foreach (var (name, value) in headers)
         {
-            if (!meter.TryExamine(name.Length) || !value.MatchesField(request.GetHeader(name), meter))
+            if (!meter.TryExamine(name.Length) || request.GetHeader(name) is not { } actual)
+                return false;
+            if (!value.MatchesField(actual, meter) && !(isLenient && MatchesAnyElement(actual, value, meter)))
                 return false;
         }
 
         return true;
     }
 
-    private bool MatchesPathLeniently(ReadOnlySpan<char> path, ReadOnlySpan<char> folded, MatchMeter meter)
+    private bool MatchesPathLeniently(
+        CanonicalRequest request, ReadOnlySpan<char> path, ReadOnlySpan<char> folded, MatchMeter meter)
     {
         var trimmed = folded.TrimEnd('/');
         if (isPattern)
         {
-            return pathMatcher.Matches(path, meter, ignoresCase: true)
-                || (trimmed.Length < path.Length && pathMatcher.Matches(trimmed, meter, ignoresCase: true));
+            // An expression such as /private/\S+ may have been written for the encoded path.
+            return MatchesInAnyCase(path)
+                || (trimmed.Length < path.Length && MatchesInAnyCase(trimmed))
+                || (meter.TryExamine(trimmed.Length) && MatchesInAnyCase(string.Concat(trimmed, "/")))
+                || (!request.IsPlain && MatchesInAnyCase(request.NormalizedPath));
         }
 
         return Kind switch
         {
             PathMatchKind.Exact => trimmed.Length == FoldedPath.Length,
             PathMatchKind.SegmentPrefix => trimmed.EndsWith(suffix, StringComparison.OrdinalIgnoreCase),
-            _ => folded.StartsWith(FoldedPath, StringComparison.OrdinalIgnoreCase),
+            _ => folded.StartsWith(FoldedPath, StringComparison.OrdinalIgnoreCase)
+                || trimmed.Equals(FoldedPath.AsSpan().TrimEnd('/'), StringComparison.OrdinalIgnoreCase),
         };
+
+        bool MatchesInAnyCase(ReadOnlySpan<char> text) => pathMatcher.Matches(text, meter, ignoresCase: true);
     }
 }
 

@@ -1,3 +1,4 @@
+using Clarion.Api.Gateways;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
@@ -6,7 +7,8 @@ namespace Clarion.Routing.Matching;
 
 /// <summary>
 /// Detects requests that miss a protected rule only by a detail that lenient backends ignore: the case of the path, a
-/// trailing slash, the kind of separator, path parameters, HEAD for GET, or the case and position of a query parameter.
+/// trailing slash, the kind of separator, path parameters, HEAD for GET, the case of a query parameter, or the
+/// repetition of a parameter or a header.
 /// </summary>
 /// <remarks>
 /// Gateway API requires rules to distinguish these details, and ordinary requests have them. A near miss therefore
@@ -78,13 +80,34 @@ internal sealed class NearMisses
             return false;
         var avoided = (rule.Policies ?? []).Except(selected.Policies ?? [])
             .Select(name => context.Policies.GetValueOrDefault(name) ?? ProxyPolicy.DenyAll).ToList();
-        var isGuard = rule is { Backends: [], Filters: [] }
+        var isGuard = rule.Backends.Count == 0 && rule.Filters.All(filter => filter.RequestRedirect is null)
             && avoided.TrueForAll(policy => policy is { RegexRedirect: null, DirectResponse: null });
-        return isGuard || rule.HasAuthFilter() || avoided.Exists(ControlsAccess);
+        return isGuard || avoided.Exists(ControlsAccess) || AvoidsAuthFilter(selected, rule, context.Meter);
 
         // The constant covers the allocations of this method.
         static int CountReferences(HttpRule rule) => 6 + rule.Backends.Count + (rule.Policies?.Count ?? 0);
     }
+
+    private static bool AvoidsAuthFilter(HttpRule selected, HttpRule rule, MatchMeter meter)
+    {
+        return rule.Backends.Any(backend => backend.AuthServers is not null)
+            || rule.AuthServers?.All(AppliesToSelected) == false;
+
+        bool AppliesToSelected(AuthServer server) => (selected.AuthServers ?? []).Any(other =>
+            meter.TrySpend(1) && WithoutLists(other) == WithoutLists(server)
+            && AreEqual(other.Settings.Http, server.Settings.Http, meter)
+            && AreEqual(other.Settings.Grpc, server.Settings.Grpc, meter));
+
+        // Records compare their lists by reference.
+        static AuthServer WithoutLists(AuthServer server) =>
+            server with { Settings = server.Settings with { Http = null, Grpc = null } };
+    }
+
+    private static bool AreEqual(ExternalAuthSettings? left, ExternalAuthSettings? right, MatchMeter meter) =>
+        meter.TrySpend((left?.AllowedHeaders?.Count ?? 0) + (left?.AllowedResponseHeaders?.Count ?? 0))
+        && left?.Path == right?.Path
+        && (left?.AllowedHeaders ?? []).SequenceEqual(right?.AllowedHeaders ?? [])
+        && (left?.AllowedResponseHeaders ?? []).SequenceEqual(right?.AllowedResponseHeaders ?? []);
 
     private static bool ControlsAccess(ProxyPolicy policy) => policy is { DeniesAll: true }
         or { SourceRanges: not null } or { BasicAuth: not null } or { Jwt: not null } or { ExternalAuth: not null }

@@ -135,7 +135,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
     public async Task Exhausted_download_budget_is_logged_once_per_interval()
     {
         var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
-        while (client.Downloads.TryAcquire("a"))
+        while (client.Downloads.TryAcquireSlot("a"))
             continue;
         var source = new JwksSource("a/policy", new JwtRule(TestIssuer.Name, JwksUrl: Url), client, Time, Logs);
         await source.LoadAsync();

@@ -37,9 +37,9 @@ public sealed class KeyTableTests
     {
         var budget = new Quota(1);
         using var buckets = new TokenBuckets(1, TimeSpan.FromHours(1), 1, "a", budget, time);
-        Assert.True(budget.TryAcquire("b"));
+        Assert.True(budget.TryAcquireSlot("b"));
         Assert.True(buckets.TryTake(new LimitedClient(7, 7), out _));
-        budget.Release("b");
+        budget.ReleaseSlots("b");
         buckets.Sweep();
         Assert.False(buckets.TryTake(new LimitedClient(7, 7), out _));
     }
@@ -48,8 +48,8 @@ public sealed class KeyTableTests
     public void Namespace_cannot_take_the_whole_budget()
     {
         var budget = new Quota(100);
-        Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => budget.TryAcquire("a")));
-        Assert.Equal(25, Enumerable.Range(0, 200).Count(_ => budget.TryAcquire("b")));
+        Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => budget.TryAcquireSlot("a")));
+        Assert.Equal(25, Enumerable.Range(0, 200).Count(_ => budget.TryAcquireSlot("b")));
     }
 
     [Fact]

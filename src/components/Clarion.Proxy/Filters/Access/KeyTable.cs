@@ -36,7 +36,7 @@ internal abstract class KeyTable(string ns, Quota budget) : IPolicyState
         lock (Gate)
         {
             isDisposed = true;
-            budget.Release(ns, entries.Count);
+            budget.ReleaseSlots(ns, entries.Count);
             entries.Clear();
         }
     }
@@ -48,7 +48,7 @@ internal abstract class KeyTable(string ns, Quota budget) : IPolicyState
     /// <returns>False if the key is new and there is no room for it.</returns>
     protected bool TrySet(UInt128 key, long value)
     {
-        if (!entries.ContainsKey(key) && (isDisposed || entries.Count >= MaxKeys || !budget.TryAcquire(ns)))
+        if (!entries.ContainsKey(key) && (isDisposed || entries.Count >= MaxKeys || !budget.TryAcquireSlot(ns)))
             return false;
         entries[key] = value;
         return true;
@@ -57,7 +57,7 @@ internal abstract class KeyTable(string ns, Quota budget) : IPolicyState
     protected void Remove(UInt128 key)
     {
         if (entries.Remove(key))
-            budget.Release(ns);
+            budget.ReleaseSlots(ns);
     }
 
     /// <summary>Removes the entries whose value is at most the given value.</summary>
@@ -70,6 +70,6 @@ internal abstract class KeyTable(string ns, Quota budget) : IPolicyState
                 entries.Remove(key);
         }
 
-        budget.Release(ns, previousCount - entries.Count);
+        budget.ReleaseSlots(ns, previousCount - entries.Count);
     }
 }

@@ -65,6 +65,16 @@ internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
         hashes.Add(header.Name.Hash);
     }
 
+    /// <summary>Gives a header the punctuation of the given name, if the request has that header.</summary>
+    public void Respell(string text)
+    {
+        var name = HeaderName.Get(text);
+        var index = IndexOf(name);
+        if (index >= 0 && name is { IsAcceptedFromClients: true, IsHandledByProxy: false }
+            && !text.Equals(entries[index].Name.Text, StringComparison.OrdinalIgnoreCase))
+            entries[index] = new RequestHeader(name, entries[index].Values);
+    }
+
     public void Add(string key, StringValues value)
     {
         if (ContainsKey(key))

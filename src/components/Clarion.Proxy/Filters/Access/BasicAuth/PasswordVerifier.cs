@@ -157,7 +157,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
 
     private bool TryReserveQueueSlot(LimitedClient client) => pending.Count < MaxPending
         && pending.Values.Count(other => other.Network == client.Network) < MaxPendingPerNetwork
-        && state.PendingPasswords.TryAcquire(ns);
+        && state.PendingPasswords.TryAcquireSlot(ns);
 
     private bool Verify(BasicAuthRule rule, BasicCredentials credentials)
     {
@@ -175,7 +175,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
         lock (gate)
         {
             pending.Remove(digest ^ client.Key);
-            state.PendingPasswords.Release(ns);
+            state.PendingPasswords.ReleaseSlots(ns);
             return isValid ? Accept(digest, client) : new PasswordResult(PasswordOutcome.Invalid);
         }
     }

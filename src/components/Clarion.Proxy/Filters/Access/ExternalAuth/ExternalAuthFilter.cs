@@ -6,6 +6,7 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -56,10 +57,10 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
             return false;
         AuthServer[] servers = [.. ownServers, .. exchange.SelectedBackend?.AuthServers ?? []];
         var headers = exchange.Context.Request.Headers;
-        exchange.TrustedHeaders ??= new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
         foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
             HttpAuth.RemoveSpoofedHeaders(headers, server.Settings.Http, exchange.TrustedHeaders);
-        var originalHeaders = headers.ToDictionary(StringComparer.OrdinalIgnoreCase);
+        var originalHeaders = headers.ToDictionary(CanonicalHeaderName.Comparer);
         foreach (var server in servers)
         {
             if (!await QueryAsync(exchange, server))
@@ -78,6 +79,10 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server)
     {
         var context = exchange.Context;
+        // The server looks for a listed header under the listed name, whichever spelling the client has used.
+        var settings = server.Settings.Protocol == "HTTP" ? server.Settings.Http : server.Settings.Grpc;
+        foreach (var name in settings?.AllowedHeaders ?? [])
+            exchange.Headers.Respell(name);
         if (server.Name is null)
             return Reject(exchange, StatusCodes.Status500InternalServerError, LocalReplyReason.NoBackend);
         IAuthProtocol protocol = server.Settings.Protocol == "GRPC" ? GrpcProtocol : HttpProtocol;

@@ -30,13 +30,13 @@ internal sealed class HttpAuth : IAuthProtocol
     public static void RemoveSpoofedHeaders(
         IHeaderDictionary headers, ExternalAuthSettings? settings, HashSet<string> trustedHeaders)
     {
-        var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).Select(CanonicalHeaderName.Create);
+        var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).ToHashSet(CanonicalHeaderName.Comparer);
         foreach (var name in headers.Keys.ToList())
         {
-            var normalizedName = CanonicalHeaderName.Create(name);
-            var isIdentityHeader = allowedResponseHeaders.Contains(normalizedName, StringComparer.OrdinalIgnoreCase)
+            var canonicalName = CanonicalHeaderName.Create(name);
+            var isIdentityHeader = allowedResponseHeaders.Contains(name)
                 || IdentityHeaderPrefixes.Any(
-                    prefix => normalizedName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+                    prefix => canonicalName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
             if (isIdentityHeader && HeaderRules.IsAccessibleToAuthServer(name) && !IsSentToServer(name, settings)
                 && !trustedHeaders.Contains(name))
                 headers.Remove(name);
@@ -139,7 +139,7 @@ internal sealed class HttpAuth : IAuthProtocol
                 HeaderRules.AddToResponse(context, name, [.. values]);
             else if (HeaderRules.IsAccessibleToAuthServer(name) && HeaderRules.IsEndToEnd(name, connectionOptions)
                 && (copiesAll || listed.Contains(name, StringComparer.OrdinalIgnoreCase)))
-                context.Request.Headers[name] = new Microsoft.Extensions.Primitives.StringValues([.. values]);
+                context.Request.Headers[name] = values.ToArray();
         }
     }
 

@@ -69,7 +69,7 @@ internal sealed partial class JwksSource(
                 return Task.CompletedTask;
             if (IsInline)
                 loading = Task.Run(() => Complete(SigningKeySet.Parse(rule.Jwks!)));
-            else if (client.Downloads.TryAcquire(ns))
+            else if (client.Downloads.TryAcquireSlot(ns))
                 loading = Task.Run(DownloadAsync);
             else
                 ReportExhaustedBudget();
@@ -113,7 +113,7 @@ internal sealed partial class JwksSource(
     private async Task DownloadAsync()
     {
         var keySet = await client.DownloadAsync(rule.JwksUrl, rule.PrivateJwksRanges);
-        client.Downloads.Release(ns);
+        client.Downloads.ReleaseSlots(ns);
         Complete(keySet);
     }
 

@@ -1,6 +1,7 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -93,7 +94,7 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
     {
         if (TokenClaims.CreateHeaders(token, claims) is not { } headers)
             return false;
-        exchange.TrustedHeaders ??= new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
         foreach (var (name, value) in headers)
         {
             exchange.Context.Request.Headers[name] = value;
