@@ -11,7 +11,7 @@ namespace Clarion.Translation.Routes;
 /// Finds the TLSRoutes, TCPRoutes and UDPRoutes that are shadowed: another route receives all their traffic for a
 /// hostname of a listener. The precedence is that of <see cref="Routing.Matching.RouteTable.FindStream"/>.
 /// </summary>
-/// <remarks>The number of candidates is limited by <see cref="RouteCost"/>, which charges for each one.</remarks>
+/// <remarks>The number of candidates is limited by <see cref="MeteredRoute"/>, which charges for each one.</remarks>
 internal sealed class ShadowedStreams
 {
     private static readonly Comparer<Candidate> ByPrecedence = Comparer<Candidate>.Create((left, right) =>
