@@ -224,7 +224,8 @@ public sealed class UnknownConfigurationTests : ProxyTest
                "listeners": [{"gateway": "a/front", "port": 80, "name": "web"},
                  {"gateway": "a/front", "port": 80, "name": "any"}, {"gateway": "b/front", "port": 80, "name": "any"}]}
              },
-             {"key": {"kind": 2, "name": "public"}, "endpoints": ["{{Backend.Endpoint}}"]}]}
+             {"key": {"kind": 2, "name": "public"}, "endpoints": ["{{Backend.Endpoint}}"]},
+             {"key": {"kind": 2, "name": "ipv6"}, "endpoints": ["[fd00::1]:80"]}]}
             """)!;
         var listeners = message["parts"]![0]!["ports"]![0]!["listeners"]!.AsArray();
         if (listeners.All(listener => listener!["streams"] is null))

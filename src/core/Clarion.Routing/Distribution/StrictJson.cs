@@ -1,4 +1,4 @@
-using System.Net;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -75,9 +75,16 @@ internal static class StrictJson
             case GatewayPort { Addresses: { } addresses } when !addresses.All(text => IpAddress.TryParse(text, out _)):
                 throw new JsonException("The field addresses has an unknown format.");
             case SnapshotPart { Endpoints: { } endpoints } when ExternalEndpoint.Find(endpoints) is null
-                && !endpoints.All(text => IPEndPoint.TryParse(text, out _)):
+                && !endpoints.All(IsEndpoint):
                 throw new JsonException("The field endpoints has an unknown format.");
         }
+    }
+
+    private static bool IsEndpoint(string text)
+    {
+        var colon = text.LastIndexOf(':');
+        return colon > 0 && IpAddress.TryParse(text.AsSpan(0, colon).Trim("[]"), out _)
+            && ushort.TryParse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture, out _);
     }
 
     private static void CheckKnown(string? value, params ReadOnlySpan<string> known)
