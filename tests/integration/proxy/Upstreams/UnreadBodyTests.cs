@@ -18,7 +18,7 @@ public sealed class UnreadBodyTests
     [InlineData("DELETE", "", "")]
     [InlineData("POST", "hello", "")]
     [InlineData("PROPFIND", "hello", "")]
-    public async Task Every_server_is_told_to_close_after_HEAD_or_an_unusual_body(
+    public async Task Every_server_receives_Connection_close_with_HEAD_or_an_unusual_body(
         string method, string body, string expected)
     {
         var auth = new HttpExternalAuth("HTTP", new BackendReference("")) { ForwardBody = new(100) };

@@ -72,10 +72,11 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
             return AddFault(AddBody(request), Pick(Enum.GetValues<ClientFault>()));
         if (IsChosen(request.Method is "POST" or "PUT" ? 85 : 25))
             return AddBody(request);
+        var extraDataPercent = request.Upgrade is null ? 4 : 30;
         return request with
         {
             DeclaredLength = IsChosen(20) ? 0 : null,
-            Fault = IsChosen(request.Upgrade is null ? 4 : 30) ? ClientFault.ExtraData : ClientFault.None,
+            Fault = IsChosen(extraDataPercent) ? ClientFault.ExtraData : ClientFault.None,
         };
     }
 
