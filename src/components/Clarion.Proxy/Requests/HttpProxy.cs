@@ -155,8 +155,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     /// no longer skips unread bodies, but continues to parse its buffer. Behind a trusted proxy, such a request would
     /// bypass that proxy's checks and could forge the client IP.
     /// </summary>
+    /// <remarks>An abort closes the socket first, but cancels <c>RequestAborted</c> later on another thread.</remarks>
     private static bool MayBeWithinBody(Exchange exchange) =>
-        exchange.Downstream.HasCarriedHttp1Body && exchange.Context.RequestAborted.IsCancellationRequested;
+        exchange.Downstream.HasCarriedHttp1Body && !exchange.Downstream.Connection.Socket.Connected;
 
     /// <summary>Sets the canonical request, whose method is also the one that filters and backends see.</summary>
     /// <returns>False for another spelling of HEAD, for which Kestrel would expect a response with a body.</returns>

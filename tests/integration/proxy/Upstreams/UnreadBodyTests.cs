@@ -7,6 +7,8 @@ namespace Clarion.Tests.Integration.Proxy.Upstreams;
 /// <summary>Tests that a body that a server leaves unread or receives only in part affects no other request.</summary>
 public sealed class UnreadBodyTests
 {
+    private const string Hidden = "GET /hidden HTTP/1.1\r\nHost: a\r\n\r\n";
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -63,7 +65,6 @@ public sealed class UnreadBodyTests
     [Fact]
     public async Task Body_on_a_closed_client_connection_is_not_routed_as_a_request()
     {
-        const string Hidden = "GET /hidden HTTP/1.1\r\nHost: a\r\n\r\n";
         var rig = new UpstreamRig(UpstreamProtocol.Http1);
         await using (rig)
         {
@@ -81,6 +82,32 @@ public sealed class UnreadBodyTests
             await rig.WaitForLogAsync("/slow");
         }
 
+        Assert.DoesNotContain(rig.Logs.Lines, line => line.Contains("/hidden", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Body_on_a_connection_that_the_proxy_has_aborted_is_not_routed_as_a_request()
+    {
+        var post = $"POST /outer HTTP/1.1\r\nHost: a\r\nContent-Length: {Hidden.Length}\r\n\r\n{Hidden}";
+        var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        await using (rig)
+        {
+            await rig.ServeAsync(async connection =>
+            {
+                var isPost = await connection.ReadBodyAsync() > 0;
+                await connection.StartBodyAsync();
+                await (isPost ? connection.EndBodyAsync() : connection.CloseAsync());
+            });
+
+            // Kestrel's parser races with the notifications of the abort.
+            for (var i = 0; i < 100; i++)
+            {
+                using var client = await rig.SendRawAsync($"{post}GET /truncated HTTP/1.1\r\nHost: a\r\n\r\n{post}");
+                await Record.ExceptionAsync(() => client.ReadToEndAsync(Cancellation));
+            }
+        }
+
+        Assert.Contains(rig.Logs.Lines, line => line.Contains("/truncated", StringComparison.Ordinal));
         Assert.DoesNotContain(rig.Logs.Lines, line => line.Contains("/hidden", StringComparison.Ordinal));
     }
 
