@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Capacity.Memory;
@@ -100,7 +101,7 @@ public sealed class SchedulingTests : IDisposable
 
         for (var i = 0; i < 1_000; i++)
         {
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await SwitchToThreadPool();
             account.Add(1, InOneHour);
             var read = ReadAsync(reader);
             delayedReads += read.IsCompleted ? 0 : 1;
@@ -114,7 +115,7 @@ public sealed class SchedulingTests : IDisposable
     [Fact]
     public async Task Proxy_has_no_spare_capacity_from_a_late_probe_until_the_hold_time_ends()
     {
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await SwitchToThreadPool();
         var start = InOneHour;
         var probe = new TaskCompletionSource();
         nextProbe = probe.Task;
@@ -169,6 +170,9 @@ public sealed class SchedulingTests : IDisposable
         // Release the scheduler's thread, which other tests share.
         await Task.Yield();
     }
+
+    private static ConfiguredTaskAwaitable SwitchToThreadPool() =>
+        Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     /// <summary>Repeats a read until its continuation runs on a thread of the scheduler.</summary>
     /// <remarks>A turn can end before the caller awaits it. The caller then continues on its own thread.</remarks>

@@ -45,7 +45,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     }
 
     /// <summary>Releases everything that a request holds.</summary>
-    public void End(Exchange exchange)
+    public static void End(Exchange exchange)
     {
         exchange.Permit.Dispose();
         exchange.Downstream.Connection.RemoveRequest(exchange);

@@ -95,7 +95,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             exchange.Reason ??= LocalReplyReason.Failure;
         recorder.Record(exchange);
         RequestSpans.End(exchange);
-        admission.End(exchange);
+        RequestAdmission.End(exchange);
         channel.Request.Headers = exchange.ReceivedHeaders;
     }
 
