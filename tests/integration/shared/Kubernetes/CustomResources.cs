@@ -35,7 +35,8 @@ internal static class CustomResources
 
     private static string GetName(JsonNode document) => document["metadata"]!["name"]!.GetValue<string>();
 
-    private static IEnumerable<JsonNode> ReadDocuments()
+    /// <summary>Reads the manifests of all CRDs.</summary>
+    public static IEnumerable<JsonNode> ReadDocuments()
     {
         var text = File.ReadAllText(Path.Combine(SourceTree.Root, "deploy", "chart", "clarion-crds.yaml"));
         foreach (var part in text.Split("\n---\n"))
