@@ -35,6 +35,31 @@ public sealed class ChangeCostTests : ProxyTest
         Assert.InRange(MeasureReview(ManyRoutes), 1, few * 2);
     }
 
+    [Fact]
+    public void Cost_of_applying_TLS_backends_is_not_multiplied_by_the_number_of_client_certificates()
+    {
+        var few = MeasureTlsBackends(certificateCount: 1);
+        Assert.InRange(MeasureTlsBackends(certificateCount: 100), 1, few * 2);
+    }
+
+    /// <summary>Returns the bytes that are allocated to apply 100 Gateways and 1,000 backends that use TLS.</summary>
+    private static long MeasureTlsBackends(int certificateCount)
+    {
+        var ports = Enumerable.Range(0, 100).Select(
+            i => new GatewayPort($"a/g{i}", 80, i, []) { BackendClientCertificate = $"a/c{i % certificateCount}" });
+        var snapshot = RoutingSnapshot.Empty with
+        {
+            Ports = [.. ports],
+            BackendTls = Enumerable.Range(0, 1_000)
+                .ToDictionary(i => $"a/b{i}", i => new BackendTlsSettings($"pod{i}", null)),
+        };
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var served = new ServedSnapshot(snapshot, new CertificateCache(), new BackendCache(TimeProvider.System));
+        var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.Equal("pod7", served.GetUpstream("a/b7", snapshot.Ports[^1]).Hostname);
+        return bytes;
+    }
+
     /// <summary>Returns the parts of a route that has its own hostname and backend.</summary>
     private static SnapshotPart[] CreateRoute(int number, bool isStream)
     {

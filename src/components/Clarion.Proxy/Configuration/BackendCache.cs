@@ -1,7 +1,6 @@
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Backends.Dns;
-using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Snapshots;
 
@@ -16,7 +15,6 @@ internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends =
 {
     private TrieDictionary<IReadOnlyList<string>> previousEndpoints = new();
     private TrieDictionary<EndpointPool> pools = new();
-    private Dictionary<(BackendTlsSettings Tls, TlsCertificate? ClientCertificate), Upstream> upstreams = [];
 
     /// <summary>
     /// Returns the endpoint pool of each backend, by backend name. An endpoint that belongs to several backends has
@@ -32,34 +30,6 @@ internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends =
             .Select(backend => (backend, UpdatePool(backend, endpoints.Find(backend)))));
         previousEndpoints = endpoints;
         return pools;
-    }
-
-    /// <summary>Returns the clients for TLS backends, by backend name and client certificate name.</summary>
-    /// <param name="certificates">The snapshot's parsed certificates, by name.</param>
-    public IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> UpdateUpstreams(
-        RoutingSnapshot snapshot, IReadOnlyDictionary<string, ServedCertificate?> certificates)
-    {
-        var nextUpstreams = new Dictionary<(BackendTlsSettings, TlsCertificate?), Upstream>();
-        var result = new Dictionary<(string, string?), Upstream>();
-        foreach (var certificateName in snapshot.Ports.Select(port => port.BackendClientCertificate).Distinct())
-        {
-            foreach (var (backend, tls) in snapshot.BackendTls)
-            {
-                var name = tls.ClientCertificate ?? certificateName;
-                var key = (tls, name is null ? null : snapshot.Certificates.GetValueOrDefault(name));
-                if (!nextUpstreams.TryGetValue(key, out var upstream))
-                {
-                    upstream = upstreams.GetValueOrDefault(key)
-                        ?? new Upstream(tls, name is null ? null : certificates.GetValueOrDefault(name)?.Context);
-                    nextUpstreams.Add(key, upstream);
-                }
-
-                result.Add((backend, certificateName), upstream);
-            }
-        }
-
-        upstreams = nextUpstreams;
-        return result;
     }
 
     /// <summary>The client for all backends that do not use TLS.</summary>

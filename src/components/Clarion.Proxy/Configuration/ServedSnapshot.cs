@@ -22,9 +22,7 @@ internal sealed class ServedSnapshot
 
     private readonly IReadOnlyDictionary<string, ServedCertificate?> certificates;
     private readonly TrieDictionary<EndpointPool> endpointPools;
-    private readonly IReadOnlyDictionary<string, BackendTlsSettings> backendTls;
-    private readonly HashSet<string?> backendClientCertificates;
-    private readonly IReadOnlyDictionary<(string Backend, string? ClientCertificate), Upstream> upstreams;
+    private readonly TlsUpstreams tlsUpstreams;
     private readonly Upstream cleartextUpstream;
 
     /// <param name="previous">
@@ -50,17 +48,7 @@ internal sealed class ServedSnapshot
             UpdateHosts(port, previous);
         endpointPools = backends.UpdateEndpointPools(snapshot);
         cleartextUpstream = backends.CleartextUpstream;
-        backendTls = snapshot.BackendTls;
-        backendClientCertificates = [.. snapshot.Ports.Select(port => port.BackendClientCertificate)];
-        if (previous is not null && HasSameBackendTls(previous))
-        {
-            upstreams = previous.upstreams;
-        }
-        else
-        {
-            TrustedCas.Preload(backendTls.Values.Select(tls => tls.CaCertificates));
-            upstreams = backends.UpdateUpstreams(snapshot, this.certificates);
-        }
+        tlsUpstreams = TlsUpstreams.Update(previous?.tlsUpstreams, snapshot, this.certificates);
     }
 
     /// <summary>The ports and certificates that are not in effect.</summary>
@@ -113,7 +101,7 @@ internal sealed class ServedSnapshot
 
     /// <param name="clientCertificate">The <see cref="GatewayPort.BackendClientCertificate"/> of a port.</param>
     public Upstream GetUpstream(string backend, string? clientCertificate) =>
-        upstreams.GetValueOrDefault((backend, clientCertificate)) ?? cleartextUpstream;
+        tlsUpstreams.Find(backend, clientCertificate) ?? cleartextUpstream;
 
     private static IEnumerable<ProxyError> GetCertificateErrors(RoutingSnapshot snapshot, CertificateCache cache) => (
         from port in snapshot.Ports
@@ -168,10 +156,6 @@ internal sealed class ServedSnapshot
             usable.Add(defaultCertificate);
         return usable;
     }
-
-    private bool HasSameBackendTls(ServedSnapshot other) => ReferenceEquals(backendTls, other.backendTls)
-        && ReferenceEquals(certificates, other.certificates)
-        && backendClientCertificates.SetEquals(other.backendClientCertificates);
 
     /// <summary>Indexes a port. If that fails, the port is closed, because its old rules may allow too much.</summary>
     private void AddPort(GatewayPort port, ServedSnapshot? previous, PathTableCache pathTables)
