@@ -11,6 +11,9 @@ internal sealed class NamespaceRule
     private readonly string ownerNamespace;
     private readonly Selector? selector;
 
+    /// <summary>The selector's result for each namespace, because the length of a selector has no limit.</summary>
+    private readonly Dictionary<string, bool> selections = new(StringComparer.Ordinal);
+
     /// <param name="rule">
     /// The <c>namespaces</c> field of <c>allowedRoutes</c> or <c>allowedListeners</c>, or null if it is not set.
     /// </param>
@@ -53,7 +56,19 @@ internal sealed class NamespaceRule
     {
         "All" => true,
         "Same" => ns == ownerNamespace,
-        "Selector" => selector is not null && getNamespaceLabels(ns) is { } labels && selector.Matches(labels),
+        "Selector" => IsSelected(ns, getNamespaceLabels),
         _ => false,
     };
+
+    /// <summary>A change to the labels needs a full translation, which creates new rules.</summary>
+    private bool IsSelected(string ns, Func<string, LabelSet?> getNamespaceLabels)
+    {
+        if (!selections.TryGetValue(ns, out var isSelected))
+        {
+            isSelected = selector is not null && getNamespaceLabels(ns) is { } labels && selector.Matches(labels);
+            selections.Add(ns, isSelected);
+        }
+
+        return isSelected;
+    }
 }

@@ -222,12 +222,16 @@ internal sealed class RouteState
                 listener.AttachedRouteCount += difference;
         }
 
+        if (!Policies.Any())
+            return;
+        var bypasses = attachedListeners.Where(listener => listener.BypassesBackendTls)
+            .Select(listener => (listener.GatewayKey, listener.Protocol)).ToHashSet();
         foreach (var policy in Policies)
         {
             foreach (var gateway in Gateways)
                 policy.CountAncestor(gateway, difference);
-            foreach (var listener in attachedListeners.Where(listener => listener.BypassesBackendTls))
-                policy.CountBypass(listener.GatewayKey, listener.Protocol, difference);
+            foreach (var (gateway, protocol) in bypasses)
+                policy.CountBypass(gateway, protocol, difference);
         }
     }
 
