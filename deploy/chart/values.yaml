@@ -158,7 +158,8 @@ gateway:
   allowExternalNames: false
   # Limits on what the Gateways, routes, Ingresses and policies of one namespace can use. The budgets are
   # `translationSteps`, `rules`, `hosts`, `aliases`, `expressions`, `regexMatchCost`, `routeBytes`, `configBytes`,
-  # `endpoints`, `dnsNames`, `listeners`, `proxyPorts`, `certificates`, `annotationSecrets` and `policyObjects`.
+  # `endpoints`, `dnsNames`, `listeners`, `proxyPorts`, `certificates`, `annotationSecrets`, `policyObjects` and
+  # `ingressHosts`.
   budgets:
     # Limits that replace the built-in ones in every namespace, such as `{proxyPorts: 16}`.
     defaults: {}

@@ -1154,7 +1154,7 @@ spec:
                 description: "The namespace that owns the host."
               reservesNames:
                 type: boolean
-                description: "Whether the host is a wildcard for which the owner has a certificate."
+                description: "Whether the host is a wildcard below which new names need consent."
               unusedSince:
                 type: string
                 format: date-time

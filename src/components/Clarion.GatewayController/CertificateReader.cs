@@ -81,6 +81,10 @@ public static class CertificateReader
                 string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), RemoveOtherText(keyPem))
             {
                 Validity = (leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime()),
+                Wildcards = leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+                    .SelectMany(extension => extension.EnumerateDnsNames())
+                    .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
+                    .Where(name => name.StartsWith('*')).ToHashSet(StringComparer.OrdinalIgnoreCase),
             };
         }
         catch (Exception exception) when (exception is CryptographicException or FormatException or ArgumentException

@@ -16,13 +16,16 @@ namespace Clarion.GatewayController.Ingresses;
 /// </summary>
 internal sealed class HostOwnershipReconciler(KubernetesClient client)
 {
-    /// <summary>The limit for one namespace's hosts in their grace period. The budgets limit its other hosts.</summary>
+    /// <summary>The limit for one namespace's hosts that are not served. The budgets limit its other hosts.</summary>
     internal const int MaxUnusedPerNamespace = 1_000;
 
     /// <summary>How often to check whether a grace period has ended.</summary>
     public static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(1);
 
     internal static readonly TimeSpan DefaultGracePeriod = TimeSpan.FromHours(1);
+
+    /// <summary>The limit for one namespace in one pass, because each pass prepares its writes again.</summary>
+    private const int MaxSavesPerPass = 500;
 
     /// <summary>The number of the pass since which each host has needed a write.</summary>
     private Dictionary<HostKey, long> firstPasses = [];
@@ -65,9 +68,10 @@ internal sealed class HostOwnershipReconciler(KubernetesClient client)
             var unused = hosts.Where(entry => !entry.Value.IsInUse)
                 .OrderByDescending(entry => GetUnusedSince(entry.Value, now))
                 .ThenBy(entry => entry.Key.Host, StringComparer.Ordinal).ToList();
-            foreach (var (key, host) in hosts.Where(entry => entry.Value.IsInUse))
+            var unservedCount = unused.Count + hosts.Count(entry => entry.Value.IsOverBudget);
+            foreach (var (key, host) in hosts.Where(entry => entry.Value is { IsInUse: true, IsSaved: false }))
             {
-                if (host.Record is not null || unused.Count <= MaxUnusedPerNamespace)
+                if (host.Record is not null || unservedCount <= MaxUnusedPerNamespace)
                     kept.Add(key, host);
             }
 
@@ -97,8 +101,12 @@ internal sealed class HostOwnershipReconciler(KubernetesClient client)
         firstPasses = hosts.Keys.ToDictionary(key => key, key => firstPasses.GetValueOrDefault(key, passCount));
         var unrecordedByWildcard = hosts.Keys.Where(key => hosts[key].Record is null)
             .ToLookup(key => key.FindWildcard(), key => firstPasses[key]);
+        var counts = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var (key, host) in hosts)
         {
+            var count = counts.GetValueOrDefault(host.Spec.Owner);
+            if (count == MaxSavesPerPass)
+                continue;
             var spec = host.Spec with { UnusedSince = host.IsInUse ? null : GetUnusedSince(host, now) };
 
             // A reservation would displace the earlier hosts below the wildcard that have no record yet.
@@ -107,6 +115,7 @@ internal sealed class HostOwnershipReconciler(KubernetesClient client)
                 spec = spec with { ReservesNames = false };
             if ((host with { Spec = spec }).IsSaved)
                 continue;
+            counts[host.Spec.Owner] = count + 1;
             var metadata = host.Record?.Metadata ?? new ObjectMeta { Name = key.GetRecordName() };
             yield return new HostOwnership { Metadata = metadata, Spec = spec };
         }

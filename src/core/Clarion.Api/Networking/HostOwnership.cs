@@ -35,7 +35,7 @@ public sealed record HostOwnershipSpec
     /// <summary>The other namespaces that have paths on the host, in the order of their arrival.</summary>
     public IReadOnlyList<string> Guests { get; init => field = value ?? []; } = [];
 
-    /// <summary>Whether the host is a wildcard for which the owner has a certificate.</summary>
+    /// <summary>Whether the host is a wildcard below which new names need consent.</summary>
     public bool ReservesNames { get; init; }
 
     /// <summary>The start of the grace period. It is absent while the owner has an Ingress for the host.</summary>

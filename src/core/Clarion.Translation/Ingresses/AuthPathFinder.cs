@@ -4,6 +4,7 @@ using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Budgets;
+using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses;
@@ -40,7 +41,7 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
     /// <summary>Returns the other hosts on which the result for an Ingress depends.</summary>
     public static IEnumerable<string> GetHosts(IngressState ingress) =>
         ingress is { IsUsable: true, AuthUrl: { NamesService: false, Url.Host: { } name } }
-            ? [name, IngressTlsReader.GetWildcard(name)]
+            ? [name, HostKey.GetWildcard(name)]
             : [];
 
     /// <param name="host">The protected host.</param>
@@ -94,7 +95,7 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
 
     private static Diagnostic CreateTrustError(RankedPath match, ObjectKey service)
     {
-        var isClearOwner = match.Host.IsOfOwner(match.Ingress) && match.Host.Paths.HasClearOwner;
+        var isClearOwner = match.Host.ClearOwner == match.Ingress.Key.Namespace;
         var origin = isClearOwner ? "another namespace" : "another namespace that is not known to own the host";
         // An Ingress of another namespace than the owner may have taken over the path. Otherwise, the class only has to
         // list the Service.
@@ -120,15 +121,15 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
     /// <summary>
     /// Returns a path that would receive the URL if it had consent, or null. An application must not replace it as the
     /// authorization server. Any tenant can create such a path, so an unlisted one counts only if the replacement
-    /// would be a backend of the protected Ingress.
+    /// would be a root path with a backend of the protected Ingress.
     /// </summary>
     private RankedPath? FindRejectedServer(List<SharedHost> hosts, RankedPath trusted)
     {
-        var isOwnBackend = trusted.Ingress.Mode == IngressMode.Served
+        var isApplication = !trusted.HasLiteralPrefix && trusted.Ingress.Mode == IngressMode.Served
             && ProtectedBackends.Contains(trusted.Ingress.FindBackend(trusted.Path)?.Name);
         var steps = new MatchMeter(MaxUntrustedSteps);
         return hosts.Take(hosts.IndexOf(trusted.Host) + 1).Select(shared => shared.Rejected).OfType<SharedHost>()
-            .SelectMany(shared => isOwnBackend ? shared.Paths.All : shared.Paths.Listed)
+            .SelectMany(shared => isApplication ? shared.Paths.All : shared.Paths.Listed)
             .FirstOrDefault(path => (path.Matches(requestPath, steps) && Outranks(path)) || steps.IsExhausted);
 
         bool Outranks(RankedPath path) =>
@@ -151,7 +152,7 @@ internal sealed class AuthPathFinder(IngressState ingress, Func<string, SharedHo
     {
         if (match.IsListed)
             return true;
-        if (match.Path.Expression.LiteralPrefix.AsSpan().ContainsAnyExcept('/'))
+        if (match.HasLiteralPrefix)
         {
             return isBest || match.Ingress.Mode != IngressMode.Served
                 || !ProtectedBackends.Contains(match.Ingress.FindBackend(match.Path)?.Name);

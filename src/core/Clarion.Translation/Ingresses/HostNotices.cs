@@ -20,9 +20,9 @@ internal sealed class HostNotices
         if (verdict.Admits(request) || IsImplicit(request))
             return null;
         var authority = GetAuthority(verdict);
-        var subject = request.Spec is null ? "An alias of the Ingress" : "The Ingress";
+        var subject = request.IsAlias ? "An alias of the Ingress" : "The Ingress";
         var owned = authority.Key.Host.Length == 0 ? "the rules without a host" : authority.Key.Host;
-        var canConsent = authority.OwnerIngress is not null && (request.Spec is not null || authority != verdict);
+        var canConsent = authority.OwnerIngress is not null && (!request.IsAlias || authority != verdict);
         return RoutingReason.HostNotOwned.ToDiagnostic(
             $"{subject} is not served for {SharedHost.Describe(request.Key.Host)}, because namespace "
                 + $"{authority.Owner} owns {owned}.",
@@ -94,6 +94,6 @@ internal sealed class HostNotices
 
         return RoutingReason.HostRequestRejected.ToDiagnostic(
             $"Ingress {request.Ingress.Key} tried to serve {host}, and was rejected.",
-            request.Spec is null ? "Have that namespace remove the alias." : null);
+            request.IsAlias ? "Have that namespace remove the alias." : null);
     }
 }

@@ -19,6 +19,9 @@ internal sealed class HostOwners
     /// <summary>The hosts that are not settled, by their wildcard and by the empty host.</summary>
     private readonly MultiMap<HostKey, HostKey> dependents = new();
 
+    /// <summary>The number of omitted Ingresses for each host. They are not metered, so they get no verdicts.</summary>
+    private readonly Dictionary<(HostKey Key, string Namespace), int> omittedCounts = [];
+
     private readonly HostNotices notices = new();
     private HashSet<HostKey> changed = [];
 
@@ -45,6 +48,7 @@ internal sealed class HostOwners
     /// <summary>Adds an Ingress, which must not get another budget verdict before it is removed.</summary>
     public void Add(IngressState ingress)
     {
+        CountOmitted(ingress, 1);
         requestsByIngress.Add(ingress, HostRequest.CreateAll(ingress));
         foreach (var request in requestsByIngress[ingress])
         {
@@ -55,8 +59,10 @@ internal sealed class HostOwners
 
     public void Remove(IngressState ingress)
     {
-        requestsByIngress.Remove(ingress, out var removed);
-        foreach (var request in removed ?? [])
+        if (!requestsByIngress.Remove(ingress, out var removed))
+            return;
+        CountOmitted(ingress, -1);
+        foreach (var request in removed)
         {
             requests.Remove([request.Key], request);
             changed.Add(request.Key);
@@ -110,11 +116,29 @@ internal sealed class HostOwners
 
     /// <summary>Returns the Ingresses whose spec for a host is not admitted.</summary>
     public IEnumerable<IngressState> GetRejected(HostKey key) => FindRejected(verdicts.GetValueOrDefault(key))
-        .Where(request => request.Spec is not null).Select(request => request.Ingress);
+        .Where(request => !request.IsAlias).Select(request => request.Ingress);
 
-    /// <summary>Returns whether a host's requests could reach another namespace if the host had no listener.</summary>
-    public bool NeedsListener(HostKey key) => key.Host.Length > 0 && verdicts.GetValueOrDefault(key)?.Owner is { } owner
-        && GetWiderHosts(key).Select(verdicts.GetValueOrDefault).OfType<HostVerdict>().FirstOrDefault()?.Owner != owner;
+    /// <inheritdoc cref="HostVerdict.ClearOwner"/>
+    public string? FindClearOwner(HostKey key) => verdicts.GetValueOrDefault(key)?.ClearOwner;
+
+    /// <summary>Returns the owner if the first rule is that of a guest that may only add paths, or null.</summary>
+    public string? FindAbsentOwner(HostKey key) =>
+        GetAdmitted(key).FirstOrDefault(request => request is { Spec.HasRule: true, Ingress.IsCanary: false })
+            is { } first && !verdicts[key].HasConsent(first.Namespace)
+            ? verdicts[key].Owner
+            : null;
+
+    /// <summary>
+    /// Returns whether a host's requests could bypass an access control or reach another namespace if the host had no
+    /// listener.
+    /// </summary>
+    public bool NeedsListener(HostKey key)
+    {
+        if (GetAdmitted(key).Any(request => request.IsAlias && request.Ingress.ControlsAccess))
+            return true;
+        var wider = GetWiderHosts(key).Select(verdicts.GetValueOrDefault).OfType<HostVerdict>().FirstOrDefault();
+        return key.Host.Length > 0 && verdicts.GetValueOrDefault(key)?.Owner is { } owner && wider?.Owner != owner;
+    }
 
     /// <summary>Returns the errors of an Ingress that concern ownership.</summary>
     public IEnumerable<Diagnostic?> GetErrors(IngressState ingress) => requestsByIngress[ingress]
@@ -136,7 +160,7 @@ internal sealed class HostOwners
         verdict?.Requests.Where(request => !verdict.Admits(request)) ?? [];
 
     private static bool HasSameEffect(HostVerdict? before, HostVerdict? after) =>
-        before is not null && after is { IsSettled: true }
+        before is not null && after is { IsSettled: true } && before.ClearOwner == after.ClearOwner
         && before.Requests.SequenceEqual<HostRequest>(after.Requests, ReferenceEqualityComparer.Instance)
         && GetAdmitted(before).SequenceEqual(GetAdmitted(after));
 
@@ -148,12 +172,26 @@ internal sealed class HostOwners
             yield return key with { Host = "" };
     }
 
+    private void CountOmitted(IngressState ingress, int change)
+    {
+        if (ingress.Mode != IngressMode.Omitted)
+            return;
+        foreach (var key in ingress.RoutedHosts.Select(host => new HostKey(ingress.Class.Name, host)))
+        {
+            omittedCounts.Remove((key, ingress.Key.Namespace), out var count);
+            if (count + change > 0)
+                omittedCounts.Add((key, ingress.Key.Namespace), count + change);
+            if (records.GetValueOrDefault(key)?.Spec.Owner == ingress.Key.Namespace)
+                changed.Add(key);
+        }
+    }
+
     private HostVerdict? CreateVerdict(HostKey key, IngressObjects objects)
     {
         var verdict = new HostVerdict(
             key, requests[key], classes.GetValueOrDefault(key.ClassName)?.Ownership, records.GetValueOrDefault(key),
             key.FindWildcard() is { } wildcard ? verdicts.GetValueOrDefault(wildcard) : null,
-            objects.FindServingNamespace(key));
+            objects.FindServingNamespace(key), ns => omittedCounts.ContainsKey((key, ns)));
         return verdict is { Owner: null, Requests.Count: 0 } ? null : verdict;
     }
 
@@ -172,7 +210,7 @@ internal sealed class HostOwners
         if (after.Result is not { } result)
             return;
         All.Add(key, result);
-        if (!result.IsSaved || !result.IsInUse)
+        if (!result.IsSaved || !result.IsInUse || result.IsOverBudget)
             Pending.Add(key, result);
     }
 }

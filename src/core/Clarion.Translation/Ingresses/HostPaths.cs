@@ -11,7 +11,6 @@ internal sealed class HostPaths(SharedHost shared)
 {
     private ILookup<CanaryRouting.PathId, (IngressState Ingress, PathSpec Path)>? mainPaths;
     private List<IngressState>? firstOfNamespaces;
-    private bool? hasClearOwner;
 
     /// <summary>The paths of all Ingresses other than canaries, from the highest precedence to the lowest.</summary>
     public List<RankedPath> All => field ??= Rank();
@@ -22,10 +21,6 @@ internal sealed class HostPaths(SharedHost shared)
     /// <summary>The other entries of <see cref="All"/>, by namespace.</summary>
     public ILookup<string, RankedPath> Unlisted =>
         field ??= All.Where(path => !path.IsListed).ToLookup(path => path.Ingress.Key.Namespace);
-
-    /// <summary>Whether more than names determine the owner. Manifests, for example, have no creation time.</summary>
-    public bool HasClearOwner => hasClearOwner ??= !shared.WithRules.Exists(other => !shared.IsOfOwner(other)
-        && other.Ingress.Metadata.CreationTimestamp == shared.Owner?.Ingress.Metadata.CreationTimestamp);
 
     private List<IngressState> FirstWithAlias => field ??= [.. shared.WithAliases.OrderBy(state => state.Key).Take(1)];
 
@@ -64,6 +59,9 @@ internal sealed record RankedPath(SharedHost Host, IngressState Ingress, PathSpe
 {
     /// <summary>Whether the class lists the path's Service as an authorization server.</summary>
     public bool IsListed { get; } = Path.Service is { } service && Ingress.Class.AuthServices.Contains(service);
+
+    /// <summary>Whether the path starts with literal text other than slashes, unlike a root path.</summary>
+    public bool HasLiteralPrefix => Path.Expression.LiteralPrefix.AsSpan().ContainsAnyExcept('/');
 
     public bool Matches(string requestPath, MatchMeter meter) =>
         PathExpression.Matches(Match, Path.Expression, requestPath, meter);

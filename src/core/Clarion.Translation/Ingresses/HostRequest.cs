@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
 using Clarion.Translation.Inputs;
@@ -14,11 +16,21 @@ internal sealed record HostRequest(HostKey Key, IngressState Ingress, HostSpec? 
 
     public string Namespace => Ingress.Key.Namespace;
 
+    /// <summary>Whether the host comes from an annotation.</summary>
+    [MemberNotNullWhen(false, nameof(Spec))]
+    public bool IsAlias => Spec is null;
+
+    /// <summary>Whether the Ingress is served, and does not merely guard the host.</summary>
+    public bool IsServed => Ingress.Mode == IngressMode.Served;
+
+    /// <summary>The Ingress's TLS Secrets for the host. An alias has those of its source.</summary>
+    public List<ObjectKey> Secrets => (Spec ?? Ingress.GetSpec(Ingress.GetAlias(Key.Host).Source)).Secrets;
+
     /// <summary>Whether the request is a rule or an alias, rather than only a TLS entry or a default backend.</summary>
     public bool IsRouting => Spec is not { HasRule: false };
 
     /// <summary>Whether the request is for a site. A canary and an HTTP-01 solver only accompany a site.</summary>
-    public bool IsSite => IsRouting && !Ingress.IsCanary && (Spec is null || !SharedHost.IsSolver(Ingress, Spec));
+    public bool IsSite => IsRouting && !Ingress.IsCanary && (IsAlias || !SharedHost.IsSolver(Ingress, Spec));
 
     /// <summary>Returns the requests of an Ingress that has its budget verdict.</summary>
     public static List<HostRequest> CreateAll(IngressState ingress)
@@ -26,11 +38,10 @@ internal sealed record HostRequest(HostKey Key, IngressState Ingress, HostSpec? 
         if (ingress.Mode == IngressMode.Omitted)
             return [];
         var consent = ParseConsent(GetConsentText(ingress)) ?? [];
-        var aliases = ingress.Mode == IngressMode.Served ? ingress.Aliases : [];
         return
         [
             .. ingress.Hosts.Select(spec => Create(spec.Host, spec)),
-            .. aliases.Select(alias => Create(alias.Host, null)),
+            .. ingress.Aliases.Select(alias => Create(alias.Host, null)),
         ];
 
         HostRequest Create(string host, HostSpec? spec) =>

@@ -29,7 +29,7 @@ internal sealed class HostRules
         this.shared = shared;
         this.findHost = findHost;
         Canaries = new CanaryRouting(shared);
-        RedirectsToHttps = shared.All.Exists(entry => entry.Spec.RequiresTls && shared.IsOfOwner(entry.Ingress));
+        RedirectsToHttps = shared.All.Exists(entry => entry.Spec.RequiresTls && shared.ControlsTls(entry.Ingress));
         var paths = SelectPaths();
         var defaultBackend = SelectDefaultBackend(paths);
         var canaryGuards = CanaryGuards.Create(shared, paths, closedNamespaces);

@@ -10,8 +10,12 @@ namespace Clarion.Translation.Ingresses;
 /// </remarks>
 internal sealed class HostVerdict
 {
+    /// <summary>How many labels above a wildcard the wildcard of its certificate can be.</summary>
+    private const int MaxParentLevels = 3;
+
     private readonly OwnershipSettings? settings;
     private readonly HashSet<string> consent = new(StringComparer.Ordinal);
+    private readonly HashSet<string> keptGuests = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> ranks = new(StringComparer.Ordinal);
     private readonly bool hasNginxDefault;
     private readonly bool reservesNames;
@@ -19,13 +23,15 @@ internal sealed class HostVerdict
     /// <param name="settings">The settings of the class, or null if the class no longer exists.</param>
     /// <param name="wildcard">The verdict on the wildcard that matches the host, or null.</param>
     /// <param name="previous">See <see cref="IngressObjects.FindServingNamespace"/>.</param>
+    /// <param name="hasOmittedIngress">Returns whether a namespace has an omitted Ingress for the host.</param>
     public HostVerdict(
         HostKey key,
         IEnumerable<HostRequest> requests,
         OwnershipSettings? settings,
         HostOwnership? record,
         HostVerdict? wildcard,
-        string? previous)
+        string? previous,
+        Func<string, bool> hasOmittedIngress)
     {
         Key = key;
         this.settings = settings;
@@ -37,40 +43,54 @@ internal sealed class HostVerdict
         var assigned = settings?.Assignments.GetValueOrDefault(key.Host);
         Owner = assigned?[0] ?? record?.Spec.Owner;
         Reservation = Owner is null && wildcard is { reservesNames: true } ? wildcard : null;
-        Owner ??= SelectNewOwner(previous);
+        Owner ??= SelectNewOwner(Requests, Reservation, previous);
         if (Owner is null)
             return;
 
         var saved = record?.Spec.Owner == Owner ? record.Spec : null;
         var sites = Requests.FindAll(request => request.Namespace == Owner && request.IsSite);
         OwnerIngress = sites.FirstOrDefault()?.Ingress;
-        IsSettled = saved is not null && sites.Exists(site => site.Spec is not null);
+        IsSettled = saved is not null && sites.Exists(site => !site.IsAlias);
+        var ownerTime = OwnerIngress?.Ingress.Metadata.CreationTimestamp;
+        var isTie = assigned is null && saved is null && Requests.Exists(
+            other => other.Namespace != Owner && other.IsSite
+                && other.Ingress.Ingress.Metadata.CreationTimestamp == ownerTime);
+        ClearOwner = isTie ? null : Owner;
 
         // Only a recorded wildcard reserves names, so the hosts that existed before it have their records by then.
-        reservesNames = assigned is not null || saved?.ReservesNames == true;
+        reservesNames = record?.Spec.ReservesNames == true;
+        var isWildcard = key.Host is ['*', '.', ..];
 
         // The class of the owner decides, because any tenant can choose the class nginx.
         hasNginxDefault = settings?.SharesHosts is null && sites.Count > 0
             && sites.TrueForAll(site => site.Ingress.IsNginxClass);
         consent.UnionWith(assigned ?? [Owner]);
+        consent.UnionWith(sites.SelectMany(site => site.Consent));
 
-        // The guests keep working while the owner has no Ingress that could carry its consent.
-        consent.UnionWith(sites.Count > 0 ? sites.SelectMany(site => site.Consent) : saved?.Guests ?? []);
+        // The guests keep their paths while the owner has no Ingress. The record does not show that they had consent.
+        if (sites.Count == 0)
+            keptGuests.UnionWith(saved?.Guests ?? []);
         var spec = new HostOwnershipSpec
         {
             IngressClassName = key.ClassName,
             Host = key.Host,
             Owner = Owner,
             Guests = SelectGuests(saved),
-            ReservesNames = key.Host.StartsWith('*') && HasCertificate(saved?.ReservesNames == true),
+            ReservesNames = isWildcard && (assigned is not null || HasCertificate()),
         };
         var withSites = Requests.Where(request => request.IsSite).Select(request => request.Namespace).ToHashSet();
         Ranking = [.. spec.Guests.Prepend(Owner).OrderByDescending(withSites.Contains)];
         foreach (var (rank, ns) in Ranking.Index())
             ranks.Add(ns, rank);
-        var isInUse = Requests.Exists(request => request.Namespace == Owner && request.IsRouting);
-        if (isInUse || record is not null)
-            Result = new HostOwner(spec, record, isInUse, Ranking[0], settings?.GracePeriod);
+        var uses = Requests.FindAll(request => request.Namespace == Owner && request.IsRouting);
+        var isActive = uses.Exists(use => use.IsServed) || (isWildcard && assigned is not null);
+        var isInUse = isActive || uses.Count > 0 || (saved is not null && hasOmittedIngress(Owner));
+        if (!isInUse && record is null)
+            return;
+        Result = new HostOwner(spec, record, isInUse, Ranking[0], settings?.GracePeriod)
+        {
+            IsOverBudget = isInUse && !isActive,
+        };
     }
 
     public HostKey Key { get; }
@@ -80,6 +100,9 @@ internal sealed class HostVerdict
 
     /// <summary>The namespace that owns the host, or null if no request can acquire it.</summary>
     public string? Owner { get; }
+
+    /// <summary>The owner, or null if only its name was decisive. Manifests have no creation time.</summary>
+    public string? ClearOwner { get; }
 
     /// <summary>The Ingress that receives the owner's Events, or null.</summary>
     public IngressState? OwnerIngress { get; }
@@ -107,20 +130,32 @@ internal sealed class HostVerdict
     {
         if (Owner is null)
             return Reservation?.HasConsent(request.Namespace) != false;
-        return request.Spec is null ? request.Namespace == Ranking[0] : AllowsPaths(request.Namespace);
+        return request.IsAlias
+            ? request.Namespace == Ranking[0] && HasConsent(request.Namespace)
+            : AllowsPaths(request.Namespace);
     }
 
+    private static string? SelectNewOwner(List<HostRequest> requests, HostVerdict? reservation, string? previous) =>
+        requests.Where(request => request.IsSite && request.IsServed).Select(request => request.Namespace)
+            .Where(ns => reservation?.HasConsent(ns) != false).OrderByDescending(ns => ns == previous).FirstOrDefault();
+
     /// <summary>A reservation outlasts a missing Secret, because deleting a Secret is a way to renew it.</summary>
-    private bool HasCertificate(bool wasReserved) => OwnerIngress is null
-        ? wasReserved
-        : Requests.Exists(request => request.Namespace == Owner && request.Spec is { RequiresTls: true } spec
-            && spec.Secrets.Exists(secret => wasReserved || request.Ingress.Certificates.ContainsKey(secret)));
+    private bool HasCertificate()
+    {
+        if (OwnerIngress is null)
+            return reservesNames;
+        List<string> names = [Key.Host];
+        while (names.Count <= MaxParentLevels && HostKey.GetWildcard(names[^1][2..]) is ['*', '.', ..] parent)
+            names.Add(parent);
+        var certificates =
+            from request in Requests
+            where request.Namespace == Owner
+            from secret in request.Secrets
+            select request.Ingress.Certificates.GetValueOrDefault(secret)?.Value;
+        return certificates.Any(certificate => certificate?.Wildcards?.Overlaps(names) ?? reservesNames);
+    }
 
-    private bool AllowsPaths(string ns) => hasNginxDefault || HasConsent(ns);
-
-    private string? SelectNewOwner(string? previous) => Requests
-        .Where(request => request.IsSite && request.Ingress.Mode == IngressMode.Served && Admits(request))
-        .Select(request => request.Namespace).OrderByDescending(ns => ns == previous).FirstOrDefault();
+    private bool AllowsPaths(string ns) => hasNginxDefault || HasConsent(ns) || keptGuests.Contains(ns);
 
     /// <summary>The recorded guests come first, so that the edit of an older Ingress cannot take their paths.</summary>
     private List<string> SelectGuests(HostOwnershipSpec? saved)

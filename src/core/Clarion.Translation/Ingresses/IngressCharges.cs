@@ -23,6 +23,8 @@ internal static class IngressCharges
         if (state.Settings.Policy.RegexRedirect is { } redirect)
             meter.Spend((long)redirect.Location.Length * WorkMeter.StepsPerSymbol);
         meter.Add(Budget.AnnotationSecrets, CountSecretCopies(state));
+        foreach (var host in meter.Visit(state.RoutedHosts))
+            meter.Add([new Charge(Budget.IngressHosts, 1, $"{state.Class.Name} {host}")]);
         foreach (var spec in meter.Visit(state.Hosts, WorkMeter.StepsPerHost))
             AddHost(meter, state, spec);
         foreach (var alias in meter.Visit(state.Aliases, WorkMeter.StepsPerHost))
@@ -94,7 +96,8 @@ internal static class IngressCharges
     private static void AddRedirect(WorkMeter meter, IngressState state) =>
         AddRule(meter, state, new HttpRule(state.Name, [""], [], [], []));
 
-    private static void AddListener(WorkMeter meter, string host, HostSpec spec)
+    /// <summary>Charges the listener for a host or an alias.</summary>
+    public static void AddListener(WorkMeter meter, string host, HostSpec spec)
     {
         List<string> certificates = [.. meter.Visit(spec.Secrets).Select(IngressNames.GetName)];
         meter.Add(Budget.Hosts, 1);

@@ -127,7 +127,7 @@ internal sealed class IngressHost
         IngressState? winner = null;
         foreach (var ingress in Shared.WithRules.Where(state => state.Settings.IsPassthrough))
         {
-            if (!Shared.IsOfOwner(ingress))
+            if (!Shared.ControlsTls(ingress))
             {
                 Shared.ReportOtherOwner(ingress, Passthrough);
             }
@@ -202,7 +202,7 @@ internal sealed class IngressHost
         var tlsSpecs = Shared.All.Where(entry =>
             entry.Ingress.Mode == IngressMode.Served && (entry.Spec.RequiresTls || entry.Spec.Secrets.Count > 0));
         var ownerHasSecret =
-            Shared.All.Exists(entry => Shared.IsOfOwner(entry.Ingress) && entry.Spec.Secrets.Count > 0);
+            Shared.All.Exists(entry => Shared.ControlsTls(entry.Ingress) && entry.Spec.Secrets.Count > 0);
         foreach (var (ingress, spec) in tlsSpecs)
         {
             if (Shared.Owner is null)
@@ -212,7 +212,7 @@ internal sealed class IngressHost
                     "Add a rule for the host, or remove the host from spec.tls.")
                     .NeedsOtherIngress().AtField("spec.tls"));
             }
-            else if (Shared.IsOfOwner(ingress))
+            else if (Shared.ControlsTls(ingress))
             {
                 AddCertificates(ingress, spec, names);
             }
@@ -222,7 +222,7 @@ internal sealed class IngressHost
             }
 
             var lacksCertificate = needsCertificate && !ownerHasSecret && ingressClass.DefaultCertificate is null;
-            if (Shared.IsOfOwner(ingress) && lacksCertificate)
+            if (Shared.ControlsTls(ingress) && lacksCertificate)
             {
                 Shared.Report(
                     ingress, RoutingReason.InvalidCertificateRef,

@@ -93,6 +93,8 @@ internal sealed class IngressHosts(
         var rejected = owners.GetRejected(id).ToList();
         sharedHosts.Add(id, new SharedHost(id.Host, GetIngresses(id, isAlias: false))
         {
+            ClearOwner = owners.FindClearOwner(id),
+            AbsentOwner = owners.FindAbsentOwner(id),
             WithAliases = [.. withAliases],
             Rejected = rejected.Count > 0 ? new SharedHost(id.Host, rejected) : null,
         });
@@ -125,7 +127,9 @@ internal sealed class IngressHosts(
     }
 
     private IEnumerable<IngressState> GetIngresses(HostKey id, bool isAlias) =>
-        owners.GetAdmitted(id).Where(request => (request.Spec is null) == isAlias).Select(request => request.Ingress);
+        from request in owners.GetAdmitted(id)
+        where request.IsAlias == isAlias && (!isAlias || request.IsServed)
+        select request.Ingress;
 
     private void Update(IngressState state, Action<IngressIndex<HostKey>, IEnumerable<HostKey>> update)
     {

@@ -24,7 +24,7 @@ public sealed record IngressResults(
     /// <summary>The hosts that have or need a HostOwnership.</summary>
     public ImmutableDictionary<HostKey, HostOwner> Owners { get; init; } = [];
 
-    /// <summary>The hosts whose record is out of date or in its grace period.</summary>
+    /// <summary>The hosts whose record is out of date, or that are unused or over budget.</summary>
     public ImmutableDictionary<HostKey, HostOwner> PendingOwners { get; init; } = [];
 }
 

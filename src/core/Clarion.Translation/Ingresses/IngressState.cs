@@ -93,6 +93,10 @@ internal sealed class IngressState
 
     public IReadOnlyList<HostAlias> Aliases { get; } = [];
 
+    /// <summary>The hosts of the rules and the aliases.</summary>
+    public IEnumerable<string> RoutedHosts =>
+        Hosts.Where(host => host.HasRule).Select(host => host.Host).Concat(Aliases.Select(alias => alias.Host));
+
     /// <inheritdoc cref="IngressReader.DefaultBackend"/>
     public PathSpec? DefaultBackend => spec.DefaultBackend;
 
@@ -204,6 +208,8 @@ internal sealed class IngressState
     {
         foreach (var host in meter.Visit(Hosts, WorkMeter.StepsPerHost))
             IngressCharges.AddGuard(meter, this, host);
+        foreach (var alias in meter.Visit(Aliases, WorkMeter.StepsPerHost))
+            IngressCharges.AddListener(meter, alias.Host, GetSpec(alias.Source));
     }
 
     /// <param name="budgetRejection">The ledger's verdict, or null if the Ingress is within budget.</param>
@@ -353,7 +359,7 @@ internal sealed class IngressState
 /// <summary>The ways in which an Ingress takes part in the snapshot.</summary>
 internal enum IngressMode
 {
-    /// <summary>The Ingress is rejected and owns no host.</summary>
+    /// <summary>The Ingress is rejected and adds nothing to the snapshot.</summary>
     Omitted,
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Ingresses;
 
@@ -10,7 +11,7 @@ internal static class IngressTlsReader
     public static void AddTo(Dictionary<string, HostSpec> hosts, Ingress ingress)
     {
         var ruleSpecs = hosts.Values.Where(spec => spec.HasRule).ToList();
-        var specsByWildcard = ruleSpecs.ToLookup(spec => GetWildcard(spec.Host), StringComparer.Ordinal);
+        var specsByWildcard = ruleSpecs.ToLookup(spec => HostKey.GetWildcard(spec.Host), StringComparer.Ordinal);
         var secretsByHost =
             from entry in ingress.Spec.Tls
             from host in (entry.Hosts ?? []).DefaultIfEmpty("")
@@ -32,7 +33,7 @@ internal static class IngressTlsReader
             if (covered.Count == 0 && host.Length > 0)
             {
                 // The proxy selects among the certificates of a wider rule by SNI.
-                if ((FindRuleSpec(GetWildcard(host)) ?? FindRuleSpec("")) is { } wider)
+                if ((FindRuleSpec(HostKey.GetWildcard(host)) ?? FindRuleSpec("")) is { } wider)
                 {
                     wider.Secrets.AddRange(secrets);
                     continue;
@@ -53,8 +54,4 @@ internal static class IngressTlsReader
         HostSpec? FindRuleSpec(string host) =>
             hosts.GetValueOrDefault(host) is { HasRule: true } found ? found : null;
     }
-
-    /// <summary>Replaces the first label with an asterisk. A host without a dot is returned unchanged.</summary>
-    public static string GetWildcard(string host) =>
-        host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? $"*{host[dot..]}" : host;
 }

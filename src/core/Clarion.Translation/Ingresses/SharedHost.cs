@@ -47,6 +47,12 @@ internal sealed class SharedHost
     /// <summary>The specs that lack consent, or null. They only show where an <c>auth-url</c> should lead.</summary>
     public SharedHost? Rejected { get; init; }
 
+    /// <inheritdoc cref="HostVerdict.ClearOwner"/>
+    public string? ClearOwner { get; init; }
+
+    /// <inheritdoc cref="HostOwners.FindAbsentOwner"/>
+    public string? AbsentOwner { get; init; }
+
     public IngressState? Owner => WithRules.FirstOrDefault();
 
     public Dictionary<ObjectKey, List<Diagnostic>> Errors { get; } = [];
@@ -97,6 +103,9 @@ internal sealed class SharedHost
 
     public bool IsOfOwner(IngressState ingress) => ingress.Key.Namespace == Owner?.Key.Namespace;
 
+    /// <summary>Returns whether an Ingress may supply certificates and use <c>ssl-passthrough</c>.</summary>
+    public bool ControlsTls(IngressState ingress) => AbsentOwner is null && IsOfOwner(ingress);
+
     /// <summary>Returns whether an Ingress of the same namespace makes the paths regular expressions.</summary>
     public bool UsesRegex(IngressState ingress) => regexNamespaces.Contains(ingress.Key.Namespace);
 
@@ -121,8 +130,13 @@ internal sealed class SharedHost
         Errors[ingress.Key].Add(error);
     }
 
-    public void ReportOtherOwner(IngressState ingress, string field) => Report(
-        ingress, RoutingReason.IngressConflict,
-        $"{field} is not used for {Description}, because Ingress {Owner!.Key} in another namespace has precedence.",
-        $"Set it in an Ingress of namespace {Owner.Key.Namespace}, or use another host.");
+    public void ReportOtherOwner(IngressState ingress, string field)
+    {
+        var cause = AbsentOwner is null
+            ? $"Ingress {Owner!.Key} in another namespace has precedence"
+            : $"namespace {AbsentOwner} owns the host";
+        Report(
+            ingress, RoutingReason.IngressConflict, $"{field} is not used for {Description}, because {cause}.",
+            $"Set it in an Ingress of namespace {AbsentOwner ?? Owner!.Key.Namespace}, or use another host.");
+    }
 }

@@ -31,7 +31,10 @@ public readonly record struct HostKey(string ClassName, string Host)
     }
 
     /// <summary>Returns the wildcard that matches a hostname, or null for a single label or a wildcard.</summary>
-    public HostKey? FindWildcard() => Host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot && Host[0] != '*'
-        ? new HostKey(ClassName, $"*{Host[dot..]}")
-        : null;
+    public HostKey? FindWildcard() =>
+        GetWildcard(Host) is var wildcard && wildcard != Host ? new HostKey(ClassName, wildcard) : null;
+
+    /// <summary>Replaces the first label with an asterisk. A host without a dot is returned unchanged.</summary>
+    internal static string GetWildcard(string host) =>
+        host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? $"*{host[dot..]}" : host;
 }

@@ -11,7 +11,7 @@ public sealed class HostOwnershipTests : AnnotationTest
 {
     private const string Shop = "http://shop.example/";
     private const string Consent = "clarion-lb.dev/share-hosts-with";
-    private const string WildcardTls = "tls: [{hosts: ['*.example'], secretName: cert}]";
+    private const string WildcardTls = "tls: [{hosts: ['*.example'], secretName: wild}]";
     private const string Challenge = ".well-known/acme-challenge/token";
 
     /// <summary>The host and the annotations with which another namespace tries to get shop.example.</summary>
@@ -34,6 +34,8 @@ public sealed class HostOwnershipTests : AnnotationTest
         await base.InitializeAsync();
         Cluster.ConfigureClass("serve-nginx-class=true");
         Cluster.PutSecret("b/cert", Authority.Issue("evil.test"));
+        Cluster.PutSecret("a/wild", Authority.Issue("*.example"));
+        Cluster.PutSecret("b/wild", Authority.Issue("*.example"));
         PutHost("b/old", "own.test");
     }
 
@@ -59,7 +61,8 @@ public sealed class HostOwnershipTests : AnnotationTest
     [MemberData(nameof(Attempts))]
     public async Task Wildcard_with_a_certificate_reserves_new_names(string host, string annotations)
     {
-        PutHost("a/site", "*.example", WildcardTls, Nginx("ssl-redirect=false"));
+        // The client needs the first certificate, because it rejects a wildcard for a top-level domain.
+        PutHost("a/site", "*.example", "tls: [{secretName: cert}, {secretName: wild}]", Nginx("ssl-redirect=false"));
         Cluster.SaveOwners();
 
         PutAttempt(host, annotations);
@@ -324,8 +327,7 @@ public sealed class HostOwnershipTests : AnnotationTest
 
         for (var round = 0; round < 5; round++)
         {
-            var rules = Enumerable.Range(round * HostCount, HostCount).Select(index => $"{{host: h{index}}}");
-            Cluster.PutIngress("b/old", $"rules: [{string.Join(", ", rules)}]");
+            PutHosts("b/old", round, HostCount);
             Cluster.SaveOwners(TimeSpan.FromSeconds(round));
         }
 
@@ -349,6 +351,174 @@ public sealed class HostOwnershipTests : AnnotationTest
         Cluster.PutIngress("b/login", $"rules: [{Rule("login.example", "Prefix /oauth2 web")}]");
 
         await AssertOutcomesAsync($"{Shop} -> {expected}");
+    }
+
+    [Theory]
+    [InlineData("/auth/check", 1)]
+    [InlineData("/unrelated", 2_001)]
+    public async Task Rejected_paths_do_not_disable_the_authorization_path_of_the_owner(string path, int count)
+    {
+        PutSite("auth-url=https://$host/auth/check");
+        Put("a/auth", "Prefix /auth web");
+        Cluster.SaveOwners();
+
+        var rule = Rule("shop.example", [.. Enumerable.Repeat($"Prefix {path} web", count)]);
+        Cluster.PutIngress("b/old", $"rules: [{rule}]");
+
+        AssertProblem("b/old", "HostNotOwned");
+        await AssertOutcomesAsync($"{Shop} -> a/web");
+    }
+
+    [Theory]
+    [InlineData("*.APPS.example", "a/web")]
+    [InlineData("*.example", "a/web")]
+    [InlineData("evil.test", "b/web")]
+    [InlineData("apps.example", "b/web")]
+    [InlineData("*.ps.example", "b/web")]
+    [InlineData("*.x.apps.example", "b/web")]
+    public async Task Certificate_reserves_only_the_wildcards_in_its_domain(string name, string expected)
+    {
+        Cluster.PutSecret("a/wild", Authority.Issue(name));
+        PutHost("a/site", "*.apps.example", "tls: [{secretName: wild}]", Nginx("ssl-redirect=false"));
+        Cluster.SaveOwners();
+        Delete(Cluster.Informers.TlsSecrets, "a/wild");
+        Cluster.SaveOwners();
+
+        PutHost("b/new", "pay.apps.example");
+
+        await AssertOutcomesAsync($"http://pay.apps.example/ -> {expected}");
+    }
+
+    [Fact]
+    public async Task Wildcard_alias_with_a_certificate_reserves_new_names()
+    {
+        PutHost("a/site", "shop.example", WildcardTls, Nginx("server-alias=*.example", "ssl-redirect=false"));
+        Cluster.SaveOwners();
+
+        PutHost("b/new", "pay.example");
+
+        await AssertOutcomesAsync("http://pay.example/ -> a/web");
+    }
+
+    [Theory]
+    [InlineData("pay.example", "ssl-redirect=false", "http://pay.example/ -> 404")]
+    [InlineData("own.test", "server-alias=*.example ssl-redirect=false", "http://pay.example/ -> 404")]
+    [InlineData("*.example", "ssl-redirect=false", "https://pay.example/ -> no TLS")]
+    [InlineData("*.example", "ssl-passthrough=true ssl-redirect=false", "https://pay.example/ -> no TLS")]
+    public async Task Guest_gets_only_paths_while_the_owner_has_no_Ingress(
+        string host, string annotations, string expected)
+    {
+        PutHost("a/site", "*.example", $"ingressClassName: nginx, {WildcardTls}");
+        Cluster.PutIngress("b/guest", $"rules: [{Rule("*.example", "Prefix /guest web")}]");
+        Cluster.SaveOwners();
+        PutAttempt(host, annotations);
+
+        Delete(Cluster.Informers.Ingress.Ingresses, "a/site");
+        Cluster.SaveOwners();
+
+        await AssertOutcomesAsync("http://new.example/guest -> b/web", expected);
+        Assert.Null(LastCertificate);
+        AssertProblem("b/old", "namespace a owns");
+        Assert.DoesNotContain(
+            Cluster.Translate().Snapshot.Ports.SelectMany(port => port.AllListeners), entry => entry.IsPassthrough);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Assigned_wildcard_reserves_new_names_but_displaces_no_host_on_the_first_start(bool isUsed)
+    {
+        Cluster.ConfigureClass("host-owners=*.example=b");
+        PutHost("b/old", isUsed ? "*.example" : "own.test");
+        PutSite();
+        Cluster.SaveOwners();
+        Cluster.SaveOwners(TimeSpan.FromHours(2));
+
+        PutHost("a/new", "new.example");
+
+        await AssertOutcomesAsync($"{Shop} -> a/web");
+        AssertProblem("a/new", "HostNotOwned");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Alias_of_a_protected_Ingress_that_is_over_budget_does_not_reach_a_wildcard(bool wasServed)
+    {
+        PutHost("a/wild", "*.example");
+        PutSite("server-alias=store.example", "allowlist-source-range=192.0.2.1");
+        if (wasServed)
+            Cluster.SaveOwners();
+
+        SetBudgets("a/aliases=0");
+
+        await AssertOutcomesAsync($"{Shop} -> 500", "http://store.example/ -> 404", "http://new.example/ -> a/web");
+    }
+
+    [Fact]
+    public async Task Grace_period_starts_only_when_an_Ingress_that_is_over_budget_is_deleted()
+    {
+        PutSite();
+        PutHost("b/new", "shop.example");
+        Cluster.SaveOwners();
+        SetBudgets("a/endpoints=0");
+        Cluster.SaveOwners();
+        Cluster.SaveOwners(TimeSpan.FromHours(2));
+
+        Delete(Cluster.Informers.Ingress.Ingresses, "a/site");
+        Cluster.SaveOwners(TimeSpan.FromHours(2));
+        await AssertOutcomesAsync($"{Shop} -> 404");
+
+        Cluster.SaveOwners(TimeSpan.FromHours(3));
+        await AssertOutcomesAsync($"{Shop} -> b/web");
+    }
+
+    [Fact]
+    public void Tenant_cannot_accumulate_records_in_Ingresses_that_are_over_budget()
+    {
+        const int HostCount = 600;
+        SetBudgets($"hosts={HostCount}");
+
+        for (var round = 0; round < 4; round++)
+        {
+            PutHosts("b/old", round, HostCount);
+            PutHosts($"b/copy{round}", round, HostCount);
+            Cluster.SaveOwners();
+        }
+
+        Assert.InRange(
+            Cluster.Informers.Ingress.Ownerships.Store.Objects.Count(entry => entry.Spec.Owner == "b"),
+            HostCount,
+            HostOwnershipReconciler.MaxUnusedPerNamespace + HostCount);
+    }
+
+    [Fact]
+    public void Records_of_a_namespace_are_limited_and_written_in_batches()
+    {
+        for (var index = 0; index < 11; index++)
+            PutHosts($"a/n{index}", index, 1_000);
+
+        var result = Cluster.Translate();
+        Cluster.WriteOwners(result);
+
+        Assert.Equal(10_000, result.Ingresses.Owners.Values.Count(host => host.Spec.Owner == "a"));
+        var records = Cluster.Informers.Ingress.Ownerships.Store.Objects.ToLookup(entry => entry.Spec.Owner);
+        Assert.InRange(records["a"].Count(), 1, 500);
+        Assert.Single(records["b"]);
+        AssertProblem("a/n10", "ingressHosts");
+    }
+
+    /// <summary>Changes the class too, because only a full translation reads the budgets.</summary>
+    private void SetBudgets(string budgets)
+    {
+        Cluster.Budgets = NamespaceBudgets.Parse(budgets);
+        Cluster.ConfigureClass();
+    }
+
+    private void PutHosts(string name, int batch, int count)
+    {
+        var rules = Enumerable.Range(batch * count, count).Select(index => $"{{host: h{index}}}");
+        Cluster.PutIngress(name, $"rules: [{string.Join(", ", rules)}]");
     }
 
     private void PutHost(string name, string host, string spec = "tls: []", string annotations = "") =>

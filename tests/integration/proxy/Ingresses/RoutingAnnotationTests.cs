@@ -81,6 +81,7 @@ public sealed class RoutingAnnotationTests : AnnotationTest
     public async Task Alias_and_www_redirect_take_no_host_from_an_older_Ingress_and_lose_none_to_a_newer_one()
     {
         Cluster.ConfigureClass("host-owners=*.blog=a");
+        Cluster.SaveOwners();
         Cluster.PutIngress(
             "a/site", $"rules: [{Rule("shop.example", "Prefix / web")}, {Rule("*.blog", "Prefix / web")}]",
             Nginx("server-alias=store"));

@@ -35,6 +35,9 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     private readonly List<ReferenceGrant> grants = ReadAll(context, Kinds.ReferenceGrant);
 
+    private readonly ILookup<string, HostOwnership> ownershipsByClass =
+        ReadAll(context, Kinds.HostOwnership).ToLookup(record => record.Spec.IngressClassName);
+
     /// <summary>Deserializes an object. An object without a namespace is assumed to be in <c>default</c>.</summary>
     /// <returns>The object, or the path of the field that has the wrong type.</returns>
     public static (T? Value, string? InvalidField) Read<T>(JsonObject json, ObjectKind<T> kind)
@@ -96,7 +99,7 @@ internal sealed class IngressSimulation(MigrationContext context)
         {
             Metadata = new ObjectMeta
             {
-                Name = className is null or "nginx" ? DefaultClass : className,
+                Name = existing?.Metadata.Name ?? (className is null or "nginx" ? DefaultClass : className),
                 Annotations = annotations,
             },
             Spec = new IngressClassSpec(ControllerNames.Ingress),
@@ -183,7 +186,10 @@ internal sealed class IngressSimulation(MigrationContext context)
         IReadOnlyList<Ingress> ingresses,
         Func<ObjectKey, IEnumerable<IngressServicePort>> getReferencedPorts) => GatewayObjects.Empty with
         {
-            Ingress = new IngressObjects([ingressClass], ingresses, ComponentNamespace),
+            Ingress = new IngressObjects([ingressClass], ingresses, ComponentNamespace)
+            {
+                Ownerships = ownershipsByClass[ingressClass.Metadata.Name],
+            },
             ReferenceGrants = grants,
             FindService = key => services[key].FirstOrDefault() ?? AssumeService(key, getReferencedPorts(key)),
             FindCertificate = _ => new TlsCertificate("", ""),

@@ -308,6 +308,22 @@ public sealed class MigrateIngressTests
         Assert.Equal(exitCode, run.ExitCode);
     }
 
+    [Fact]
+    public async Task Recorded_owner_of_a_shared_host_is_listed()
+    {
+        const string Record = """
+            apiVersion: clarion-lb.dev/v1alpha1
+            kind: HostOwnership
+            metadata: {name: shop-example-5d378f66a0025e52dce4a167}
+            spec: {ingressClassName: clarion, host: shop.example, owner: login}
+            """;
+        var owner = CreateIngress("", name: "b\n  namespace: login");
+
+        var run = await CliRun.RunAsync(["migrate", "-"], $"{CreateIngress("")}\n---\n{owner}\n---\n{Record}");
+
+        Assert.Contains("namespace login is the owner, default adds paths.", run.Error);
+    }
+
     private static string CreateIngress(string annotations, string className = "nginx", string name = "a") => $$"""
         apiVersion: networking.k8s.io/v1
         kind: Ingress
