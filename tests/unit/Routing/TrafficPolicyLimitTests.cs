@@ -123,7 +123,8 @@ public sealed class TrafficPolicyLimitTests
     /// <summary>Returns the bytes that are allocated for a full translation and for changes to 10 routes.</summary>
     private static (long Full, long Change) Measure(int routeCount)
     {
-        var large = new RoutingTestCluster { Budgets = NamespaceBudgets.Unlimited };
+        var unlimited = string.Join(',', Budget.All.Select(budget => $"{budget}={int.MaxValue}"));
+        var large = new RoutingTestCluster { Budgets = NamespaceBudgets.Parse(unlimited) };
         large.AddService("web", "10.0.0.1").AddGateway("front", "80");
         for (var i = 0; i < routeCount; i++)
             large.AddRoute($"r{i}", "front", [$"{i}.example"], CreateBackendRule("web"));

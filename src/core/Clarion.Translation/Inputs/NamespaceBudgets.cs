@@ -21,10 +21,6 @@ public sealed class NamespaceBudgets
     /// </summary>
     public static NamespaceBudgets Assumed { get; } = new([]);
 
-    /// <summary>Limits that no object reaches. They are only for trusted input.</summary>
-    public static NamespaceBudgets Unlimited { get; } =
-        new(Budget.All.ToDictionary(budget => ("", budget), _ => MaxLimit));
-
     /// <summary>
     /// Parses a comma-separated list of <c>[NAMESPACE/]BUDGET=LIMIT</c>. An entry without a namespace changes the
     /// default.

@@ -98,7 +98,8 @@ internal sealed class CostOracle(int budgetDivisor)
               "rules": [{"matches": [{"path": {"value": "/"} }], "backendRefs": [{"name": "app-0", "port": 80}]}]} }
             """);
         var json = $$"""{"Ingress": [{{string.Join(',', ingresses)}}], "HTTPRoute": [{{string.Join(',', routes)}}]}""";
-        var trial = new TenantTrial(JsonNode.Parse(json)!, NamespaceBudgets.Unlimited);
+        var unlimited = string.Join(',', Budget.All.Select(budget => $"{budget}={int.MaxValue}"));
+        var trial = new TenantTrial(JsonNode.Parse(json)!, NamespaceBudgets.Parse(unlimited));
         Assert.InRange(trial.Bytes, 0.9 * bytes, 1.1 * bytes);
         Assert.Empty(trial.Result.Ingresses.WithProblems);
         Cost[] costs = [trial.Costs[Phase.Translation], trial.Costs[Phase.Proxy]];
