@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
@@ -197,6 +198,28 @@ public sealed class ExternalAuthTests : ProxyTest
 
         Assert.StartsWith("HTTP/1.1 200", response, StringComparison.Ordinal);
         Assert.DoesNotContain("forged", response, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Connection_is_not_reused_after_HEAD_even_if_the_server_keeps_it_open()
+    {
+        var connections = 0;
+        using var auth = new LoopbackListener(async socket =>
+        {
+            Interlocked.Increment(ref connections);
+            using var reader = new StreamReader(new NetworkStream(socket, ownsSocket: true));
+            while (await reader.ReadLineAsync(Cancellation) is { } line)
+            {
+                if (line.Length == 0)
+                    await socket.SendAsync("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n"u8.ToArray(), Cancellation);
+            }
+        });
+        await ServeAsync(auth.Endpoint, HttpAuthSettings);
+
+        for (var i = 0; i < 3; i++)
+            await SendRawAsync("HEAD / HTTP/1.0\r\nHost: a\r\n\r\n");
+
+        Assert.Equal(3, connections);
     }
 
     /// <summary>Behaves like oauth2-proxy.</summary>

@@ -23,6 +23,15 @@ public sealed class NginxProblemTests
         "rewrite-target=/", "permanent-redirect=http://a",
     ];
 
+    [Fact]
+    public void Cookie_name_that_is_too_long_for_an_expression_is_reported()
+    {
+        var settings = Read($"canary=true | canary-by-cookie={new string('a', 1_100)}");
+
+        Assert.Null(settings.Canary?.Cookie);
+        Assert.Single(settings.Problems);
+    }
+
     [Theory]
     [InlineData("whitelist-source-range=10.0.0.0/8,10.0.0/8")]
     [InlineData("allowlist-source-range=")]

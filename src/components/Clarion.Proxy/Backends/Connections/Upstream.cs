@@ -31,7 +31,7 @@ internal sealed class Upstream
     {
         this.tls = tls;
         this.clientCertificate = clientCertificate;
-        http = new Lazy<HttpMessageInvoker>(() => new EndpointClient(CreateHandler(), isShared: !IsPrivate));
+        http = new Lazy<HttpMessageInvoker>(() => new EndpointClient(CreateHandler, isShared: !IsPrivate));
     }
 
     /// <summary>The client. It accepts only <see cref="EndpointRequest"/> messages.</summary>

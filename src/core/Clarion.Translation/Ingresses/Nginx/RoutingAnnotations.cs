@@ -8,6 +8,9 @@ namespace Clarion.Translation.Ingresses.Nginx;
 /// <summary>Reads the annotations for redirects, rewrites, aliases, canaries and CORS.</summary>
 internal static class RoutingAnnotations
 {
+    /// <summary>The name of a canary's cookie becomes part of an expression, whose length is limited.</summary>
+    private const int MaxCookieNameLength = 256;
+
     /// <summary>The limit on aliases, each of which repeats all rules of the Ingress.</summary>
     private const int MaxAliases = 64;
 
@@ -123,7 +126,10 @@ internal static class RoutingAnnotations
             pattern = value is null ? reader.ReadPattern("canary-by-header-pattern") : null;
         }
 
-        var cookie = reader.ReadText("canary-by-cookie", AnnotationSyntax.IsToken, "Use a cookie name.");
+        var cookie = reader.ReadText(
+            "canary-by-cookie",
+            name => name.Length <= MaxCookieNameLength && AnnotationSyntax.IsToken(name),
+            $"Use a cookie name of at most {MaxCookieNameLength} characters.");
         // ingress-nginx raises a smaller total to the default.
         var total = Math.Max(reader.ReadInteger("canary-weight-total", max: MaxWeight) ?? 0, DefaultTotalWeight);
         var weight = Math.Min(reader.ReadInteger("canary-weight") ?? 0, total);
