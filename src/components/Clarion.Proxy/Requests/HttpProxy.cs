@@ -92,7 +92,11 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             _ => null,
         };
         if (exception is not null)
+        {
             exchange.Reason ??= LocalReplyReason.Failure;
+            exchange.Failure ??= new Failure(exchange.Reason, $"{exception.GetType().Name}: {exception.Message}");
+        }
+
         recorder.Record(exchange);
         RequestSpans.End(exchange);
         RequestAdmission.End(exchange);
