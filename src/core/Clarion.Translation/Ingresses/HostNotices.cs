@@ -23,9 +23,10 @@ internal sealed class HostNotices
         var subject = request.IsAlias ? "An alias of the Ingress" : "The Ingress";
         var owned = authority.Key.Host.Length == 0 ? "the rules without a host" : authority.Key.Host;
         var canConsent = authority.OwnerIngress is not null && (!request.IsAlias || authority != verdict);
+        var risk = request.Ingress.ControlsAccess ? " Its access controls do not apply to the owner's backends." : "";
         return RoutingReason.HostNotOwned.ToDiagnostic(
             $"{subject} is not served for {SharedHost.Describe(request.Key.Host)}, because namespace "
-                + $"{authority.Owner} owns {owned}.",
+                + $"{authority.Owner} owns {owned}.{risk}",
             canConsent
                 ? $"Use another host, or have the owner add {request.Namespace} to annotation "
                     + $"{Annotations.ShareHostsWith} of Ingress {authority.OwnerIngress!.Key}."

@@ -32,6 +32,9 @@ internal sealed record HostRequest(HostKey Key, IngressState Ingress, HostSpec? 
     /// <summary>Whether the request is for a site. A canary and an HTTP-01 solver only accompany a site.</summary>
     public bool IsSite => IsRouting && !Ingress.IsCanary && (IsAlias || !SharedHost.IsSolver(Ingress, Spec));
 
+    /// <summary>Whether the request can receive traffic. A rule can also consist of nothing but a host.</summary>
+    public bool HasBackend => IsAlias || Spec.Paths.Count > 0 || Ingress.DefaultBackend is not null;
+
     /// <summary>Returns the requests of an Ingress that has its budget verdict.</summary>
     public static List<HostRequest> CreateAll(IngressState ingress)
     {

@@ -136,8 +136,11 @@ internal sealed class HostVerdict
     }
 
     private static string? SelectNewOwner(List<HostRequest> requests, HostVerdict? reservation, string? previous) =>
-        requests.Where(request => request.IsSite && request.IsServed).Select(request => request.Namespace)
-            .Where(ns => reservation?.HasConsent(ns) != false).OrderByDescending(ns => ns == previous).FirstOrDefault();
+        requests.Where(request => request.IsSite && request.IsServed)
+            .Where(request => reservation?.HasConsent(request.Namespace) != false)
+            .OrderByDescending(request => request.Namespace == previous)
+            .ThenByDescending(request => request.HasBackend)
+            .FirstOrDefault()?.Namespace;
 
     /// <summary>A reservation outlasts a missing Secret, because deleting a Secret is a way to renew it.</summary>
     private bool HasCertificate()

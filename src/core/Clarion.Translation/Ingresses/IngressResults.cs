@@ -52,4 +52,7 @@ public sealed record IngressResult(
 
     /// <summary>Whether other namespaces own all hosts of the Ingress, so that it must not show an address.</summary>
     public bool IsRejected { get; init; }
+
+    /// <summary>Whether the Ingress has an access control, or may have one that cannot be read.</summary>
+    public bool ControlsAccess { get; init; }
 }

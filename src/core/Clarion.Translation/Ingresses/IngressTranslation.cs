@@ -160,6 +160,7 @@ internal sealed class IngressTranslation
             {
                 Notices = owners.GetNotices(key),
                 IsRejected = owners.RejectsAllRules(state),
+                ControlsAccess = state.ControlsAccess,
             };
             served.Add(key, result);
             if (result.Problems.Count > 0 || result.Notices.Count > 0)

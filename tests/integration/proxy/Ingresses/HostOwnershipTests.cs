@@ -57,6 +57,15 @@ public sealed class HostOwnershipTests : AnnotationTest
         Assert.Matches("^HostRequestRejected: .*b/old", Assert.Single(Cluster.GetNotices("a/site")));
     }
 
+    [Fact]
+    public async Task Older_rule_without_paths_does_not_get_a_host_on_the_first_start()
+    {
+        Cluster.PutIngress("b/old", "rules: [{host: shop.example}]");
+        PutHost("a/site", "shop.example");
+
+        await AssertOutcomesAsync($"{Shop} -> a/web");
+    }
+
     [Theory]
     [MemberData(nameof(Attempts))]
     public async Task Wildcard_with_a_certificate_reserves_new_names(string host, string annotations)

@@ -104,10 +104,15 @@ internal sealed class IngressSource : IMigrationSource
         var withDefaults = simulation.Translate(ingresses, className, isPermissive: false);
         ListSharedHosts(candidates, result.Ingresses, className);
         var denied = FindDeniedRoutes(result.Snapshot);
+        var servedHosts = result.Snapshot.Ports.SelectMany(port => port.AllListeners)
+            .SelectMany(listener => listener.Rules, (listener, rule) => (rule.Route, listener.Hostname)).ToHashSet();
         foreach (var candidate in candidates)
         {
             var served = result.Ingresses.Served[candidate.Key];
-            ReportProblems(candidate, served, denied.Contains(IngressNames.GetName(candidate.Key)), isNginx);
+            var route = IngressNames.GetName(candidate.Key);
+            var losesHost = candidate.Ingress.Spec.Rules.Any(
+                rule => !servedHosts.Contains((route, rule.Host?.ToLowerInvariant() ?? "")));
+            ReportProblems(candidate, served, denied.Contains(route), losesHost, isNginx);
 
             // Helm values resolve these problems. The message or CheckCertificates names the value.
             var requirements = withDefaults.Ingresses.Served[candidate.Key].Problems.Except(served.Problems);
@@ -151,7 +156,8 @@ internal sealed class IngressSource : IMigrationSource
            select rule.Route,
     ];
 
-    private static void ReportProblems(Candidate candidate, IngressResult served, bool failsClosed, bool isNginx)
+    private static void ReportProblems(
+        Candidate candidate, IngressResult served, bool failsClosed, bool losesHost, bool isNginx)
     {
         const string Rejection = "Clarion would reject all requests.";
         var report = candidate.Report;
@@ -183,14 +189,18 @@ internal sealed class IngressSource : IMigrationSource
         }
 
         foreach (var problem in served.Problems.Except(served.AnnotationProblems))
-        {
-            var isRejected = problem.Code == nameof(RoutingReason.HostNotOwned);
-            report.Lose(problem, isRejected ? LossImpact.Invalid : LossImpact.Setting);
-        }
-
+            report.Lose(problem, GetImpact(problem, served.ControlsAccess, losesHost));
         if (failsClosed && !report.LosesAccessControl)
             report.Lose("", Rejection, "Resolve the other problems of the Ingress.", LossImpact.AccessControl);
     }
+
+    /// <summary>An Ingress that loses a host no longer protects its paths, and another Ingress serves them.</summary>
+    private static LossImpact GetImpact(Diagnostic problem, bool controlsAccess, bool losesHost) => problem.Code switch
+    {
+        nameof(RoutingReason.HostNotOwned) => controlsAccess ? LossImpact.AccessControl : LossImpact.Invalid,
+        nameof(RoutingReason.IngressConflict) when controlsAccess && losesHost => LossImpact.AccessControl,
+        _ => LossImpact.Setting,
+    };
 
     private static bool IsIgnoredByNginx(AnnotationProblem problem)
     {

@@ -308,6 +308,22 @@ public sealed class MigrateIngressTests
         Assert.Equal(exitCode, run.ExitCode);
     }
 
+    [Theory]
+    [InlineData("clarion", "shop.example", "")]
+    [InlineData("nginx", "other.example", "N/server-alias: shop.example")]
+    public async Task Protected_Ingress_that_loses_its_host_loses_an_access_control(
+        string className, string ownerHost, string ownerAnnotations)
+    {
+        var owner = CreateIngress(ownerAnnotations, className)
+            .Replace("host: shop.example", $"host: {ownerHost}", StringComparison.Ordinal);
+        var guest = CreateIngress("N/allowlist-source-range: 192.0.2.0/24", className, "b\n  namespace: login")
+            .Replace("path: /,", "path: /admin,", StringComparison.Ordinal);
+
+        var (_, reports) = await MigrateAsync(owner, guest);
+
+        Assert.Contains("accessControl", GetImpacts(reports[0]), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Recorded_owner_of_a_shared_host_is_listed()
     {
