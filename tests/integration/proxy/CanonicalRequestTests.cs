@@ -114,6 +114,18 @@ public sealed class CanonicalRequestTests : ProxyTest
     }
 
     [Theory]
+    [InlineData(@"/f/\S+/secret", "//f/a%20b/secret")]
+    [InlineData(@"/f/\S+/secret", "/f/a%20b%2Fsecret")]
+    [InlineData(@"/f/[\w%]+/secret", "/F/%C3%A9//secret/")]
+    [InlineData("/d/[^/]+/edit", "/d/a%2Fb/edit/")]
+    [InlineData("/d/[^/]+/edit/", "/d/a%5Cb/edit")]
+    public async Task Combined_spellings_do_not_avoid_a_protected_expression(string pattern, string target)
+    {
+        await ServeAsync(CreatePort(CreateRule(), Protect(CreateRule("RegularExpression", pattern))));
+        Assert.Equal(Rejected, await SendAsync($"GET {target}"));
+    }
+
+    [Theory]
     [InlineData("admin", "admin", Rejected)]
     [InlineData("guest", "admin", Rejected)]
     [InlineData("guest", "guest", "200")]

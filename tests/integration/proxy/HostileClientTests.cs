@@ -137,6 +137,24 @@ public sealed class HostileClientTests : ProxyTest
     }
 
     [Theory]
+    [InlineData(" admin")]
+    [InlineData("admin\t")]
+    public async Task Whitespace_around_an_Http2_header_value_does_not_change_the_rule(string value)
+    {
+        var rule = CreateRule() with
+        {
+            Matches = [new Api.Gateways.HttpRouteMatch(Headers: [new("env", "admin")])],
+            Policies = AddPolicy(new() { RequestHeaders = new(Set: [new("X-Rule", "admin")]) }),
+        };
+        await ServeAsync(CreatePort(CreateRule(), rule));
+
+        var received = await SendHttp2FramesAsync(
+            EncodeFrame(1, 5, 1, [.. RequestHeaderBlock, .. EncodeField("env", value)]));
+
+        Assert.Contains("X-Rule: admin", received, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("bomb")]
     [InlineData("continuations")]
     public async Task Http2_floods_close_the_connection_and_are_counted(string flood)

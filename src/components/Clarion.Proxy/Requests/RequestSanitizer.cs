@@ -52,9 +52,9 @@ internal static class RequestSanitizer
                 continue;
             // Kestrel has already merged the names that differ only in case.
             if (name.IsCanonical)
-                headers.AddNew(new RequestHeader(name, values));
+                headers.AddNew(new RequestHeader(name, TrimValues(values)));
             else if (!name.IsHandledByProxy)
-                (exchange.UnderscoreHeaders ??= []).Add(new RequestHeader(name, values));
+                (exchange.UnderscoreHeaders ??= []).Add(new RequestHeader(name, TrimValues(values)));
         }
 
         exchange.HeaderBytes = bytes;
@@ -86,6 +86,20 @@ internal static class RequestSanitizer
             var (chain, scheme) = ClientIPHeader.Read(exchange.ReceivedHeaders, port);
             ForwardedHeaders.AppendToChain(exchange, chain, scheme);
         }
+    }
+
+    /// <summary>
+    /// Removes the whitespace around values, which an HTTP/1.1 backend ignores. HTTP/2 forbids that whitespace
+    /// (RFC 9113, section 8.2.1), but Kestrel accepts it.
+    /// </summary>
+    private static StringValues TrimValues(StringValues values)
+    {
+        if (values.Count == 1)
+            return Trim(values[0]);
+        return Array.ConvertAll(values.ToArray(), Trim);
+
+        static string? Trim(string? value) =>
+            value is [' ' or '\t', ..] or [.., ' ' or '\t'] ? value.Trim(' ', '\t') : value;
     }
 
     /// <summary>Returns the names that the <c>Connection</c> header lists, or null if it lists no header.</summary>

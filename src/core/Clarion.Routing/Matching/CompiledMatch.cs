@@ -188,16 +188,15 @@ internal sealed class CompiledMatch
     private bool MatchesPathLeniently(
         CanonicalRequest request, ReadOnlySpan<char> path, ReadOnlySpan<char> folded, MatchMeter meter)
     {
-        var trimmed = folded.TrimEnd('/');
         if (isPattern)
         {
-            // An expression such as /private/\S+ may have been written for the encoded path.
-            return MatchesInAnyCase(path)
-                || (trimmed.Length < path.Length && MatchesInAnyCase(trimmed))
-                || (meter.TryExamine(trimmed.Length) && MatchesInAnyCase(string.Concat(trimmed, "/")))
-                || (!request.IsPlain && MatchesInAnyCase(request.NormalizedPath));
+            if (request.IsPlain)
+                return MatchesPatternLeniently(path, meter);
+            return MatchesDecodedOrEncoded(path, meter)
+                || (!folded.SequenceEqual(path) && MatchesDecodedOrEncoded(folded, meter));
         }
 
+        var trimmed = folded.TrimEnd('/');
         return Kind switch
         {
             PathMatchKind.Exact => trimmed.Length == FoldedPath.Length,
@@ -205,8 +204,27 @@ internal sealed class CompiledMatch
             _ => folded.StartsWith(FoldedPath, StringComparison.OrdinalIgnoreCase)
                 || trimmed.Equals(FoldedPath.AsSpan().TrimEnd('/'), StringComparison.OrdinalIgnoreCase),
         };
+    }
 
-        bool MatchesInAnyCase(ReadOnlySpan<char> text) => pathMatcher.Matches(text, meter, ignoresCase: true);
+    /// <summary>An expression such as <c>/private/\S+</c> may have been written for the encoded path.</summary>
+    private bool MatchesDecodedOrEncoded(ReadOnlySpan<char> path, MatchMeter meter)
+    {
+        if (MatchesPatternLeniently(path, meter))
+            return true;
+        if (!meter.TrySpend(path.Length))
+            return false;
+        var encoded = PathEncoding.Encode(path.ToString());
+        return encoded.Length > path.Length && meter.TrySpend(encoded.Length)
+            && MatchesPatternLeniently(encoded, meter);
+    }
+
+    /// <summary>Matches the expression in any case, and both with and without a trailing slash.</summary>
+    private bool MatchesPatternLeniently(ReadOnlySpan<char> path, MatchMeter meter)
+    {
+        if (pathMatcher.Matches(path, meter, ignoresCase: true))
+            return true;
+        return meter.TryExamine(path.Length) && pathMatcher.Matches(
+            path.EndsWith('/') ? path.TrimEnd('/') : string.Concat(path, "/"), meter, ignoresCase: true);
     }
 }
 
