@@ -127,9 +127,17 @@ public sealed class IngressControllerTests : IAsyncLifetime
                 "apply -f -",
                 crds.Split("\n---\n").Single(text => text.Contains("hostownerships.", StringComparison.Ordinal)));
 
-            // Any change ends the backoff of the failed writes.
-            await RunKubectlAsync("annotate ingressclass clarion ingress.clarion-lb.dev/host-grace-period=2h");
-            await WaitForOutputAsync("shop", GetOwners);
+            // Writes can still fail just after the CRD is created. Each change ends their backoff of up to a minute.
+            var minutes = 60;
+            await Eventually.WaitUntilAsync(
+                "the owner is recorded", TimeSpan.FromMinutes(1),
+                async _ =>
+                {
+                    await RunKubectlAsync("annotate --overwrite ingressclass clarion "
+                        + $"ingress.clarion-lb.dev/host-grace-period={++minutes}m");
+                    return await RunKubectlAsync(GetOwners);
+                },
+                output => output.Trim() == "shop", Cancellation);
         });
 
         await SetAddressAsync("ingress old", "192.0.2.10");
