@@ -117,6 +117,7 @@ public sealed class CanonicalRequestTests : ProxyTest
     [InlineData(@"/f/\S+/secret", "//f/a%20b/secret")]
     [InlineData(@"/f/\S+/secret", "/f/a%20b%2Fsecret")]
     [InlineData(@"/f/[\w%]+/secret", "/F/%C3%A9//secret/")]
+    [InlineData("/admin", "//user@host%2Fadmin")]
     [InlineData("/d/[^/]+/edit", "/d/a%2Fb/edit/")]
     [InlineData("/d/[^/]+/edit/", "/d/a%5Cb/edit")]
     public async Task Combined_spellings_do_not_avoid_a_protected_expression(string pattern, string target)

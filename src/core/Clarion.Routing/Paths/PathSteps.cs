@@ -31,7 +31,7 @@ public static class PathSteps
     internal static Span<char> Fold(Span<char> path) =>
         MergeSlashes(RemoveParameters(ReplaceBackslashes(DecodeSlashes(path))));
 
-    /// <param name="leavesRoot">Whether a <c>..</c> segment referred to the parent of the path's root.</param>
+    /// <param name="leavesRoot">Whether a server can arrive outside the path's root, as with <c>/..</c>.</param>
     internal static Span<char> Apply(PathStep step, Span<char> path, out bool leavesRoot)
     {
         leavesRoot = false;
@@ -43,7 +43,7 @@ public static class PathSteps
             PathStep.ReplaceBackslashes => ReplaceBackslashes(path),
             PathStep.RemoveParameters => RemoveParameters(path),
             PathStep.EndAtSemicolon => path.IndexOf(';') is >= 0 and var end ? path[..end] : path,
-            PathStep.RemoveAuthority => RemoveAuthority(path),
+            PathStep.RemoveAuthority => RemoveAuthority(path, out leavesRoot),
             PathStep.MergeSlashes => MergeSlashes(path),
             PathStep.ResolveDots => ResolveDots(path, out leavesRoot),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
@@ -72,10 +72,16 @@ public static class PathSteps
         return editor.KeepRest();
     }
 
-    private static Span<char> RemoveAuthority(Span<char> path)
+    /// <param name="hasUserInfo">
+    /// Whether the path starts like <c>//user@host</c>. Node.js's <c>url.parse</c> ends such a host at many characters
+    /// other than a slash, so its path need not start at the root.
+    /// </param>
+    private static Span<char> RemoveAuthority(Span<char> path, out bool hasUserInfo)
     {
-        if (path is not ['/', '/', ..])
+        hasUserInfo = false;
+        if (path is not ['/', '/', .. var rest])
             return path;
+        hasUserInfo = rest.IndexOfAny('@', '/') is > 0 and var index && rest[index] == '@';
         var authority = path.TrimStart('/');
         if (authority.IndexOf('/') is not (>= 0 and var end))
             return path[..1];
