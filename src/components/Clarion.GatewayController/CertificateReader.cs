@@ -84,7 +84,8 @@ public static class CertificateReader
                 Wildcards = leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>()
                     .SelectMany(extension => extension.EnumerateDnsNames())
                     .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
-                    .Where(name => name.StartsWith('*')).ToHashSet(StringComparer.OrdinalIgnoreCase),
+                    .Where(name => name.StartsWith('*')).Select(name => name.ToLowerInvariant())
+                    .Order(StringComparer.Ordinal).ToImmutableArray(),
             };
         }
         catch (Exception exception) when (exception is CryptographicException or FormatException or ArgumentException

@@ -229,14 +229,9 @@ public sealed record TlsCertificate(
     [JsonIgnore]
     public (DateTimeOffset NotBefore, DateTimeOffset NotAfter)? Validity { get; init; }
 
-    /// <summary>The wildcards among the leaf certificate's names. Null if unknown, as in the proxies.</summary>
+    /// <summary>The leaf certificate's wildcard names, sorted and in lowercase, or null if unknown.</summary>
     [JsonIgnore]
-    public IReadOnlySet<string>? Wildcards { get; init; }
-
-    /// <summary>Compares the PEM text, from which the other properties are derived.</summary>
-    public bool Equals(TlsCertificate? other) => other is not null && Chain == other.Chain && Key == other.Key;
-
-    public override int GetHashCode() => HashCode.Combine(Chain, Key);
+    public ValueArray<string>? Wildcards { get; init; }
 
     public override string ToString() => "***";
 }

@@ -155,7 +155,9 @@ internal sealed class HostVerdict
             where request.Namespace == Owner
             from secret in request.Secrets
             select request.Ingress.Certificates.GetValueOrDefault(secret)?.Value;
-        return certificates.Any(certificate => certificate?.Wildcards?.Overlaps(names) ?? reservesNames);
+        return certificates.Any(certificate => certificate?.Wildcards is { } wildcards
+            ? names.Exists(name => wildcards.AsSpan().BinarySearch(name, StringComparer.Ordinal) >= 0)
+            : reservesNames);
     }
 
     private bool AllowsPaths(string ns) => hasNginxDefault || HasConsent(ns) || keptGuests.Contains(ns);
