@@ -32,6 +32,9 @@ internal sealed class TenantSearch
     private readonly CostOracle oracle;
     private List<Candidate> population = [];
 
+    /// <summary>The cost without any tenant. If it counted, an empty tenant could have the best fitness.</summary>
+    private double fixedScore;
+
     public TenantSearch(int seed)
     {
         this.seed = seed;
@@ -55,7 +58,9 @@ internal sealed class TenantSearch
     public string Run(int steps)
     {
         // The first measurement includes JIT compilation, which must not use up the time of a stage.
-        Evaluate(mutator.Create(kinds, SmallBytes));
+        var warmUp = Evaluate(mutator.Create(kinds, SmallBytes));
+        var empty = mutator.Simplify(warmUp.Tenant, _ => true);
+        fixedScore = Math.Min(GetScore(Evaluate(empty)), GetScore(Evaluate(empty)));
         RunStage(steps / 2, SmallBytes, () => mutator.Create(kinds, SmallBytes));
         RunStage(steps, SmallBytes, () => mutator.Mutate(PickParent(), SmallBytes));
         SimplifyBest(steps);
@@ -76,12 +81,16 @@ internal sealed class TenantSearch
         return mutator.Scale(parent, (int)Math.Min(4 * parent.EstimateBytes(), maxBytes));
     }
 
-    private double GetScore(Candidate entry) => MaximizesCpuTime ? entry.Cost.CpuSeconds : entry.Cost.AllocatedBytes;
+    private double GetScore(Candidate entry) =>
+        (MaximizesCpuTime ? entry.Cost.CpuSeconds : entry.Cost.AllocatedBytes) - fixedScore;
 
     private void SimplifyBest(int steps)
     {
         var end = Cost.ReadCpuSeconds() + (steps * CpuSecondsPerStep);
         var minScore = 0.75 * Math.Min(GetScore(population[0]), GetScore(Evaluate(population[0].Tenant)));
+        // Below the fixed cost, noise would decide which parts are removed.
+        if (minScore < fixedScore)
+            return;
         var simplified = mutator.Simplify(population[0].Tenant, IsExpensive);
         population = [Evaluate(simplified)];
 
@@ -101,7 +110,7 @@ internal sealed class TenantSearch
             population = [.. population.Prepend(candidate).OrderByDescending(GetFitness).Take(PopulationSize)];
         }
 
-        // The added size keeps fixed costs from favoring an empty tenant.
+        // The added size keeps noise from favoring a tiny tenant.
         double GetFitness(Candidate entry) => GetScore(entry) / (entry.Bytes + Math.Min(maxBytes, MediumBytes));
     }
 
