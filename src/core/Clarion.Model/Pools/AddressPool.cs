@@ -28,6 +28,12 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     /// Returns whether one of the ranges contains the address, regardless of <see cref="AvoidBuggyIps"/>.
     /// </summary>
     public bool Contains(IpAddress address) => Ranges.Any(range => range.Contains(address));
+
+    /// <summary>
+    /// Returns whether the address is an entry of its own: a /32, a /128 or a range of one. That is how an operator
+    /// allows an address that also belongs to a node, a gateway or the API server.
+    /// </summary>
+    public bool NamesIndividually(IpAddress address) => Ranges.Contains(new IpRange(address, address));
 }
 
 /// <summary>The name of an address pool. Names are compared ordinally.</summary>

@@ -58,6 +58,13 @@ public sealed record Configuration
         HostAddresses.RemoveAll(host => !pool.Contains(host.Address));
 
     /// <summary>
+    /// Returns whether an active or frozen pool names the address individually. See
+    /// <see cref="AddressPool.NamesIndividually"/>.
+    /// </summary>
+    public bool NamesIndividually(IpAddress address) => Pools.Any(pool => pool.NamesIndividually(address))
+        || FrozenPools.Any(pool => pool.Ranges.Contains(new IpRange(address, address)));
+
+    /// <summary>
     /// Returns the pool that an assigned address belongs to, or null if there is none. A frozen recorded pool takes
     /// precedence, because its ranges may be unknown. Next comes the active pool that contains the address, then a
     /// frozen pool that may contain the address.
