@@ -267,6 +267,7 @@ router id 10.89.0.11;
 protocol device {}
 protocol bgp {
     local 10.89.0.11 as 64512; neighbor 10.89.0.1 as 64500; connect delay time 1; connect retry time 2;
+    graceful restart off;
     ipv4 { import none; export none; };
 }
 EOF

@@ -7,7 +7,7 @@ namespace Clarion.Tests.Network.Bgp;
 /// <summary>Tests a speaker on a node where BIRD already peers with the router from the node's address.</summary>
 public sealed class OtherDaemonTests
 {
-    private const string HeldBack = "Idle 0  another BGP daemon on this node has a session with";
+    private const string Conflict = "Active 0  another BGP daemon on this node has a session with";
 
     private const string BirdConfiguration = """
         router id 10.9.0.2;
@@ -60,20 +60,23 @@ public sealed class OtherDaemonTests
     }
 
     [Fact]
-    public async Task Speaker_holds_back_while_BIRD_has_a_session_from_the_same_address_and_resumes_afterward()
+    public async Task Rejected_speaker_names_the_session_of_BIRD_and_connects_when_that_session_ends()
     {
         // The first speaker cannot connect, because the node does not have this address.
         await using var node = await RoutedNode.StartAsync("frr", [], """, "sourceAddress": "10.9.0.99" """);
         await node.Node.RunIpAsync("link set lo up");
         await using (var bird = new DaemonRouter(node.Node.Name, BgpDaemon.Bird))
         {
-            await bird.StartAsync(BirdConfiguration, TestContext.Current.CancellationToken);
+            // With graceful restart, the router would replace BIRD's session (RFC 4724, section 4.2).
+            await bird.StartAsync(
+                BirdConfiguration.Replace("graceful restart;", "graceful restart off;", StringComparison.Ordinal),
+                TestContext.Current.CancellationToken);
             await node.WaitForRoutesAsync(true, "198.51.100.0");
 
             await node.ReplaceSpeakerAsync("");
             await node.Speaker.WriteLineAsync("routes 203.0.113.1/32");
 
-            await node.WaitForStatusAsync($"{HeldBack} 10.9.0.1 from 10.9.0.2");
+            await node.WaitForStatusAsync($"{Conflict} 10.9.0.1 from 10.9.0.2");
             var dropCount = await ((FrrRouter)node.Router).SumAsync(
                 "show bgp neighbors json", "connectionsDropped", TestContext.Current.CancellationToken);
             Assert.Equal(0, dropCount);
@@ -82,6 +85,41 @@ public sealed class OtherDaemonTests
 
         await node.Speaker.WaitForLineAsync(line => line.EndsWith("established", StringComparison.Ordinal));
         await node.WaitForRoutesAsync(true, "203.0.113.1");
+    }
+
+    [Fact]
+    public async Task Idle_connection_to_the_BGP_port_does_not_keep_the_speaker_from_connecting()
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await using var router = lan.Node.StartHost("bgp");
+        await using var speaker = lan.Client.StartHost("bgp");
+        await router.WriteLineAsync("listen 179");
+        await router.WriteLineAsync(CreatePeer("10.9.0.2", 179, "10.9.0.1"));
+        await RoutedNode.WaitForStatusAsync(router, "Active");
+        var monitor = lan.Client.RunShellAsync("cat < /dev/tcp/10.9.0.1/179 > /dev/null || true");
+        await RoutedNode.WaitForStatusAsync(router, "OpenSent");
+
+        await speaker.WriteLineAsync(CreatePeer("10.9.0.1", 179, "10.9.0.2"));
+
+        await RoutedNode.WaitForStatusAsync(speaker, "Established");
+        await monitor;
+    }
+
+    [Fact]
+    public async Task Speaker_uses_a_floating_source_address_if_the_router_accepts_no_other()
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await lan.Client.RunShellAsync(
+            "ip address add 10.9.0.7/32 dev eth0; ip route add 10.9.0.1/32 dev eth0 src 10.9.0.7");
+        await using var router = lan.Node.StartHost("bgp");
+        await using var speaker = lan.Client.StartHost("bgp");
+        await router.WriteLineAsync("listen 179");
+        await router.WriteLineAsync(CreatePeer("10.9.0.7", 179, "10.9.0.1"));
+        await RoutedNode.WaitForStatusAsync(router, "Active");
+
+        await speaker.WriteLineAsync(CreatePeer("10.9.0.1", 179, "10.9.0.2"));
+
+        await RoutedNode.WaitForStatusAsync(speaker, "Established");
     }
 
     [Fact]
@@ -133,7 +171,7 @@ public sealed class OtherDaemonTests
 
         await speaker.WriteLineAsync(CreatePeer(routerAddress, 1179, "10.9.0.3"));
 
-        await RoutedNode.WaitForStatusAsync(speaker, $"{HeldBack} {routerAddress} from {nodeAddress}");
+        await RoutedNode.WaitForStatusAsync(speaker, $"{Conflict} {routerAddress} from {nodeAddress}");
         Assert.Equal(0, otherDaemon.CountLines("lost"));
     }
 

@@ -22,8 +22,9 @@ public sealed class LocalAddressesTests
     [InlineData("fd00::1/64 internal @wg0, fd89::2/64", "fd89::2")]
     [InlineData("fe80::2/64, fd89::2/128 leased", "fd89::2")]
     [InlineData("fd89::2/128 internal", "fd89::2")]
-    [InlineData("fe80::2/64, fd89::1/128, fd89::2/64 transient, fd00::1/64 internal @wg0", null)]
-    public void IPv6_next_hop_of_an_IPv4_session_is_a_stable_address_of_its_link(string addresses, string? expected)
+    [InlineData("fe80::2/64, fd89::1/128, fd89::2/64 transient, fd00::1/64 internal @wg0", "fd89::1")]
+    [InlineData("fe80::2/64, fd00::1/64 internal @wg0", null)]
+    public void IPv6_next_hop_of_an_IPv4_session_is_the_best_address_of_its_link(string addresses, string? expected)
     {
         var nextHop = Create($"10.0.0.2/24, {addresses}").SelectNextHop(IpFamily.IPv6, Session, Router, null);
         Assert.Equal(expected, nextHop?.ToString());
@@ -32,12 +33,20 @@ public sealed class LocalAddressesTests
     [Theory]
     [InlineData("10.0.0.9/32, 10.0.0.8/24 secondary, 10.0.0.2/24", "10.0.0.2")]
     [InlineData("10.0.0.2/24, 10.0.0.8/24 secondary internal", "10.0.0.8")]
-    [InlineData("10.0.0.9/32", null)]
-    public void IPv4_next_hop_of_an_IPv6_session_is_not_a_floating_address(string addresses, string? expected)
+    [InlineData("10.0.0.9/32", "10.0.0.9")]
+    public void IPv4_next_hop_of_an_IPv6_session_avoids_floating_addresses(string addresses, string? expected)
     {
         var nextHop = Create($"fd89::2/64, {addresses}").SelectNextHop(
             IpFamily.IPv4, IpAddress.ParseOrThrow("fd89::2"), IpAddress.ParseOrThrow("fd89::1"), null);
         Assert.Equal(expected, nextHop?.ToString());
+    }
+
+    [Fact]
+    public void Multihop_session_uses_its_own_address_as_the_next_hop()
+    {
+        var nextHop = Create("10.0.0.2/32, 192.168.0.2/24 internal")
+            .SelectNextHop(IpFamily.IPv4, Session, IpAddress.ParseOrThrow("10.8.0.1"), null);
+        Assert.Equal(Session, nextHop);
     }
 
     [Fact]

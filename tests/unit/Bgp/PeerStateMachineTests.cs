@@ -46,20 +46,18 @@ public sealed class PeerStateMachineTests
     }
 
     [Fact]
-    public void Session_that_is_held_back_makes_no_attempt_until_it_is_released()
+    public void Retry_request_ends_the_backoff()
     {
         var machine = new PeerStateMachine(NodeSettings, isRestarting: false, 1, Instant.Zero);
         var outbox = new Outbox<PeerOutput>();
         machine.OnDeadline(Instant.Zero, outbox);
         outbox.Clear();
 
-        machine.Handle(new PeerInput.HoldBack(true), Instant.Zero, outbox);
-        Assert.Equal(PeerState.Idle, machine.State);
-        Assert.Null(machine.NextDeadline);
+        machine.Handle(new PeerInput.ConnectFailed("refused"), Instant.Zero, outbox);
+        Assert.True(machine.NextDeadline > Instant.Zero);
 
-        var later = Instant.Zero + TimeSpan.FromHours(1);
-        machine.Handle(new PeerInput.HoldBack(false), later, outbox);
-        machine.OnDeadline(later, outbox);
+        machine.Handle(new PeerInput.RetryNow(), Instant.Zero, outbox);
+        machine.OnDeadline(Instant.Zero, outbox);
         Assert.IsType<PeerOutput.Connect>(Assert.Single(outbox.Items.ToArray()));
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Model.Services;
@@ -27,6 +28,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     /// </summary>
     private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(100);
 
+    private readonly ClusterInformers informers;
     private readonly SpeakerOptions options;
     private readonly RoutePlanner planner;
     private readonly BfdThread bfd;
@@ -39,7 +41,9 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     private readonly UnservedPortFilter? unservedPortFilter;
     private readonly RoutingLoopDetector? loopDetector;
     private readonly SnapshotTracker snapshot;
+    private readonly TakeoverTurn takeoverTurn;
     private NodePlan? plan;
+    private volatile bool mayTakeOver;
     private bool isStopping;
     private bool havePasswordsChanged;
     private NodeRoutes routes = NodeRoutes.None;
@@ -52,10 +56,12 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         TimeProvider time,
         ILogger logger)
     {
+        this.informers = informers;
         this.options = options;
         this.time = time;
         this.logger = logger;
         planner = new RoutePlanner(options.Node, options.OrphanGrace, options.DrainDelay);
+        takeoverTurn = new TakeoverTurn(options.Node);
         bfd = new BfdThread(time, logger);
         sessions = new PeerSessionManager(informers, bfd, options, time, logger);
         if (options.DropsUnservedPorts)
@@ -89,9 +95,12 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     public IReadOnlyList<HostedLoop> Loops { get; }
 
     /// <summary>
-    /// Always null. BGP does not affect readiness, because a node without a router still serves other protocols.
+    /// Null except before this speaker's <see cref="TakeoverTurn"/>. The sessions do not affect readiness, because a
+    /// node without a router still serves other protocols.
     /// </summary>
-    public string? NotReadyReason => null;
+    public string? NotReadyReason => !mayTakeOver && Volatile.Read(ref plan)?.Cluster.Configuration.Peers is [_, ..]
+        ? "waiting for this node's turn to take over the BGP sessions"
+        : null;
 
     public string ViewPath => BgpView.Path;
 
@@ -137,6 +146,15 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
             ? peer with { Problems = peer.Problems.Add(warning) }
             : peer;
 
+    private IEnumerable<RolloutPod> GetOtherPods()
+    {
+        foreach (var pod in informers.SpeakerPods.Store.Objects.Where(pod => pod.Metadata.Name != options.Pod))
+        {
+            if (FactsReader.Read(pod, time.GetUtcNow()) is { } facts)
+                yield return new RolloutPod(facts.Node, facts.IsReady, pod.Metadata.DeletionTimestamp is not null);
+        }
+    }
+
     private async Task RunAsync(CancellationToken cancellationToken)
     {
         IDisposable? nodeLock = null;
@@ -175,11 +193,20 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
                             Log.WaitingForOtherSpeaker(logger);
                         hasLoggedLockWait = true;
                         sessions.IsSuccessor = true;
+                        mayTakeOver = true;
                         await signal.WaitAsync(now + LockPollInterval, cancellationToken);
+                        continue;
+                    }
+
+                    // The lock was free, so any other speaker on this node is MetalLB's.
+                    if (!mayTakeOver && !takeoverTurn.Update(GetOtherPods(), now))
+                    {
+                        await signal.WaitAsync(null, cancellationToken);
                         continue;
                     }
                 }
 
+                mayTakeOver |= plannedState is not null;
                 if (hasChanged)
                 {
                     await sessions.UpdateAsync(routes, snapshot.IsFromSnapshot);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Sockets;
 using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
@@ -28,15 +27,16 @@ internal sealed class PeerConnector(
     private ConnectionAttempt? attempt;
     private bool needsAttempt;
     private string? sourceError;
+    private bool shouldUseKernelSource;
     private int lastConnectionId;
 
-    public OtherDaemonGuard Guard { get; } = new();
+    public OtherDaemonMonitor OtherDaemons { get; } = new();
 
     /// <summary>The source and peer address of the last connection attempt, or null before the first one.</summary>
     public (IpAddress Source, IpAddress Peer)? LastAttempt { get; private set; }
 
-    /// <summary>The time when <see cref="Poll"/> is next due, or null if the peer has a fixed address.</summary>
-    public Instant? NextPoll => discovery?.NextPoll;
+    /// <summary>The time when <see cref="Poll"/> is next due, or null if nothing is polled.</summary>
+    public Instant? NextPoll => Instant.Earliest(discovery?.NextPoll, OtherDaemons.NextPoll);
 
     /// <summary>The reason why the peer's address could not be discovered, or null if there is no error.</summary>
     public string? DiscoveryError => discovery?.Error;
@@ -51,16 +51,21 @@ internal sealed class PeerConnector(
         target = peerAddress is { } address ? desired.CreateTcpTarget(address) : null;
         if (target is not null)
             listener?.Register(target, Accept);
-        Guard.Poll(now);
-        StartPendingAttempt(now);
+        StartPendingAttempt();
     }
 
     /// <summary>Cancels any attempt in progress and starts a new one as soon as the peer's address is known.</summary>
-    public void Connect(Instant now)
+    public void Connect()
     {
         CancelAttempt();
         needsAttempt = true;
-        StartPendingAttempt(now);
+        StartPendingAttempt();
+    }
+
+    public void OnEstablished(PeerConnection connection)
+    {
+        shouldUseKernelSource = false;
+        OtherDaemons.OnEstablished(connection.Target, connection.Local);
     }
 
     public void CancelAttempt()
@@ -85,7 +90,8 @@ internal sealed class PeerConnector(
             machine.Handle(new PeerInput.Connected(lastConnectionId, isIncoming), now, outbox);
         }
 
-        machine.Handle(new PeerInput.HoldBack(Guard.IsHeldBack), now, outbox);
+        if (OtherDaemons.Poll(now))
+            machine.Handle(new PeerInput.RetryNow(), now, outbox);
         if (sourceError is not null)
             machine.Handle(new PeerInput.ConnectFailed(sourceError), now, outbox);
         sourceError = null;
@@ -100,12 +106,6 @@ internal sealed class PeerConnector(
 
         while (target is not null && incomingSockets.TryDequeue(out var socket))
         {
-            if (!Guard.AllowIncoming(target, IpAddress.From(((IPEndPoint)socket.LocalEndPoint!).Address)))
-            {
-                socket.Dispose();
-                continue;
-            }
-
             // The listener may have accepted the connection before the peer's TCP MD5 key was installed.
             BgpSocketOptions.Apply(socket, target);
             Add(socket, target, true);
@@ -117,7 +117,7 @@ internal sealed class PeerConnector(
         CancelAttempt();
         listener?.Unregister(Accept);
         discovery?.Dispose();
-        Guard.Dispose();
+        OtherDaemons.Dispose();
         while (incomingSockets.TryDequeue(out var socket))
             socket.Dispose();
     }
@@ -129,7 +129,7 @@ internal sealed class PeerConnector(
         return peer.IsGateway ? new DefaultGatewayDiscovery(interfaceName) : new RouterDiscovery(interfaceName);
     }
 
-    private void StartPendingAttempt(Instant now)
+    private void StartPendingAttempt()
     {
         if (!needsAttempt || target is null)
             return;
@@ -138,11 +138,7 @@ internal sealed class PeerConnector(
         if (source is { } address)
         {
             LastAttempt = (address, target.Address);
-            if (!Guard.AllowOutgoing(target, address, now))
-            {
-                notify();
-                return;
-            }
+            OtherDaemons.OnConnecting(target, address);
         }
         else if (target.SourceInterface is { } name)
         {
@@ -162,9 +158,12 @@ internal sealed class PeerConnector(
             return readAddresses().SelectSource(name, remote.Address);
         if (remote.Source is not null)
             return remote.Source;
-        return TcpConnector.FindDefaultSource(remote) is { } kernelChoice
-            ? readAddresses().SelectSource(kernelChoice, remote.Address)
-            : null;
+        if (TcpConnector.FindDefaultSource(remote) is not { } kernelChoice)
+            return null;
+        // The router may accept only an address that looks unstable, so failed attempts alternate between the two.
+        var source = shouldUseKernelSource ? kernelChoice : readAddresses().SelectSource(kernelChoice, remote.Address);
+        shouldUseKernelSource = !shouldUseKernelSource;
+        return source;
     }
 
     /// <summary>Queues an incoming connection from the peer. Any thread may call this method.</summary>

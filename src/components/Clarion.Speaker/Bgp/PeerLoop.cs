@@ -140,7 +140,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         if (machine.Parameters is not null || connections.Count == 0)
             bfdBinding.Update(Desired.Peer, machine.Parameters, addresses, signal.Set, now);
         if (machine.Parameters is null)
-            connector.Guard.OnClosed();
+            connector.OtherDaemons.OnClosed();
         CheckReturnPath(machine.Parameters, now);
         PublishStatus(machine, now);
     }
@@ -167,7 +167,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             switch (output)
             {
                 case PeerOutput.Connect:
-                    connector!.Connect(now);
+                    connector!.Connect();
                     break;
                 case PeerOutput.CancelConnect:
                     connector!.CancelAttempt();
@@ -197,7 +197,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         addresses = new SessionAddresses(connection.Local, connection.Target.Address, parameters, ReadAddresses);
         appliedRoutes = null;
         bfdBinding.Stop();
-        connector!.Guard.OnEstablished(connection.Target, connection.Local);
+        connector!.OnEstablished(connection);
     }
 
     /// <summary>
@@ -239,7 +239,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     {
         var previous = status;
         var isUp = machine.State == PeerState.Established;
-        var holdBack = isUp ? null : connector!.Guard.HoldBackProblem;
+        var conflict = isUp ? null : connector!.OtherDaemons.ConnectProblem;
         var next = PeerStatus.Create(Desired.Peer, machine.State) with
         {
             Since = machine.State == previous.State ? previous.Since : time.GetUtcNow(),
@@ -253,21 +253,21 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             BfdStatistics = bfdBinding.Statistics,
             Endpoints = isUp ? (addresses!.Local, addresses.Peer) : connector!.LastAttempt,
             NextHops = isUp ? addresses!.NextHops : ImmutableDictionary<IpFamily, IpAddress>.Empty,
-            LastError = holdBack?.ToString() ?? connector!.DiscoveryError
+            LastError = conflict?.ToString() ?? connector!.DiscoveryError
                 ?? droppedSegments.Diagnose(isUp, machine.LastCloseReason?.Detail),
-            Problems = [.. GetProblems(machine, holdBack, now).OrderBy(problem => problem.Kind)],
+            Problems = [.. GetProblems(machine, conflict, now).OrderBy(problem => problem.Kind)],
         };
         Volatile.Write(ref status, next);
         SessionLog.LogChanges(logger, previous, next);
     }
 
-    private List<SessionProblem> GetProblems(PeerStateMachine machine, SessionProblem? holdBack, Instant now)
+    private List<SessionProblem> GetProblems(PeerStateMachine machine, SessionProblem? conflict, Instant now)
     {
         if (machine.Parameters is not { } session)
-            return holdBack is null ? [] : [holdBack];
+            return conflict is null ? [] : [conflict];
         List<SessionProblem> problems =
         [
-            .. addresses!.Problems, .. connector!.Guard.GetSessionProblems(),
+            .. addresses!.Problems, .. connector!.OtherDaemons.GetSessionProblems(),
             .. bfdBinding.GetProblems(Desired.Peer, now),
         ];
         if (returnPathWarning is not null)

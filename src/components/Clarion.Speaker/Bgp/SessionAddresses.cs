@@ -109,7 +109,8 @@ internal sealed class SessionAddresses(
         // subnet.
         var canUseExtendedNextHop =
             family == IpFamily.IPv4 && localAddress.Family == IpFamily.IPv6 && parameters.HasExtendedNextHop;
-        return canUseExtendedNextHop && (localAddress.IsLinkLocal || nextHop is null)
+        var isStable = nextHop is { } address && !addresses.IsUnstable(address);
+        return canUseExtendedNextHop && (localAddress.IsLinkLocal || !isStable)
             ? SelectNextHop(IpFamily.IPv6, peer, addresses)
             : nextHop;
     }
@@ -128,8 +129,7 @@ internal sealed class SessionAddresses(
         if (!NextHops.TryGetValue(family, out var nextHop))
         {
             return Create(BgpProblemKind.NoNextHop,
-                $"{family} routes are not advertised because the interface facing the peer has no {family} address "
-                    + "that is neither deprecated, temporary nor floating",
+                $"{family} routes are not advertised because the interface facing the peer has no {family} address",
                 $"Add one, or set {Annotations.NextHop}.");
         }
 
@@ -144,10 +144,9 @@ internal sealed class SessionAddresses(
 
         if (peer is { NextHop: null, SourceAddress: null } && addresses.IsUnstable(nextHop))
         {
-            return Create(BgpProblemKind.UnsuitableNextHop,
-                $"next hop {nextHop} is deprecated, temporary or floating, but its interface has no other {family} "
-                    + "address",
-                "Add a permanent address.");
+            return Create(BgpProblemKind.UnstableNextHop,
+                $"next hop {nextHop} appears to be deprecated, temporary or floating",
+                $"Add a permanent address, or confirm this one with sourceAddress or {Annotations.NextHopFrom}.");
         }
 
         if (peer.NextHop?.Interface is { } name && addresses.SelectOnInterface(name, family, null) is null)

@@ -6,7 +6,7 @@ public enum BgpProblemKind
     /// <summary>The session is not opened, because a Node annotation that it needs is missing or invalid.</summary>
     NodeAnnotation,
 
-    /// <summary>The session is held back, because another process has a session between the same addresses.</summary>
+    /// <summary>The session is down, and another process has a session between the same addresses.</summary>
     OtherDaemon,
 
     /// <summary>Two BGPPeers result in sessions between the same addresses.</summary>
@@ -24,8 +24,11 @@ public enum BgpProblemKind
     /// <summary>The attributes of a route do not fit in an UPDATE message.</summary>
     AttributesTooLarge,
 
-    /// <summary>A directly connected eBGP peer may reject the next hop, or the next hop may disappear.</summary>
+    /// <summary>A directly connected eBGP peer may reject the next hop.</summary>
     UnsuitableNextHop,
+
+    /// <summary>The next hop may expire or move to another node.</summary>
+    UnstableNextHop,
 
     /// <summary>Strict reverse path filtering drops client packets on the session's interface.</summary>
     ReversePathFilter,

@@ -68,14 +68,16 @@ public sealed class LocalAddresses(ImmutableArray<LocalAddress> addresses, Immut
     /// <param name="current">The next hop that is in use, or null.</param>
     public IpAddress? SelectNextHop(IpFamily family, IpAddress sessionAddress, IpAddress peer, IpAddress? current)
     {
+        // The session's address is the only one that a multihop peer is known to reach.
+        var isPeerOnLink = IsOnLink(peer, sessionAddress);
         if (family == sessionAddress.Family)
-            return SelectEquivalent(sessionAddress, peer);
-        var onLink = SelectBest(GetLink(sessionAddress).Where(entry => entry.Address.Family == family), current);
-        if (onLink is not null || IsOnLink(peer, sessionAddress))
-            return onLink;
+            return isPeerOnLink ? SelectEquivalent(sessionAddress, peer) : sessionAddress;
+        var link = GetLink(sessionAddress).Where(entry => entry.Address.Family == family).ToList();
         // A multihop peer resolves the next hop through its routing table, so the interface does not matter.
-        return SelectBest(
-            addresses.Where(entry => entry.Address.Family == family && internalIps.Contains(entry.Address)), current);
+        var routed = addresses.Where(
+            entry => !isPeerOnLink && entry.Address.Family == family && internalIps.Contains(entry.Address));
+        // An address that looks unstable is better than no route.
+        return SelectBest(link, current) ?? SelectBest(routed, current) ?? link.Find(IsGlobal)?.Address;
     }
 
     /// <summary>

@@ -42,11 +42,8 @@ public abstract record PeerInput
     /// <param name="Notification">The NOTIFICATION to send to the peer.</param>
     public sealed record Reset(Messages.Notification Notification) : PeerInput;
 
-    /// <summary>
-    /// Suspends or resumes connection attempts (the AutomaticStop and AutomaticStart events of RFC 4271). Existing
-    /// connections are not affected. Resuming starts an attempt without delay.
-    /// </summary>
-    public sealed record HoldBack(bool IsHeldBack) : PeerInput;
+    /// <summary>Resets the ConnectRetry backoff, because the probable cause of the failures has ended.</summary>
+    public sealed record RetryNow : PeerInput;
 
     /// <summary>Closes the session permanently (the ManualStop event of RFC 4271).</summary>
     /// <param name="Notification">

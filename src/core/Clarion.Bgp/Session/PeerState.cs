@@ -3,7 +3,7 @@ namespace Clarion.Bgp.Session;
 /// <summary>The state of the BGP session with a peer (RFC 4271, section 8.2.2).</summary>
 public enum PeerState
 {
-    /// <summary>The session has not been started, is held back or has been stopped.</summary>
+    /// <summary>The session has not been started or has been stopped.</summary>
     Idle,
 
     /// <summary>A TCP connection attempt is in progress.</summary>

@@ -57,7 +57,6 @@ public sealed class PeerStateMachine
     private Instant? connectRetryDeadline;
     private Instant? connectTimeoutDeadline;
     private bool isStopped;
-    private bool isHeldBack;
 
     /// <summary>Creates the state machine. The first connection attempt is due immediately.</summary>
     /// <param name="settings">The configuration of the peer.</param>
@@ -112,7 +111,7 @@ public sealed class PeerStateMachine
         Instant.Earliest(connectRetryDeadline, connectTimeoutDeadline),
         (next, connection) => Instant.Earliest(next, connection.NextDeadline));
 
-    private bool MayConnect => !isStopped && !isHeldBack && EstablishedConnection is null;
+    private bool MayConnect => !isStopped && EstablishedConnection is null;
 
     private BgpConnection? EstablishedConnection =>
         connections.Find(connection => connection.State == PeerState.Established);
@@ -144,10 +143,10 @@ public sealed class PeerStateMachine
                 };
                 CloseAllConnections(resetReason, outbox);
                 break;
-            case PeerInput.HoldBack { IsHeldBack: var holdsBack } when holdsBack != isHeldBack:
-                isHeldBack = holdsBack;
-                connectTimeoutDeadline = null;
-                connectRetryDeadline = MayConnect ? now : null;
+            case PeerInput.RetryNow:
+                consecutiveFailures = 0;
+                if (connectRetryDeadline is not null)
+                    connectRetryDeadline = now;
                 break;
             case PeerInput.Stop { Notification: var notification }:
                 isStopped = true;
@@ -342,6 +341,6 @@ public sealed class PeerStateMachine
         else if (connectTimeoutDeadline is not null)
             State = PeerState.Connect;
         else
-            State = isStopped || isHeldBack ? PeerState.Idle : PeerState.Active;
+            State = isStopped ? PeerState.Idle : PeerState.Active;
     }
 }

@@ -31,7 +31,7 @@ public static class BgpProblems
             (BgpHealthReason.GracefulRestartNotNegotiated, DiagnosticEffect.Degraded),
         nameof(BgpProblemKind.SettingWithoutEffect) => (BgpHealthReason.BgpSettingIgnored, DiagnosticEffect.Ignored),
         nameof(BgpProblemKind.OtherDaemonsNotChecked) => (BgpHealthReason.SessionImpaired, DiagnosticEffect.NotChecked),
-        // This includes RoutingLoop and the kinds that a newer speaker reports.
+        // This includes RoutingLoop, UnstableNextHop and the kinds that a newer speaker reports.
         _ => (BgpHealthReason.SessionImpaired, DiagnosticEffect.None),
     };
 }

@@ -5,14 +5,11 @@ using Clarion.Linux.Streams;
 namespace Clarion.Speaker.Bgp;
 
 /// <summary>
-/// Protects the session of another BGP daemon on this node, such as Calico's BIRD. A router keeps one session per
-/// address, so a second connection either replaces the first session or is rejected. The session's loop owns the guard.
+/// Detects another BGP daemon on this node, such as Calico's BIRD, that uses the addresses of a session. A router keeps
+/// one session per address, so it rejects or evicts one of the two. The speaker connects anyway and reports the
+/// conflict, because a TCP connection does not prove that there is a session. The session's loop owns the monitor.
 /// </summary>
-/// <remarks>
-/// If the other daemon connected first, the speaker holds back. If the speaker connected first, it keeps its session
-/// and reports the other daemon's attempts, because those cannot be distinguished from a TCP health check.
-/// </remarks>
-internal sealed class OtherDaemonGuard : IDisposable
+internal sealed class OtherDaemonMonitor : IDisposable
 {
     private const string Options = "Give the BGPPeer a sourceAddress or source-interface that the other daemon does "
         + "not use, or let that daemon advertise the load balancer IPs (docs/guides/bgp-other-daemons.md).";
@@ -20,19 +17,16 @@ internal sealed class OtherDaemonGuard : IDisposable
     /// <summary>The number of connections that are reported. A single one may be a manual test of the port.</summary>
     private const int ConnectionsBeforeWarning = 2;
 
-    /// <summary>
-    /// How long the other session must be absent before the speaker connects, so that it can reconnect.
-    /// </summary>
-    private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(10);
+    /// <summary>The interval between scans of the kernel's socket table while the other connection exists.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The interval between checks while holding back. Each check scans the kernel's socket table.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+    /// <summary>How long another process's first connection is remembered. BIRD retries within 5 minutes.</summary>
+    private static readonly TimeSpan MaxConnectionMemory = TimeSpan.FromMinutes(6);
 
-    /// <summary>How long another process's connections are remembered. BIRD retries at least every 5 minutes.</summary>
-    private static readonly TimeSpan ConnectionMemory = TimeSpan.FromMinutes(6);
+    private static readonly TimeSpan MinConnectionMemory = TimeSpan.FromSeconds(20);
 
-    private (TcpTarget Target, IpAddress Source)? heldBack;
-    private Instant lastSeen;
+    private (TcpTarget Target, IpAddress Source)? otherSession;
+    private TimeSpan connectionMemory;
     private Instant nextPoll;
     private SynAckCounter? counter;
     private string competitionDetail = "";
@@ -41,14 +35,14 @@ internal sealed class OtherDaemonGuard : IDisposable
     private string? socketTableFailure;
     private string? counterFailure;
 
-    /// <summary>Whether the speaker must not connect.</summary>
-    public bool IsHeldBack => heldBack is not null;
+    /// <summary>When <see cref="Poll"/> is due, or null if the loop's regular iterations are enough.</summary>
+    public Instant? NextPoll => otherSession is null ? null : nextPoll;
 
-    /// <summary>The reason why the speaker holds back, with the options, or null if it does not.</summary>
-    public SessionProblem? HoldBackProblem => heldBack is var (target, source)
+    /// <summary>The probable reason why the session is not established, or null if there is no conflict.</summary>
+    public SessionProblem? ConnectProblem => otherSession is var (target, source)
         ? new SessionProblem(BgpProblemKind.OtherDaemon,
-            $"another BGP daemon on this node has a session with {target.Address} from {source}, which a second "
-                + "session would evict",
+            $"another BGP daemon on this node has a session with {target.Address} from {source}, and a router "
+                + "accepts only one",
             Options)
         : null;
 
@@ -65,25 +59,15 @@ internal sealed class OtherDaemonGuard : IDisposable
         }
     }
 
-    /// <summary>Returns whether the speaker may connect. Otherwise, the guard starts to hold back.</summary>
-    public bool AllowOutgoing(TcpTarget target, IpAddress source, Instant now)
-    {
-        if (!HasOtherSession(target, source))
-            return true;
-        heldBack = (target, source);
-        lastSeen = now;
-        nextPoll = now + PollInterval;
-        return false;
-    }
-
-    /// <summary>Returns whether the speaker may use a connection that the peer opened to a local address.</summary>
-    public bool AllowIncoming(TcpTarget target, IpAddress local) =>
-        heldBack?.Source != local && !HasOtherSession(target, local);
+    /// <summary>Looks for another process's connection between the addresses of a connection attempt.</summary>
+    public void OnConnecting(TcpTarget target, IpAddress source) =>
+        otherSession = HasOtherSession(target, source) ? (target, source) : null;
 
     /// <summary>Starts to watch for other connections between the addresses of a newly established session.</summary>
     public void OnEstablished(TcpTarget target, IpAddress local)
     {
         OnClosed();
+        otherSession = null;
         competitionDetail = $"another process on this node keeps connecting to {target.Address} from {local}, and the "
             + "router accepts no second session from that address";
         try
@@ -104,32 +88,39 @@ internal sealed class OtherDaemonGuard : IDisposable
         connectionCount = 0;
     }
 
-    /// <summary>Ends the hold after the other session has closed, and counts other connections.</summary>
-    public void Poll(Instant now)
+    /// <summary>Updates the problems, and returns whether the other process's connection has just closed.</summary>
+    public bool Poll(Instant now)
     {
         if (now < nextPoll)
-            return;
+            return false;
         nextPoll = now + PollInterval;
-        if (heldBack is var (target, source))
-        {
-            if (HasOtherSession(target, source))
-                lastSeen = now;
-            else if (now - lastSeen >= QuietPeriod)
-                heldBack = null;
-        }
+        CountConnections(now);
+        if (otherSession is not var (target, source) || HasOtherSession(target, source))
+            return false;
+        otherSession = null;
+        return true;
+    }
 
+    public void Dispose() => OnClosed();
+
+    private void CountConnections(Instant now)
+    {
+        var interval = now - lastConnection;
         if (counter?.ReadCount() is > 0 and var count)
         {
+            // The other process has stopped if its next attempt is overdue, even with exponential backoff.
+            connectionMemory = connectionCount + count == 1
+                ? MaxConnectionMemory
+                : TimeSpan.FromTicks(
+                    Math.Clamp(3 * interval.Ticks, MinConnectionMemory.Ticks, MaxConnectionMemory.Ticks));
             connectionCount = Math.Min(connectionCount + count, ConnectionsBeforeWarning);
             lastConnection = now;
         }
-        else if (now - lastConnection >= ConnectionMemory)
+        else if (interval >= connectionMemory)
         {
             connectionCount = 0;
         }
     }
-
-    public void Dispose() => OnClosed();
 
     private bool HasOtherSession(TcpTarget target, IpAddress source)
     {
