@@ -96,14 +96,15 @@ internal sealed class StatusReconciler : IDisposable
             StatusMerger.MergeConditions(gatewayClass.Status.Conditions, conditions, now),
             [.. SupportedFeatures.Select(name => new SupportedFeature(name))]);
         return CreatePatchIfChanged(
-            Kinds.GatewayClass, gatewayClass, gatewayClass.Status, desired, ApiJson.Default.GatewayClassStatus);
+            Kinds.GatewayClass, gatewayClass, gatewayClass.Status, desired, RoutingApiJson.Default.GatewayClassStatus);
     }
 
     private IEnumerable<ApiWrite> GetGatewayWrites(
         ObjectKey key, GatewayStatus desired, ProxyHealth proxies, DateTimeOffset now) =>
         !informers.Gateways.Store.TryGet(key, out var gateway) ? [] : CreatePatchIfChanged(
             Kinds.Gateway, gateway, gateway.Status,
-            StatusMerger.Merge(gateway.Status, proxies.ApplyTo(gateway, desired), now), ApiJson.Default.GatewayStatus);
+            StatusMerger.Merge(gateway.Status, proxies.ApplyTo(gateway, desired), now),
+            RoutingApiJson.Default.GatewayStatus);
 
     private IEnumerable<ApiWrite> GetRouteWrites(TranslationResult desired, DateTimeOffset now)
     {
@@ -141,7 +142,7 @@ internal sealed class StatusReconciler : IDisposable
             if (isManaged)
             {
                 var status = StatusMerger.Merge(route.Status, parentStatuses, now);
-                write = CreatePatchIfChanged(kind, route, route.Status, status, ApiJson.Default.RouteStatus)
+                write = CreatePatchIfChanged(kind, route, route.Status, status, RoutingApiJson.Default.RouteStatus)
                     .FirstOrDefault();
             }
             if (write is null)
@@ -170,7 +171,7 @@ internal sealed class StatusReconciler : IDisposable
     private IEnumerable<ApiWrite> GetListenerSetWrites(ObjectKey key, ListenerSetStatus desired, DateTimeOffset now) =>
         !informers.ListenerSets.Store.TryGet(key, out var set) ? [] : CreatePatchIfChanged(
             Kinds.ListenerSet, set, set.Status, StatusMerger.Merge(set.Status, desired, now),
-            ApiJson.Default.ListenerSetStatus);
+            RoutingApiJson.Default.ListenerSetStatus);
 
     private IEnumerable<ApiWrite> GetPolicyWrites(ObjectKey key, PolicyStatus desired, DateTimeOffset now) =>
         informers.BackendTlsPolicies.Store.TryGet(key, out var policy)
@@ -213,7 +214,7 @@ internal sealed class StatusReconciler : IDisposable
         var isUnused = desired.Ancestors!.Count == 0
             && (existing.Ancestors ?? []).All(entry => entry.ControllerName != ControllerNames.Gateway);
         return isUnused ? [] : CreatePatchIfChanged(
-            kind, policy, existing, StatusMerger.Merge(existing, desired, now), ApiJson.Default.PolicyStatus);
+            kind, policy, existing, StatusMerger.Merge(existing, desired, now), RoutingApiJson.Default.PolicyStatus);
     }
 
     private IEnumerable<ApiWrite> CreatePatchIfChanged<T, TStatus>(

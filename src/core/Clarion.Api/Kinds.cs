@@ -46,7 +46,7 @@ public static class Kinds
     /// <summary>The same resource as <see cref="ConfigMap"/>, but only the <c>ca.crt</c> key is deserialized.</summary>
     public static ObjectKind<CaConfigMap> CaConfigMap => field ??= new(
         "", "v1", "ConfigMap", "configmaps", true,
-        ApiJson.Default.CaConfigMap, ApiJson.Default.ObjectListCaConfigMap);
+        RoutingApiJson.Default.CaConfigMap, RoutingApiJson.Default.ObjectListCaConfigMap);
 
     public static ObjectKind<Secret> Secret => field ??=
         new ObjectKind<Secret>(
@@ -62,15 +62,15 @@ public static class Kinds
 
     public static ObjectKind<Ingress> Ingress => field ??= new(
         "networking.k8s.io", "v1", "Ingress", "ingresses", true,
-        ApiJson.Default.Ingress, ApiJson.Default.ObjectListIngress);
+        RoutingApiJson.Default.Ingress, RoutingApiJson.Default.ObjectListIngress);
 
     public static ObjectKind<IngressClass> IngressClass => field ??= new(
         "networking.k8s.io", "v1", "IngressClass", "ingressclasses", false,
-        ApiJson.Default.IngressClass, ApiJson.Default.ObjectListIngressClass);
+        RoutingApiJson.Default.IngressClass, RoutingApiJson.Default.ObjectListIngressClass);
 
     public static ObjectKind<HostOwnership> HostOwnership => field ??= new(
         "clarion-lb.dev", "v1alpha1", "HostOwnership", "hostownerships", false,
-        ApiJson.Default.HostOwnership, ApiJson.Default.ObjectListHostOwnership);
+        RoutingApiJson.Default.HostOwnership, RoutingApiJson.Default.ObjectListHostOwnership);
 
     public static ObjectKind<Lease> Lease => field ??= new(
         "coordination.k8s.io", "v1", "Lease", "leases", true, ApiJson.Default.Lease, ApiJson.Default.ObjectListLease);
@@ -92,19 +92,19 @@ public static class Kinds
 
     public static ObjectKind<GatewayClass> GatewayClass => field ??= new(
         GatewayGroup, "v1", "GatewayClass", "gatewayclasses", false,
-        ApiJson.Default.GatewayClass, ApiJson.Default.ObjectListGatewayClass);
+        RoutingApiJson.Default.GatewayClass, RoutingApiJson.Default.ObjectListGatewayClass);
 
     public static ObjectKind<Gateway> Gateway => field ??= new(
         GatewayGroup, "v1", "Gateway", "gateways", true,
-        ApiJson.Default.Gateway, ApiJson.Default.ObjectListGateway);
+        RoutingApiJson.Default.Gateway, RoutingApiJson.Default.ObjectListGateway);
 
     public static ObjectKind<HttpRoute> HttpRoute => field ??= new(
         GatewayGroup, "v1", "HTTPRoute", "httproutes", true,
-        ApiJson.Default.HttpRoute, ApiJson.Default.ObjectListHttpRoute);
+        RoutingApiJson.Default.HttpRoute, RoutingApiJson.Default.ObjectListHttpRoute);
 
     public static ObjectKind<GrpcRoute> GrpcRoute => field ??= new(
         GatewayGroup, "v1", "GRPCRoute", "grpcroutes", true,
-        ApiJson.Default.GrpcRoute, ApiJson.Default.ObjectListGrpcRoute);
+        RoutingApiJson.Default.GrpcRoute, RoutingApiJson.Default.ObjectListGrpcRoute);
 
     public static ObjectKind<StreamRoute> TlsRoute => field ??= CreateStreamRouteKind("TLSRoute", "tlsroutes");
 
@@ -114,33 +114,33 @@ public static class Kinds
 
     public static ObjectKind<ListenerSet> ListenerSet => field ??= new(
         GatewayGroup, "v1", "ListenerSet", "listenersets", true,
-        ApiJson.Default.ListenerSet, ApiJson.Default.ObjectListListenerSet);
+        RoutingApiJson.Default.ListenerSet, RoutingApiJson.Default.ObjectListListenerSet);
 
     public static ObjectKind<BackendTlsPolicy> BackendTlsPolicy => field ??= new(
         GatewayGroup, "v1", "BackendTLSPolicy", "backendtlspolicies", true,
-        ApiJson.Default.BackendTlsPolicy, ApiJson.Default.ObjectListBackendTlsPolicy)
+        RoutingApiJson.Default.BackendTlsPolicy, RoutingApiJson.Default.ObjectListBackendTlsPolicy)
     {
         OlderVersions = ["v1alpha3"],
     };
 
     public static ObjectKind<UnsupportedPolicy> BackendTrafficPolicy => field ??= new(
         "gateway.networking.x-k8s.io", "v1alpha1", "XBackendTrafficPolicy", "xbackendtrafficpolicies", true,
-        ApiJson.Default.UnsupportedPolicy, ApiJson.Default.ObjectListUnsupportedPolicy);
+        RoutingApiJson.Default.UnsupportedPolicy, RoutingApiJson.Default.ObjectListUnsupportedPolicy);
 
     public static ObjectKind<UnsupportedPolicy> TelemetryPolicy => field ??= new(
         "gateway.networking.x-k8s.io", "v1alpha1", "XTelemetryPolicy", "xtelemetrypolicies", true,
-        ApiJson.Default.UnsupportedPolicy, ApiJson.Default.ObjectListUnsupportedPolicy);
+        RoutingApiJson.Default.UnsupportedPolicy, RoutingApiJson.Default.ObjectListUnsupportedPolicy);
 
     public static ObjectKind<ReferenceGrant> ReferenceGrant => field ??= new(
         GatewayGroup, "v1", "ReferenceGrant", "referencegrants", true,
-        ApiJson.Default.ReferenceGrant, ApiJson.Default.ObjectListReferenceGrant)
+        RoutingApiJson.Default.ReferenceGrant, RoutingApiJson.Default.ObjectListReferenceGrant)
     {
         OlderVersions = ["v1beta1"],
     };
 
     public static ObjectKind<ClusterTrustBundle> ClusterTrustBundle => field ??= new(
         "certificates.k8s.io", "v1", "ClusterTrustBundle", "clustertrustbundles", false,
-        ApiJson.Default.ClusterTrustBundle, ApiJson.Default.ObjectListClusterTrustBundle)
+        RoutingApiJson.Default.ClusterTrustBundle, RoutingApiJson.Default.ObjectListClusterTrustBundle)
     {
         OlderVersions = ["v1beta1"],
     };
@@ -198,10 +198,11 @@ public static class Kinds
 
     public static ObjectKind<TrafficPolicy> TrafficPolicy => field ??= new(
         "clarion-lb.dev", "v1alpha1", "TrafficPolicy", "trafficpolicies", true,
-        ApiJson.Default.TrafficPolicy, ApiJson.Default.ObjectListTrafficPolicy);
+        RoutingApiJson.Default.TrafficPolicy, RoutingApiJson.Default.ObjectListTrafficPolicy);
 
     private static ObjectKind<StreamRoute> CreateStreamRouteKind(string kind, string plural) => new(
-        GatewayGroup, "v1", kind, plural, true, ApiJson.Default.StreamRoute, ApiJson.Default.ObjectListStreamRoute)
+        GatewayGroup, "v1", kind, plural, true,
+        RoutingApiJson.Default.StreamRoute, RoutingApiJson.Default.ObjectListStreamRoute)
     {
         OlderVersions = ["v1alpha2"],
     };

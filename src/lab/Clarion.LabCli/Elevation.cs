@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Clarion.Lab;
+using Clarion.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace Clarion.LabCli;
@@ -9,7 +10,7 @@ namespace Clarion.LabCli;
 /// system allows it, and otherwise with sudo if the user agrees.
 /// </summary>
 /// <param name="arguments">The command line of the lab, without the executable.</param>
-internal sealed partial class Elevation(Invocation invocation, IReadOnlyList<string> arguments)
+internal sealed class Elevation(Invocation invocation, IReadOnlyList<string> arguments)
 {
     private const int StandardInput = 0;
 
@@ -50,13 +51,6 @@ internal sealed partial class Elevation(Invocation invocation, IReadOnlyList<str
         return reader.ReadLine()?.Trim().ToLowerInvariant();
     }
 
-    private int ReplaceProcess(IReadOnlyList<string> command)
-    {
-        _ = Execvp(command[0], [.. command, null]);
-        return invocation.Fail(
-            $"Cannot start '{command[0]}': {Marshal.GetLastPInvokeErrorMessage()}", ExitCode.ProblemFound);
-    }
-
-    [LibraryImport("libc", EntryPoint = "execvp", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Execvp(string file, string?[] arguments);
+    private int ReplaceProcess(IReadOnlyList<string> command) =>
+        invocation.Fail(CurrentProcess.Replace(command[0], command), ExitCode.ProblemFound);
 }

@@ -63,7 +63,7 @@ public sealed class ForeignPolicyTests
         Assert.Equal(reason, FindCondition(result)!.Reason);
         Assert.Contains($"add {kind}/login to", FindCondition(result)!.Message, StringComparison.Ordinal);
         Assert.Equal(reason, Assert.Single(result.ForeignPolicies).Value.Diagnostics[0].Code);
-        var stored = JsonSerializer.Serialize(cluster.ForeignPolicies[0].Policy, ApiJson.Default.ForeignPolicy);
+        var stored = JsonSerializer.Serialize(cluster.ForeignPolicies[0].Policy, RoutingApiJson.Default.ForeignPolicy);
         Assert.DoesNotContain("hunter2", stored + FindCondition(result)!.Message, StringComparison.Ordinal);
     }
 

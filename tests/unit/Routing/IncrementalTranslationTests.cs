@@ -230,11 +230,11 @@ public sealed class IncrementalTranslationTests
     [
         Serialize(translation.Snapshot),
         .. translation.Gateways.OrderBy(item => item.Key)
-            .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, ApiJson.Default.GatewayStatus)}"),
+            .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, RoutingApiJson.Default.GatewayStatus)}"),
         .. translation.Policies.OrderBy(item => item.Key)
-            .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, ApiJson.Default.PolicyStatus)}"),
+            .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, RoutingApiJson.Default.PolicyStatus)}"),
         .. translation.Routes.OrderBy(item => item.Key.Key).Select(item => JsonSerializer.Serialize(
-            new RouteStatus(item.Value), ApiJson.Default.RouteStatus)),
+            new RouteStatus(item.Value), RoutingApiJson.Default.RouteStatus)),
         .. from kind in (string[])["Gateway", "HTTPRoute", "BackendTLSPolicy"]
            from name in Enumerable.Range(0, NameCount).SelectMany(index => (string[])[$"g{index}", $"n{index}"])
            from diagnostic in translation.GetDiagnostics(kind, new ObjectKey("a", name))

@@ -238,7 +238,8 @@ internal sealed class RoutingTestCluster
     /// <param name="targets">Each target as <c>KIND/NAME[/SECTION]</c>.</param>
     public RoutingTestCluster AddTrafficPolicy(string name, string spec, params string[] targets)
     {
-        var settings = JsonSerializer.Deserialize($"{{{spec.Replace('\'', '"')}}}", ApiJson.Default.TrafficPolicySpec)!;
+        var settings = JsonSerializer.Deserialize(
+            $"{{{spec.Replace('\'', '"')}}}", RoutingApiJson.Default.TrafficPolicySpec)!;
         var references = targets.Select(target => target.Split('/')).Select(
             path => new TrafficPolicyTarget("gateway.networking.k8s.io", path[0], path[1], path.ElementAtOrDefault(2)));
         var created = DateTimeOffset.UnixEpoch.AddSeconds(TrafficPolicies.Count);

@@ -113,7 +113,7 @@ internal sealed class IngressStatusReconciler : IDisposable
         var patch = Patch.Merge(new JsonObject
         {
             ["metadata"] = new JsonObject { ["resourceVersion"] = ingress.Metadata.ResourceVersion },
-            ["status"] = JsonSerializer.SerializeToNode(status, ApiJson.Default.IngressStatus),
+            ["status"] = JsonSerializer.SerializeToNode(status, RoutingApiJson.Default.IngressStatus),
         });
         return ApiWrite.Patch(client, Kinds.Ingress, ingress, patch with { Subresource = "status" });
     }

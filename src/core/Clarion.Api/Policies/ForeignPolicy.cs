@@ -65,7 +65,7 @@ public sealed class ForeignPolicySpecConverter : JsonConverter<ForeignPolicySpec
     public override void Write(Utf8JsonWriter writer, ForeignPolicySpec value, JsonSerializerOptions options)
     {
         var targets = value.Targets.Select(
-            target => JsonSerializer.SerializeToNode(target, ApiJson.Default.ForeignPolicyTarget));
+            target => JsonSerializer.SerializeToNode(target, RoutingApiJson.Default.ForeignPolicyTarget));
         var spec = new JsonObject { ["targetRefs"] = new JsonArray([.. targets]) };
         foreach (var path in value.Fields)
             spec[path] = true;
@@ -81,7 +81,7 @@ public sealed class ForeignPolicySpecConverter : JsonConverter<ForeignPolicySpec
     {
         try
         {
-            return element.Deserialize(ApiJson.Default.ForeignPolicyTarget) ?? new ForeignPolicyTarget();
+            return element.Deserialize(RoutingApiJson.Default.ForeignPolicyTarget) ?? new ForeignPolicyTarget();
         }
         catch (JsonException exception)
         {

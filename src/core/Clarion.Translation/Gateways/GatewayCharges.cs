@@ -38,8 +38,8 @@ internal sealed class GatewayCharges(GatewayObjects objects)
     }
 
     private static StrongBox<long> MeasureSpec(object spec) => new(spec is GatewaySpec gateway
-        ? WorkMeter.GetLength(gateway, ApiJson.Default.GatewaySpec)
-        : WorkMeter.GetLength((ListenerSetSpec)spec, ApiJson.Default.ListenerSetSpec));
+        ? WorkMeter.GetLength(gateway, RoutingApiJson.Default.GatewaySpec)
+        : WorkMeter.GetLength((ListenerSetSpec)spec, RoutingApiJson.Default.ListenerSetSpec));
 
     private IEnumerable<Charge> GetClientCaCharges(Gateway gateway, Listener listener)
     {

@@ -28,7 +28,7 @@ internal sealed class ParsedIngress(Ingress ingress)
     public NginxSettings Settings { get; } = NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations);
 
     /// <summary>The length of the spec and the annotations, in bytes.</summary>
-    public long Length => length ??= WorkMeter.GetLength(ingress.Spec, ApiJson.Default.IngressSpec)
+    public long Length => length ??= WorkMeter.GetLength(ingress.Spec, RoutingApiJson.Default.IngressSpec)
         + (ingress.Metadata.Annotations?.Sum(entry => entry.Key.Length + entry.Value.Length) ?? 0);
 
     /// <summary>The supported annotations that the Ingress has, sorted by name.</summary>

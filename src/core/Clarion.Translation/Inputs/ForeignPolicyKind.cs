@@ -26,8 +26,8 @@ public sealed class ForeignPolicyKind
     {
         Product = product;
         Resource = new ObjectKind<ForeignPolicy>(
-            group, versions[0], kind, plural, IsNamespaced: true, ApiJson.Default.ForeignPolicy,
-            ApiJson.Default.ObjectListForeignPolicy)
+            group, versions[0], kind, plural, IsNamespaced: true, RoutingApiJson.Default.ForeignPolicy,
+            RoutingApiJson.Default.ObjectListForeignPolicy)
         {
             OlderVersions = versions[1..],
         };

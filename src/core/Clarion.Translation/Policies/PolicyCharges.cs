@@ -19,7 +19,7 @@ internal static class PolicyCharges
     public static void AddSpec(WorkMeter meter, TrafficPolicy policy)
     {
         var spec = policy.Spec;
-        meter.AddConfig(spec, ApiJson.Default.TrafficPolicySpec);
+        meter.AddConfig(spec, RoutingApiJson.Default.TrafficPolicySpec);
         meter.Add(Budget.Rules, meter.Visit(spec.TargetRefs ?? []).Count());
         if (spec.RegexRewrite is { } rewrite)
             AddExpression(ParsedExpression.Get(rewrite));

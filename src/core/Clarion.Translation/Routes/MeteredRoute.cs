@@ -94,8 +94,8 @@ internal sealed class MeteredRoute(IRoute route, IReadOnlyList<string> hostnames
 
     private long MeasureSpec() => route switch
     {
-        HttpRoute http => WorkMeter.GetLength(http.Spec, ApiJson.Default.HttpRouteSpec),
-        GrpcRoute grpc => WorkMeter.GetLength(grpc.Spec, ApiJson.Default.GrpcRouteSpec),
-        _ => WorkMeter.GetLength(((StreamRoute)route).Spec, ApiJson.Default.StreamRouteSpec),
+        HttpRoute http => WorkMeter.GetLength(http.Spec, RoutingApiJson.Default.HttpRouteSpec),
+        GrpcRoute grpc => WorkMeter.GetLength(grpc.Spec, RoutingApiJson.Default.GrpcRouteSpec),
+        _ => WorkMeter.GetLength(((StreamRoute)route).Spec, RoutingApiJson.Default.StreamRouteSpec),
     };
 }

@@ -56,7 +56,7 @@ public sealed class Subscription<T> : IDisposable
                 return false;
             }
 
-            change = first.Value.Change;
+            change = new ObjectChange<T>(first.Value.Key, (T?)first.Value.Before, (T?)first.Value.After);
             inOrder.Remove(first);
             byKey.Remove(change.Key);
             return true;
@@ -74,11 +74,12 @@ public sealed class Subscription<T> : IDisposable
             if (!byKey.TryGetValue(change.Key, out var pendingNode))
             {
                 isSignalDue |= inOrder.Count == 0;
-                byKey.Add(change.Key, inOrder.AddLast(new PendingChange(++lastSequence, change)));
+                var pending = new PendingChange(++lastSequence, change.Key, change.Before, change.After);
+                byKey.Add(change.Key, inOrder.AddLast(pending));
                 return;
             }
 
-            var coalesced = pendingNode.Value.Change with { After = change.After };
+            var coalesced = pendingNode.Value with { After = change.After };
             if (coalesced is { Before: null, After: null })
             {
                 inOrder.Remove(pendingNode);
@@ -86,7 +87,7 @@ public sealed class Subscription<T> : IDisposable
             }
             else
             {
-                pendingNode.Value = pendingNode.Value with { Change = coalesced };
+                pendingNode.Value = coalesced;
             }
         }
     }
@@ -113,9 +114,10 @@ public sealed class Subscription<T> : IDisposable
         if (isDue)
             notify();
     }
-
-    private readonly record struct PendingChange(long Sequence, ObjectChange<T> Change);
 }
+
+/// <summary>A queued change. It is not generic, for the reason given in <see cref="Store{T}"/>.</summary>
+internal readonly record struct PendingChange(long Sequence, ObjectKey Key, IObject? Before, IObject? After);
 
 /// <summary>The net change of one object since the subscriber last took a change for it.</summary>
 /// <param name="Before">The state that the subscriber last took, or null if the object is new.</param>

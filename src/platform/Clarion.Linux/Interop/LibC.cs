@@ -107,6 +107,9 @@ internal static unsafe partial class LibC
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
     public static partial int Kill(int process, int signal);
 
+    [LibraryImport("libc", EntryPoint = "execvp", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Execvp(string file, string?[] arguments);
+
     [LibraryImport("libc", EntryPoint = "syscall")]
     public static partial nint SysCall(nint number, nint first, void* second, nint third, nint fourth);
 }

@@ -101,16 +101,16 @@ internal sealed class ExampleCluster(JsonObject objects)
 
     public GatewayObjects ToGatewayObjects() => GatewayObjects.Empty with
     {
-        Classes = Read("gatewayclasses", ApiJson.Default.GatewayClass),
-        Gateways = Read("gateways", ApiJson.Default.Gateway),
-        ListenerSets = Read("listenersets", ApiJson.Default.ListenerSet),
-        HttpRoutes = Read("httproutes", ApiJson.Default.HttpRoute),
-        GrpcRoutes = Read("grpcroutes", ApiJson.Default.GrpcRoute),
-        TlsRoutes = Read("tlsroutes", ApiJson.Default.StreamRoute),
-        TcpRoutes = Read("tcproutes", ApiJson.Default.StreamRoute),
-        UdpRoutes = Read("udproutes", ApiJson.Default.StreamRoute),
-        BackendTlsPolicies = Read("backendtlspolicies", ApiJson.Default.BackendTlsPolicy),
-        ReferenceGrants = Read("referencegrants", ApiJson.Default.ReferenceGrant),
+        Classes = Read("gatewayclasses", RoutingApiJson.Default.GatewayClass),
+        Gateways = Read("gateways", RoutingApiJson.Default.Gateway),
+        ListenerSets = Read("listenersets", RoutingApiJson.Default.ListenerSet),
+        HttpRoutes = Read("httproutes", RoutingApiJson.Default.HttpRoute),
+        GrpcRoutes = Read("grpcroutes", RoutingApiJson.Default.GrpcRoute),
+        TlsRoutes = Read("tlsroutes", RoutingApiJson.Default.StreamRoute),
+        TcpRoutes = Read("tcproutes", RoutingApiJson.Default.StreamRoute),
+        UdpRoutes = Read("udproutes", RoutingApiJson.Default.StreamRoute),
+        BackendTlsPolicies = Read("backendtlspolicies", RoutingApiJson.Default.BackendTlsPolicy),
+        ReferenceGrants = Read("referencegrants", RoutingApiJson.Default.ReferenceGrant),
         GetNamespaceLabels = name => LabelSet.From([KeyValuePair.Create("name", name)]),
         FindService = key => Exists(key)
             ? new Service { Spec = new() { Ports = [new("web", "TCP", 80), new("dns", "UDP", 80)] } }

@@ -39,7 +39,7 @@ internal static class TenantSchemas
             Read(Kinds.Gateway), Read(Kinds.ListenerSet), Read(Kinds.HttpRoute), Read(Kinds.GrpcRoute),
             Read(Kinds.TlsRoute), Read(Kinds.TcpRoute), Read(Kinds.UdpRoute), Read(Kinds.BackendTlsPolicy),
             Read(Kinds.ReferenceGrant), Read(Kinds.TrafficPolicy),
-            (Kinds.Ingress.Kind, CreateList(DescribeIngressField("spec", ApiJson.Default.IngressSpec.Type))));
+            (Kinds.Ingress.Kind, CreateList(DescribeIngressField("spec", RoutingApiJson.Default.IngressSpec.Type))));
 
         (string, SchemaNode) Read<T>(ObjectKind<T> kind)
             where T : class, IObject => (kind.Kind, CreateList(crds[(kind.ApiVersion, kind.Plural)].Fields["spec"]));
@@ -70,7 +70,7 @@ internal static class TenantSchemas
             return name == "path" ? Text : Name;
         if (type == typeof(int?))
             return new SchemaNode { Type = SchemaType.Integer, Minimum = 1, Maximum = ushort.MaxValue };
-        var json = ApiJson.Default.GetTypeInfo(type)!;
+        var json = RoutingApiJson.Default.GetTypeInfo(type)!;
         if (json.Kind == JsonTypeInfoKind.Enumerable)
             return new SchemaNode { Type = SchemaType.Array, Items = DescribeIngressField(name, json.ElementType!) };
         var schema = CreateObject(

@@ -90,7 +90,8 @@ internal sealed class TenantTrial
         Assert.InRange(statuses.Max(status => Serialize(status).Length), 1, MaxStatusBytes);
     }
 
-    private static string Serialize(object value) => JsonSerializer.Serialize(value, value.GetType(), ApiJson.Default);
+    private static string Serialize(object value) =>
+        JsonSerializer.Serialize(value, value.GetType(), RoutingApiJson.Default);
 
     private void Apply(SnapshotChange change)
     {
