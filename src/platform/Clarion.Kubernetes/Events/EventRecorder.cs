@@ -9,8 +9,8 @@ namespace Clarion.Kubernetes.Events;
 
 /// <summary>
 /// Writes Kubernetes Events in the background. Callers should record only state transitions. Identical Events are
-/// aggregated with a count, and each object is rate-limited. If the queue is full, Events are dropped, so callers never
-/// block.
+/// aggregated with a count, and both each object and the whole process are rate-limited. If the queue is full, Events
+/// are dropped, so callers never block.
 /// </summary>
 /// <param name="source">The reporting component, such as <c>metallb-controller</c>, and its node.</param>
 public sealed class EventRecorder(KubernetesClient client, EventSource source, TimeProvider time, ILogger logger)
@@ -23,9 +23,8 @@ public sealed class EventRecorder(KubernetesClient client, EventSource source, T
 
     private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(20);
 
-    private readonly Channel<PendingEvent> queue = Channel.CreateBounded<PendingEvent>(
-        new BoundedChannelOptions(QueueCapacity) { SingleReader = true });
-
+    private readonly EventQueue queue = new(QueueCapacity);
+    private readonly Channel<bool> signal = Channel.CreateBounded<bool>(1);
     private readonly EventRateLimiter rateLimiter = new(time);
     private readonly EventWriter writer = new(client, source, time, logger);
     private long droppedCount;
@@ -43,17 +42,22 @@ public sealed class EventRecorder(KubernetesClient client, EventSource source, T
     {
         var content = new EventContent(
             involvedObject with { ResourceVersion = null }, severity, reason, Truncate(message));
-        if (!queue.Writer.TryWrite(new PendingEvent(content, involvedObject.ResourceVersion, time.GetUtcNow()))
+        if (!queue.Add(new PendingEvent(content, involvedObject.ResourceVersion, time.GetUtcNow()))
             && Interlocked.Increment(ref droppedCount) == 1)
             logger.EventQueueFull(QueueCapacity);
+        signal.Writer.TryWrite(true);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
         {
-            while (await queue.Reader.WaitToReadAsync(cancellationToken))
-                await WriteNextAsync(cancellationToken);
+            while (true)
+            {
+                while (queue.Take() is { } pending)
+                    await WriteAsync(pending, cancellationToken);
+                await signal.Reader.ReadAsync(cancellationToken);
+            }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -64,28 +68,20 @@ public sealed class EventRecorder(KubernetesClient client, EventSource source, T
     public async Task DrainAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var deadline = Instant.Now(time) + timeout;
-        while (queue.Reader.Count > 0 && Instant.Now(time) < deadline)
+        while (!queue.IsDrained && Instant.Now(time) < deadline)
             await Task.Delay(DrainPollInterval, time, cancellationToken);
     }
 
-    /// <summary>
-    /// Writes the oldest Event. It stays in the queue until the write ends, so that <see cref="DrainAsync"/> waits for
-    /// it.
-    /// </summary>
-    private async Task WriteNextAsync(CancellationToken cancellationToken)
+    private async Task WriteAsync(PendingEvent pending, CancellationToken cancellationToken)
     {
-        try
+        if (!rateLimiter.TryAcquire(pending.Content.InvolvedObject))
         {
-            queue.Reader.TryPeek(out var pending);
-            if (rateLimiter.TryAcquire(pending!.Content.InvolvedObject))
-                await writer.WriteAsync(pending, cancellationToken);
-            else
-                Interlocked.Increment(ref droppedCount);
+            Interlocked.Add(ref droppedCount, pending.Count);
+            return;
         }
-        finally
-        {
-            queue.Reader.TryRead(out _);
-        }
+
+        await Task.Delay(rateLimiter.ReserveWrite(), time, cancellationToken);
+        await writer.WriteAsync(pending, cancellationToken);
     }
 
     private static string Truncate(string message)
@@ -104,8 +100,14 @@ public sealed class EventRecorder(KubernetesClient client, EventSource source, T
 internal sealed record EventContent(
     ObjectReference InvolvedObject, EventSeverity Severity, string Reason, string Message);
 
-/// <summary>A queued Event with its object's resourceVersion and the time when it occurred.</summary>
-internal sealed record PendingEvent(EventContent Content, string? ResourceVersion, DateTimeOffset Timestamp);
+/// <summary>A queued Event with its object's resourceVersion and the time when it last occurred.</summary>
+internal sealed record PendingEvent(EventContent Content, string? ResourceVersion, DateTimeOffset Timestamp)
+{
+    /// <summary>The number of occurrences that were merged in the queue.</summary>
+    public int Count { get; init; } = 1;
+
+    public DateTimeOffset FirstTimestamp { get; init; } = Timestamp;
+}
 
 /// <summary>The <c>type</c> of a Kubernetes Event.</summary>
 public enum EventSeverity

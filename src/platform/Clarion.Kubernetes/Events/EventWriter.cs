@@ -56,10 +56,10 @@ internal sealed class EventWriter(KubernetesClient client, EventSource source, T
     {
         if (recentEvents.TryGet(pending.Content, out var previous))
         {
-            var patch = CreateCountPatch(previous.Count + 1, pending.Timestamp);
+            var patch = CreateCountPatch(previous.Count + pending.Count, pending.Timestamp);
             var patchResult = await client.PatchAsync(Kinds.Event, previous.Key, patch, cancellationToken);
             if (patchResult.IsSuccess)
-                recentEvents.Set(pending.Content, (previous.Key, previous.Count + 1));
+                recentEvents.Set(pending.Content, (previous.Key, previous.Count + pending.Count));
             if (patchResult.Error?.Reason != ApiErrorReason.NotFound)
                 return patchResult.Error;
             recentEvents.Remove(pending.Content);
@@ -68,7 +68,7 @@ internal sealed class EventWriter(KubernetesClient client, EventSource source, T
         var createResult = await client.CreateAsync(Kinds.Event, newEvent, cancellationToken);
         if (createResult.Error is { Reason: not ApiErrorReason.AlreadyExists } error)
             return error;
-        recentEvents.Set(pending.Content, (newEvent.Metadata.Key, 1));
+        recentEvents.Set(pending.Content, (newEvent.Metadata.Key, pending.Count));
         return null;
     }
 
@@ -94,7 +94,8 @@ internal sealed class EventWriter(KubernetesClient client, EventSource source, T
             Message = message,
             Type = severity.ToString(),
             Source = source,
-            FirstTimestamp = pending.Timestamp,
+            Count = pending.Count,
+            FirstTimestamp = pending.FirstTimestamp,
             LastTimestamp = pending.Timestamp,
             ReportingComponent = source.Component,
             ReportingInstance = source.Host,

@@ -131,6 +131,54 @@ public abstract class EventRecorderTests(ServerFixture api) : IAsyncLifetime
     }
 
     [Fact]
+    public void Writes_for_different_objects_are_paced_after_a_burst()
+    {
+        var time = new ManualTime();
+        var rateLimiter = new EventRateLimiter(time);
+        time.Advance(TimeSpan.FromHours(1));
+        var start = time.GetUtcNow();
+
+        for (var number = 0; number < EventRateLimiter.WriteBurst + (10 * EventRateLimiter.WritesPerSecond); number++)
+            time.Advance(rateLimiter.ReserveWrite());
+
+        Assert.Equal(10, (time.GetUtcNow() - start).TotalSeconds, precision: 2);
+    }
+
+    [Fact]
+    public async Task Identical_queued_events_are_merged_into_one_write()
+    {
+        const int Count = EventRecorder.QueueCapacity * 2;
+        await stop.CancelAsync();
+        await runTask;
+        for (var number = 0; number < Count; number++)
+            recorder.Record(CreateServiceReference("u1"), EventSeverity.Normal, "Test", "x");
+        Assert.Equal(0, recorder.DroppedCount);
+
+        using var stopRecorder = new CancellationTokenSource();
+        var recorderTask = recorder.RunAsync(stopRecorder.Token);
+        await WaitForEventAsync("web", Count);
+        await stopRecorder.CancelAsync();
+        await recorderTask;
+    }
+
+    [Fact]
+    public void Warning_replaces_a_normal_event_in_a_full_queue()
+    {
+        var queue = new EventQueue(capacity: 2);
+        bool Add(EventSeverity severity, string reason) => queue.Add(
+            new PendingEvent(new EventContent(CreateServiceReference("u1"), severity, reason, ""), null, default));
+
+        Assert.True(Add(EventSeverity.Warning, "A"));
+        Assert.True(Add(EventSeverity.Normal, "B"));
+        Assert.False(Add(EventSeverity.Warning, "C"));
+        Assert.False(Add(EventSeverity.Warning, "D"));
+
+        Assert.Equal("A", queue.Take()?.Content.Reason);
+        Assert.Equal("C", queue.Take()?.Content.Reason);
+        Assert.Null(queue.Take());
+    }
+
+    [Fact]
     public async Task Record_drops_events_instead_of_blocking_when_the_queue_is_full()
     {
         using var server = new ScriptedServer();
