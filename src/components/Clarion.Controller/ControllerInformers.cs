@@ -6,6 +6,7 @@ using Clarion.Api.Vocabulary;
 using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
+using Clarion.Model.Services;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Controller;
@@ -13,6 +14,8 @@ namespace Clarion.Controller;
 /// <summary>Holds the informers that the controller uses.</summary>
 internal sealed class ControllerInformers
 {
+    private const string ServiceIndex = "service";
+
     public ControllerInformers(KubernetesClient client, string ownNamespace, TimeProvider time, ILogger logger)
     {
         Services = new Informer<Service>(client, Kinds.Service, InformerScope.All, time, logger);
@@ -20,6 +23,7 @@ internal sealed class ControllerInformers
         Nodes = new Informer<Node>(client, Kinds.Node, InformerScope.All, time, logger);
         EndpointSlices = new Informer<EndpointSlice>(client, Kinds.EndpointSlice, InformerScope.All, time, logger);
         EndpointSlices.SetTransform(HostInformers.DropPodAddresses);
+        EndpointSlices.AddIndex(ServiceIndex, slice => FactsReader.GetServiceName(slice)?.ToString());
         var ownScope = new InformerScope(ownNamespace);
         SpeakerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.SpeakerPodSelector }, time, logger);
@@ -70,4 +74,8 @@ internal sealed class ControllerInformers
         [Services, Namespaces, Nodes, Configuration.Hosts.EndpointSlices, .. Configuration.All];
 
     public IEnumerable<IInformer> All => [.. Required, EndpointSlices, SpeakerPods, SpeakerReports, GossipSecret];
+
+    /// <summary>Returns the cached EndpointSlices of a Service.</summary>
+    public IEnumerable<EndpointSlice> GetSlices(ServiceName service) =>
+        EndpointSlices.Store.Find(ServiceIndex, service.ToString());
 }

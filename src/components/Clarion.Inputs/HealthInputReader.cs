@@ -26,20 +26,15 @@ public static class HealthInputReader
         IReadOnlyList<SpeakerReport> reports)
     {
         var slicesByService = slices.ToLookup(FactsReader.GetServiceName);
-        var managed = (
-            from service in services
-            where service.Spec.Type == "LoadBalancer" && ServiceParser.IsManaged(service, loadBalancerClass)
-            let request = ServiceParser.Parse(service)
-            select new ManagedService(service, request, [.. slicesByService[request.Name]])).ToList();
-        var converter = new PlacementInputs(loadBalancerClass, EligibilityOptions.FromPods(speakerPods));
+        var managed = services.Select(service => ReadService(service, loadBalancerClass, name => slicesByService[name]))
+            .OfType<ManagedService>().ToList();
+        var eligibility = EligibilityOptions.FromPods(speakerPods);
         var cluster = ClusterState.Create(
         [
             new PlacementInput.ConfigurationUpdated(configuration),
             ReportedNetwork.ToPlacementInput(reports),
-            .. nodes.Select(node => new PlacementInput.NodeUpdated(FactsReader.Read(node, converter.Eligibility))),
-            .. managed.SelectMany(service => service.Slices)
-                .Select(slice => new PlacementInput.EndpointsUpdated(FactsReader.Read(slice)!)),
-            .. managed.Select(service => converter.FromService(service.Resource, service.Request)),
+            .. nodes.Select(node => new PlacementInput.NodeUpdated(FactsReader.Read(node, eligibility))),
+            .. GetPlacementInputs(managed),
         ]);
         var flowServices = FlowServices.Read(
             managed.Select(service => service.Resource), managed.SelectMany(service => service.Slices),
@@ -53,6 +48,28 @@ public static class HealthInputReader
             FlowServices = flowServices,
             FlowNodes = flowServices.Count > 0 ? new FlowNodes(speakerPods, []).GetReadyNodes(nodes) : [],
         };
+    }
+
+    /// <summary>Parses a Service. Returns null unless it is a LoadBalancer of the given class.</summary>
+    public static ManagedService? ReadService(
+        Service service, string loadBalancerClass, Func<ServiceName, IEnumerable<EndpointSlice>> getSlices)
+    {
+        if (service.Spec.Type != "LoadBalancer" || !ServiceParser.IsManaged(service, loadBalancerClass))
+            return null;
+        var request = ServiceParser.Parse(service);
+        return new ManagedService(service, request, [.. getSlices(request.Name)]);
+    }
+
+    /// <summary>Returns the placement facts of Services and their endpoints.</summary>
+    internal static IEnumerable<PlacementInput> GetPlacementInputs(IEnumerable<ManagedService> services)
+    {
+        foreach (var (service, request, slices) in services)
+        {
+            foreach (var slice in slices)
+                yield return new PlacementInput.EndpointsUpdated(FactsReader.Read(slice)!);
+            if (FactsReader.Read(service, request, service.Spec.LoadBalancerClass ?? "") is { } facts)
+                yield return new PlacementInput.ServiceUpdated(facts);
+        }
     }
 
     /// <summary>Returns the value of <see cref="HealthInput.DeadEndpointRemovers"/> for Clarion's pods.</summary>

@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Health.Addresses;
 using Clarion.Health.Bgp;
 using Clarion.Health.Facts;
@@ -6,6 +7,7 @@ using Clarion.Health.General;
 using Clarion.Health.Layer2;
 using Clarion.Health.Membership;
 using Clarion.Model.Services;
+using Clarion.Placement.Cluster;
 
 namespace Clarion.Health;
 
@@ -48,14 +50,49 @@ public sealed class HealthEvaluator
 
     private readonly ObservedCluster cluster;
     private readonly SortedSet<string> uncheckedItems = new(StringComparer.Ordinal);
-    private readonly Dictionary<ServiceName, ImmutableArray<HealthFinding>> serviceFindings = [];
-    private readonly Dictionary<IpAddress, AddressHealth> addresses = [];
-    private ImmutableArray<HealthFinding> clusterFindings = [];
+    private readonly AnnouncementIndex announcements;
+    private readonly ImmutableArray<HealthFinding> clusterFindings = [];
+    private readonly ImmutableArray<HealthFinding> findingsThatAffectAddresses;
 
-    private HealthEvaluator(HealthInput input) => cluster = new ObservedCluster(input);
+    /// <summary>Checks the nodes and the configuration. The result is reused for every evaluated Service.</summary>
+    public HealthEvaluator(HealthInput input)
+    {
+        cluster = new ObservedCluster(input);
+        announcements = new AnnouncementIndex(cluster);
+        if (cluster.Input.ObjectsError is { } error)
+            uncheckedItems.Add(error);
+        else
+            clusterFindings = Sort(RunRules(rules => rules.CheckCluster(cluster)).Select(SetNodeSubject));
+        findingsThatAffectAddresses = clusterFindings.RemoveAll(finding => finding.Affects is null);
+    }
 
     /// <summary>Evaluates the health of every IP. The result depends only on the input.</summary>
-    public static ClusterHealth Evaluate(HealthInput input) => new HealthEvaluator(input).EvaluateCluster();
+    public static ClusterHealth Evaluate(HealthInput input) =>
+        new HealthEvaluator(input).EvaluateServices(input.Services, input.Cluster);
+
+    /// <summary>Replaces the current report of a live node, unless more than its announced IPs have changed.</summary>
+    /// <returns>The IPs whose verdicts may have changed, or null if the report requires a new evaluator.</returns>
+    public IReadOnlyList<IpAddress>? TryUpdateAnnouncements(SpeakerReport report)
+    {
+        var name = new NodeName(report.Metadata.Name);
+        return cluster.NodesByName.TryGetValue(name, out var node) && !cluster.Lag.HasFailed(name)
+            ? announcements.TryUpdate(node, report)
+            : null;
+    }
+
+    /// <summary>Evaluates some Services and their IPs.</summary>
+    /// <param name="managedServices">The Services, including all that share an IP with one of them.</param>
+    /// <param name="state">The placement facts of the input, together with those of the Services.</param>
+    public ClusterHealth EvaluateServices(IEnumerable<ManagedService> managedServices, ClusterState state)
+    {
+        var observed = cluster.ObserveServices(managedServices, state);
+        var serviceFindings = observed.ToDictionary(service => service.Name, FindServiceFindings);
+        var addresses = announcements.GetAddresses(observed)
+            .ToDictionary(address => address.Address, address => EvaluateAddress(address, serviceFindings));
+        var services = observed.ToDictionary(
+            service => service.Name, service => EvaluateService(service, serviceFindings[service.Name], addresses));
+        return new ClusterHealth(addresses, services, cluster.NodesByName, clusterFindings, [.. uncheckedItems]);
+    }
 
     /// <summary>
     /// Sorts findings by effect and then by root cause. The effects that do not change the state count as equal, and
@@ -69,31 +106,17 @@ public sealed class HealthEvaluator
             .ThenBy(finding => finding.Rank),
     ];
 
-    private ClusterHealth EvaluateCluster()
+    private ImmutableArray<HealthFinding> FindServiceFindings(ObservedService service)
     {
-        if (cluster.Input.ObjectsError is { } error)
-            uncheckedItems.Add(error);
-        else
-            clusterFindings = Sort(RunRules(rules => rules.CheckCluster(cluster)).Select(SetNodeSubject));
-
-        foreach (var service in cluster.Services)
-        {
-            var findings = RunRules(rules => rules.CheckService(service, cluster));
-            serviceFindings[service.Name] =
-                [.. findings.Select(finding => SetSubject(finding with { Service = service.Name }, service.Name))];
-        }
-
-        foreach (var address in cluster.GetAddresses())
-            addresses[address.Address] = EvaluateAddress(address);
-
-        var services = cluster.Services.ToDictionary(service => service.Name, EvaluateService);
-        return new ClusterHealth(addresses, services, cluster.NodesByName, clusterFindings, [.. uncheckedItems]);
+        var findings = RunRules(rules => rules.CheckService(service, cluster));
+        return [.. findings.Select(finding => SetSubject(finding with { Service = service.Name }, service.Name))];
     }
 
-    private AddressHealth EvaluateAddress(AddressFacts address)
+    private AddressHealth EvaluateAddress(
+        AddressFacts address, Dictionary<ServiceName, ImmutableArray<HealthFinding>> serviceFindings)
     {
         ImmutableArray<ServiceName> services = [.. address.Services.Select(service => service.Name)];
-        var findings = FindAddressFindings(address, services);
+        var findings = FindAddressFindings(address, services, serviceFindings);
         var state = findings.IsEmpty
             ? HealthState.Healthy
             : Combine([.. services.Select(service => GetState(SelectForService(findings, service)))]);
@@ -102,7 +125,9 @@ public sealed class HealthEvaluator
     }
 
     private ImmutableArray<HealthFinding> FindAddressFindings(
-        AddressFacts address, ImmutableArray<ServiceName> services)
+        AddressFacts address,
+        ImmutableArray<ServiceName> services,
+        Dictionary<ServiceName, ImmutableArray<HealthFinding>> serviceFindings)
     {
         var findings = new List<HealthFinding>();
         foreach (var service in services)
@@ -114,12 +139,15 @@ public sealed class HealthEvaluator
         foreach (var finding in ownFindings)
             findings.Add(SetSubject(finding with { Address = address.Address }, finding.Service ?? services[0]));
 
-        findings.AddRange(clusterFindings.Where(finding => finding.Affects?.Invoke(address) == true)
+        findings.AddRange(findingsThatAffectAddresses.Where(finding => finding.Affects!(address))
             .Take(MaxClusterFindingsPerAddress));
         return findings.Count == 0 ? [] : Sort(findings);
     }
 
-    private ServiceHealth EvaluateService(ObservedService service)
+    private ServiceHealth EvaluateService(
+        ObservedService service,
+        ImmutableArray<HealthFinding> ownFindings,
+        Dictionary<IpAddress, AddressHealth> addresses)
     {
         ImmutableArray<AddressHealth> verdicts =
             [.. service.Request.AssignedAddresses.Select(address => addresses[address])];
@@ -132,7 +160,6 @@ public sealed class HealthEvaluator
             };
         }
 
-        var ownFindings = serviceFindings[service.Name];
         var findings = verdicts.Select(verdict => SelectForService(verdict.Findings, service.Name).ToList()).ToList();
         var state = verdicts.IsEmpty ? HealthState.Down : Combine([.. findings.Select(GetState)]);
         var allFindings = Sort(ownFindings.Union(findings.SelectMany(list => list)));

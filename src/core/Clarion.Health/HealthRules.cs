@@ -7,7 +7,8 @@ internal abstract class HealthRules
 {
     /// <summary>
     /// Returns the findings about nodes, peers and the configuration. A finding changes the state of the IPs that its
-    /// <see cref="HealthFinding.Affects"/> selects.
+    /// <see cref="HealthFinding.Affects"/> selects. The controller keeps these findings while Services and announced
+    /// IPs change, so a finding that selects IPs may depend on those only inside its selector.
     /// </summary>
     public virtual IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) => [];
 

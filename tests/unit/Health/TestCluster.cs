@@ -6,6 +6,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Reports;
 using Clarion.Health;
 using Clarion.Inputs;
+using Clarion.Inputs.Flows;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
@@ -172,7 +173,50 @@ internal sealed class TestCluster
         new ConfigurationTracker().Update(Configuration), "", Services.Values, Slices, [.. Nodes.Values],
         [.. Pods.Values], [.. Reports.Values]);
 
-    public ClusterHealth Evaluate() => HealthEvaluator.Evaluate(CreateInput());
+    /// <summary>
+    /// Evaluates everything at once, as the CLI does. It also checks that the controller's way of adding one Service
+    /// and one report at a time gives the same verdicts, so that the tests of every rule cover both.
+    /// </summary>
+    public ClusterHealth Evaluate()
+    {
+        var health = HealthEvaluator.Evaluate(CreateInput());
+        var tracker = CreateTracker(
+            Reports.Values.Select(report => report with { Layer2 = report.Layer2 with { Addresses = [] } }));
+        foreach (var name in health.Services.Keys)
+            tracker.Evaluate(new HashSet<ServiceName> { name });
+        var changed = new HashSet<ServiceName>();
+        var owners = Reports.Values.Where(report => report.Layer2.Addresses.Count > 0);
+        if (owners.All(report => tracker.TryUpdateReport(report, changed)))
+            AssertSameVerdicts(health, tracker.Evaluate(changed));
+        return health;
+    }
+
+    /// <summary>Creates a tracker that has not evaluated any Service yet.</summary>
+    public HealthTracker CreateTracker(IEnumerable<SpeakerReport> reports) => new(
+        HealthInputReader.Read(
+            new ConfigurationTracker().Update(Configuration), "", Services.Values.Where(FlowServices.IsOptedIn), Slices,
+            [.. Nodes.Values], [.. Pods.Values], [.. reports]),
+        name => Services.TryGetValue(name.Name, out var service)
+            ? HealthInputReader.ReadService(
+                service, "", _ => Slices.Where(slice => FactsReader.GetServiceName(slice) == name))
+            : null);
+
+    public static void AssertSameVerdicts(ClusterHealth expected, ClusterHealth actual)
+    {
+        static string Join<T>(IEnumerable<T> items) => string.Join(' ', items);
+        static List<string> Describe(ClusterHealth health) =>
+        [
+            .. from verdict in health.Services.Values
+               orderby verdict.Name
+               select $"{verdict.Name} {verdict.State} {Join(verdict.Findings.Select(finding => finding.Diagnostic))}",
+            .. from verdict in health.Addresses.Values
+               orderby verdict.Address
+               select $"{verdict.Address} {verdict.State} {Join(verdict.Services)}, {Join(verdict.Layer2Nodes)}, "
+                   + Join(verdict.BgpNodes),
+        ];
+
+        Assert.Equal(Describe(expected), Describe(actual));
+    }
 
     public AddressHealth Evaluate(string address) => Evaluate().Addresses[IpAddress.ParseOrThrow(address)];
 

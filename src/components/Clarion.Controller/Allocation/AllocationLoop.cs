@@ -107,7 +107,8 @@ internal sealed class AllocationLoop : IDisposable
         outbox.Clear();
         if (isSynced && hasChanges)
             PublishStatistics();
-        writer.SetHealth(healthMonitor.Conditions);
+        while (healthMonitor.TakeUpdate() is { } update)
+            writer.SetHealth(update);
         writer.ProcessQueue(now);
     }
 

@@ -17,10 +17,12 @@ internal sealed class NodeNetworkSource(Informer<SpeakerReport> informer, Action
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(2);
 
     private readonly Subscription<SpeakerReport> reports = informer.Subscribe(notify);
-    private readonly Dictionary<NodeName, Instant> expiries = [];
+
+    /// <summary>The expiry times in the order of insertion, which is also their chronological order.</summary>
+    private readonly OrderedDictionary<NodeName, Instant> expiries = [];
 
     /// <summary>Gets the time at which the facts of a deleted report expire next, or null if there are none.</summary>
-    public Instant? NextDeadline => expiries.Count > 0 ? expiries.Values.Min() : null;
+    public Instant? NextDeadline => expiries.Count > 0 ? expiries.GetAt(0).Value : null;
 
     /// <summary>Returns the next event, or null if there is none.</summary>
     public NodeNetworkChanged? Take(Instant now)
@@ -43,7 +45,7 @@ internal sealed class NodeNetworkSource(Informer<SpeakerReport> informer, Action
 
         if (!(NextDeadline <= now))
             return null;
-        var expired = expiries.MinBy(entry => entry.Value).Key;
+        var expired = expiries.GetAt(0).Key;
         expiries.Remove(expired);
         return new NodeNetworkChanged(expired, NodeNetwork.Unknown);
     }

@@ -35,6 +35,7 @@ internal sealed class FlowConditionReconciler(
     /// </summary>
     private static readonly TimeSpan UnknownGracePeriod = TimeSpan.FromMinutes(1);
 
+    private readonly Dictionary<ObjectKey, Service> relevantServices = [];
     private Dictionary<ObjectKey, Instant> unknownSince = [];
 
     /// <summary>Runs until canceled. It is idle until the first Service opts in.</summary>
@@ -42,7 +43,7 @@ internal sealed class FlowConditionReconciler(
     {
         using var signal = new LoopSignal(time);
         using var changes = new ChangeDetector(signal.Set);
-        changes.Watch(informers.Services, change => IsRelevant(change.After));
+        changes.Watch(informers.Services, Track);
         while (!changes.ConsumeChanges())
             await signal.WaitAsync(null, cancellationToken);
 
@@ -67,9 +68,8 @@ internal sealed class FlowConditionReconciler(
         var previouslyUnknownSince = unknownSince;
         unknownSince = [];
         var allSucceeded = true;
-        foreach (var service in informers.Services.Store.Objects.Where(IsRelevant).ToList())
+        foreach (var (key, service) in relevantServices)
         {
-            var key = service.Metadata.Key;
             var current = FlowNodes.FindCondition(service.Status.Conditions);
             var flows = health.Services.GetValueOrDefault(new ServiceName(key.Namespace, key.Name))?.Flows;
             var desired = flows is null ? null : CreateCondition(flows);
@@ -88,6 +88,13 @@ internal sealed class FlowConditionReconciler(
         }
 
         return allSucceeded;
+    }
+
+    /// <summary>Updates the set of relevant Services, and returns whether the changed Service is in it.</summary>
+    private bool Track(ObjectChange<Service> change)
+    {
+        relevantServices.Remove(change.Key);
+        return IsRelevant(change.After) && relevantServices.TryAdd(change.Key, change.After!);
     }
 
     /// <summary>

@@ -1,4 +1,6 @@
+using Clarion.Controller.StatusUpdates;
 using Clarion.Health;
+using Clarion.Hosting.Loops;
 using Clarion.Model.Services;
 
 namespace Clarion.Controller.Conditions;
@@ -9,8 +11,16 @@ namespace Clarion.Controller.Conditions;
 /// A problem whose cause keeps changing is published after a longer period.
 /// </summary>
 /// <param name="gracePeriod">The grace period for Down. The other states wait for a multiple of it.</param>
-internal sealed class HealthDebouncer(TimeSpan gracePeriod)
+/// <param name="published">The conditions that the Services have at the start.</param>
+internal sealed class HealthDebouncer(
+    TimeSpan gracePeriod, ImmutableDictionary<ServiceName, HealthConditions> published)
 {
+    /// <summary>
+    /// The limit for changed Services in one update. One failure can affect every Service, and every speaker and
+    /// kube-proxy receives each write. The other Services wait in order, and then get their latest verdict.
+    /// </summary>
+    public const int MaxChangesPerUpdate = 100;
+
     /// <summary>The multiple for Degraded, which covers the reconnection of a restarted speaker (30s).</summary>
     private const int DegradedFactor = 3;
 
@@ -23,45 +33,63 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
     /// <summary>The multiple for a Service that stays unhealthy while the cause keeps changing (120s).</summary>
     private const int ChangingCauseFactor = 12;
 
-    private Dictionary<ServiceName, Candidate> candidates = [];
+    private readonly Dictionary<ServiceName, Candidate> candidates = [];
+    private readonly WorkQueue<ServiceName> queue = new(TrackedService.Backoff);
 
-    /// <summary>The time at which the next grace period ends, or null if none is running.</summary>
-    public Instant? NextDeadline { get; private set; }
+    /// <summary>Gets the conditions to publish. Services without conditions are left out.</summary>
+    public ImmutableDictionary<ServiceName, HealthConditions> Conditions { get; private set; } = published;
 
-    /// <summary>Returns the conditions to publish. Services without conditions are left out.</summary>
-    /// <param name="published">The previous result or, for a new leader, the conditions of the Services.</param>
-    public ImmutableDictionary<ServiceName, HealthConditions> Update(
-        ClusterHealth health, ImmutableDictionary<ServiceName, HealthConditions> published, Instant now)
+    /// <summary>Updates <see cref="Conditions"/>, and returns the Services whose conditions have changed.</summary>
+    /// <param name="evaluated">The Services that were evaluated or deleted since the last call.</param>
+    public List<ServiceName> Update(ClusterHealth health, IEnumerable<ServiceName> evaluated, Instant now)
     {
-        var previousCandidates = candidates;
-        candidates = [];
-        NextDeadline = null;
-        var result = ImmutableDictionary.CreateBuilder<ServiceName, HealthConditions>();
+        foreach (var name in evaluated)
+            Observe(name, health.Services.GetValueOrDefault(name), now);
 
-        // The AddressAllocated condition covers the Services without an IP.
-        var unhealthy = health.Services.Values.Where(
-            verdict => verdict.State != HealthState.Healthy && !verdict.Addresses.IsEmpty);
-        foreach (var verdict in unhealthy)
+        queue.AddDue(now);
+        var changed = new List<ServiceName>();
+        while (changed.Count < MaxChangesPerUpdate && queue.TryTake(out var name))
         {
-            var candidate = previousCandidates.GetValueOrDefault(verdict.Name) ?? new Candidate();
-            candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Code, verdict.Findings[0].Node), now);
-            candidates[verdict.Name] = candidate;
-
-            var current = published.GetValueOrDefault(verdict.Name);
-            var isRecovering = current is { IsDown: true } && verdict.State != HealthState.Down;
-            var dueAt = GetDueTime(candidate, verdict, current);
-            if (isRecovering || dueAt <= now)
-            {
-                result[verdict.Name] = HealthConditions.Create(verdict);
+            var current = Conditions.GetValueOrDefault(name);
+            var desired = candidates.ContainsKey(name) ? Debounce(health.Services[name], current, now) : null;
+            if (desired == current)
                 continue;
-            }
-
-            NextDeadline = Instant.Earliest(NextDeadline, dueAt);
-            if (current is not null)
-                result[verdict.Name] = current;
+            Conditions = desired is null ? Conditions.Remove(name) : Conditions.SetItem(name, desired);
+            changed.Add(name);
         }
 
-        return result.ToImmutable();
+        return changed;
+    }
+
+    private void Observe(ServiceName name, ServiceHealth? verdict, Instant now)
+    {
+        // The AddressAllocated condition covers the Services without an IP.
+        if (verdict is { State: not HealthState.Healthy, Addresses.IsEmpty: false })
+        {
+            var candidate = candidates.GetValueOrDefault(name) ?? new Candidate();
+            candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Code, verdict.Findings[0].Node), now);
+            candidates[name] = candidate;
+            queue.Add(name);
+            return;
+        }
+
+        candidates.Remove(name);
+        if (Conditions.ContainsKey(name))
+            queue.Add(name);
+    }
+
+    /// <summary>Returns the conditions for an unhealthy Service, and schedules the end of its grace period.</summary>
+    private HealthConditions? Debounce(ServiceHealth verdict, HealthConditions? current, Instant now)
+    {
+        var candidate = candidates[verdict.Name];
+        var isRecovering = current is { IsDown: true } && verdict.State != HealthState.Down;
+        var dueAt = GetDueTime(candidate, verdict, current);
+        if (isRecovering || dueAt <= now)
+            return HealthConditions.Create(verdict);
+        if (candidate.ScheduledAt != dueAt)
+            queue.AddAt(verdict.Name, dueAt);
+        candidate.ScheduledAt = dueAt;
+        return current;
     }
 
     private Instant GetDueTime(Candidate candidate, ServiceHealth verdict, HealthConditions? current)
@@ -89,6 +117,8 @@ internal sealed class HealthDebouncer(TimeSpan gracePeriod)
     {
         private readonly HashSet<NodeName?> nodes = [];
         private Cause? lastCause;
+
+        public Instant? ScheduledAt { get; set; }
 
         public Instant CauseSince { get; private set; }
 

@@ -1,10 +1,13 @@
+using System.Collections.Concurrent;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
+using Clarion.Api.Reports;
 using Clarion.Controller.Allocation;
 using Clarion.Health;
 using Clarion.Hosting.Loops;
 using Clarion.Inputs;
+using Clarion.Inputs.Flows;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Services;
@@ -14,10 +17,10 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Controller.Conditions;
 
 /// <summary>
-/// Evaluates the health of every IP whenever a relevant object or a report changes. Only the leader runs it, so the
+/// Evaluates the health of the IPs that a changed object or report affects. Only the leader runs it, so the
 /// conditions have a single writer and are set even if no speaker is running.
 /// </summary>
-/// <param name="onChanged">Called when <see cref="Conditions"/> is replaced. It must not block.</param>
+/// <param name="onChanged">Called when <see cref="TakeUpdate"/> has a result. It must not block.</param>
 internal sealed class HealthMonitor(
     ControllerInformers informers,
     ConfigurationMonitor configurations,
@@ -34,14 +37,17 @@ internal sealed class HealthMonitor(
 
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
 
+    private readonly ConcurrentQueue<HealthUpdate> updates = [];
+    private HashSet<ServiceName> changedServices = [];
+    private HealthTracker? tracker;
     private ClusterHealth? health;
     private ImmutableDictionary<ServiceName, HealthConditions>? conditions;
 
     /// <summary>Gets the latest verdict, or null before the first. Any thread may read it.</summary>
     public ClusterHealth? Health => Volatile.Read(ref health);
 
-    /// <summary>Gets the conditions of the unhealthy Services, or null before the first verdict.</summary>
-    public ImmutableDictionary<ServiceName, HealthConditions>? Conditions => Volatile.Read(ref conditions);
+    /// <summary>Returns the next change of the conditions, or null. Any thread may call it.</summary>
+    public HealthUpdate? TakeUpdate() => updates.TryDequeue(out var update) ? update : null;
 
     /// <summary>Runs until canceled. It restarts itself, so that a failing rule cannot interrupt allocation.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
@@ -49,17 +55,19 @@ internal sealed class HealthMonitor(
 
     private async Task RunLoopAsync(CancellationToken cancellationToken)
     {
+        // A filter returns true if a change can affect every verdict. Otherwise, it records the affected Services.
         using var changes = new ChangeDetector(() => { });
-        changes.Watch(informers.Services, change => IsLoadBalancer(change.Before) || IsLoadBalancer(change.After));
-        changes.Watch(informers.EndpointSlices, change => IsRelevant(change.Before) || IsRelevant(change.After));
+        changes.Watch(informers.Services, change => MarkChanged(change.Before) | MarkChanged(change.After));
+        changes.Watch(informers.EndpointSlices, change => MarkChanged(change.Before) || MarkChanged(change.After));
         changes.Watch(informers.Nodes, IsRelevant);
         changes.Watch(informers.SpeakerPods);
         changes.Watch(informers.ControllerPods);
-        changes.Watch(informers.SpeakerReports);
+        changes.Watch(informers.SpeakerReports, change => !TryUpdateReport(change.After));
         await informers.EndpointSlices.WaitForSyncAsync(cancellationToken);
         await informers.SpeakerPods.WaitForSyncAsync(cancellationToken);
 
-        var debouncer = new HealthDebouncer(options.HealthGracePeriod);
+        var debouncer = new HealthDebouncer(options.HealthGracePeriod, conditions ?? ReadConditions());
+        changedServices.UnionWith(debouncer.Conditions.Keys);
         Configuration? evaluatedConfiguration = null;
         string? evaluatedError = null;
         while (true)
@@ -67,39 +75,59 @@ internal sealed class HealthMonitor(
             var start = Instant.Now(time);
             var error = GetReportsError();
             var configuration = configurations.Current;
-            var hasChanged = changes.ConsumeChanges() || !ReferenceEquals(configuration, evaluatedConfiguration)
+            var affectsAll = changes.ConsumeChanges() || !ReferenceEquals(configuration, evaluatedConfiguration)
                 || error != evaluatedError;
-            if (hasChanged && configuration is not null)
-                Volatile.Write(ref health, Evaluate(configuration, error));
+            if (affectsAll && configuration is not null)
+                ReplaceTracker(configuration, error);
             evaluatedConfiguration = configuration;
             evaluatedError = error;
-            if (health is not null && (hasChanged || debouncer.NextDeadline <= start))
-            {
-                Volatile.Write(ref conditions, debouncer.Update(health, conditions ?? ReadConditions(), start));
-                onChanged();
-            }
+            if (tracker is not null && (affectsAll || changedServices.Count > 0))
+                Volatile.Write(ref health, tracker.Evaluate(changedServices));
+            if (health is not null)
+                PublishConditions(debouncer, health, start);
 
             var pause = (Instant.Now(time) - start) * PauseFactor;
             await Task.Delay(pause > MinPause ? pause : MinPause, time, cancellationToken);
         }
     }
 
-    private ClusterHealth Evaluate(Configuration configuration, string? reportsError)
+    private void PublishConditions(HealthDebouncer debouncer, ClusterHealth verdicts, Instant now)
     {
+        var changed = debouncer.Update(verdicts, changedServices, now);
+        changedServices = [];
+        if (conditions is not null && changed.Count == 0)
+            return;
+        conditions = debouncer.Conditions;
+        updates.Enqueue(new HealthUpdate(conditions, changed));
+        onChanged();
+    }
+
+    private void ReplaceTracker(Configuration configuration, string? reportsError)
+    {
+        changedServices.UnionWith(health?.Services.Keys ?? []);
+        var flowServices = informers.Services.Store.Objects.Where(FlowServices.IsOptedIn).ToList();
         var input = HealthInputReader.Read(
             configuration,
             options.LoadBalancerClass,
-            informers.Services.Store.Objects,
-            informers.EndpointSlices.Store.Objects,
+            flowServices,
+            flowServices.Select(GetName).SelectMany(informers.GetSlices),
             [.. informers.Nodes.Store.Objects],
             [.. informers.SpeakerPods.Store.Objects],
             reportsError is null ? [.. informers.SpeakerReports.Store.Objects] : []);
-        return HealthEvaluator.Evaluate(input with
+        input = input with
         {
             ReportsError = reportsError,
             DeadEndpointRemovers = HealthInputReader.SelectDeadEndpointRemovers(informers.ControllerPods.Store.Objects),
-        });
+        };
+        tracker = new HealthTracker(input, ReadService);
     }
+
+    private ManagedService? ReadService(ServiceName name) => FindService(name) is { } service
+        ? HealthInputReader.ReadService(service, options.LoadBalancerClass, informers.GetSlices)
+        : null;
+
+    private Service? FindService(ServiceName name) =>
+        informers.Services.Store.TryGet(new ObjectKey(name.Namespace, name.Name), out var service) ? service : null;
 
     /// <summary>
     /// Returns why the reports are unavailable, or null. During an outage of the API server, the cached reports are as
@@ -118,15 +146,27 @@ internal sealed class HealthMonitor(
         from service in informers.Services.Store.Objects
         let existing = HealthConditions.Read(service)
         where existing != HealthConditions.None
-        select KeyValuePair.Create(new ServiceName(service.Metadata.Key.Namespace, service.Metadata.Name), existing))
-        .ToImmutableDictionary();
+        select KeyValuePair.Create(GetName(service), existing)).ToImmutableDictionary();
 
-    private static bool IsLoadBalancer(Service? service) => service?.Spec.Type == "LoadBalancer";
+    private static ServiceName GetName(Service service) => new(service.Metadata.Key.Namespace, service.Metadata.Name);
 
-    private bool IsRelevant(EndpointSlice? slice) => slice is not null
+    /// <returns>Whether the Service has stable flows, which are planned for all Services together.</returns>
+    private bool MarkChanged(Service? service)
+    {
+        if (service is not { Spec.Type: "LoadBalancer" })
+            return false;
+        changedServices.Add(GetName(service));
+        return FlowServices.IsOptedIn(service);
+    }
+
+    /// <summary>Ignores the slices of a Service without a verdict, whose own change is still to come.</summary>
+    private bool MarkChanged(EndpointSlice? slice) => slice is not null
         && FactsReader.GetServiceName(slice) is { } name
-        && informers.Services.Store.TryGet(new ObjectKey(name.Namespace, name.Name), out var service)
-        && IsLoadBalancer(service);
+        && health?.Services.ContainsKey(name) == true
+        && MarkChanged(FindService(name));
+
+    private bool TryUpdateReport(SpeakerReport? report) =>
+        report is not null && tracker?.TryUpdateReport(report, changedServices) == true;
 
     /// <summary>Ignores the periodic status updates of the kubelets.</summary>
     private static bool IsRelevant(ObjectChange<Node> change)
@@ -138,3 +178,7 @@ internal sealed class HealthMonitor(
             || !(before.Status.Addresses ?? []).SequenceEqual(after.Status.Addresses ?? []);
     }
 }
+
+/// <summary>The conditions of all unhealthy Services, and the Services that differ from the previous update.</summary>
+internal sealed record HealthUpdate(
+    ImmutableDictionary<ServiceName, HealthConditions> Conditions, IReadOnlyCollection<ServiceName> Changed);

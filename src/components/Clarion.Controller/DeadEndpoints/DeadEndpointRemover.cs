@@ -91,11 +91,17 @@ internal sealed class DeadEndpointRemover
         var planner = new DeadEndpointPlanner();
         ReadChanges(planner.Tracker, leaseChanges, reportChanges);
         Log.DeadEndpointRemovalActive(logger);
+        using var nodeChanges = WatchNodes();
+        Dictionary<NodeName, MonitoredNode> nodes = [];
         var failures = 0;
         while (true)
         {
             ReadChanges(planner.Tracker, leaseChanges, reportChanges);
-            var plan = planner.Plan(planner.Tracker.HasVotes ? ReadNodes() : [], groups.Read(), Instant.Now(time));
+            if (nodeChanges.ConsumeChanges())
+                nodes = [];
+            if (nodes.Count == 0 && planner.Tracker.HasVotes)
+                nodes = ReadNodes();
+            var plan = planner.Plan(nodes, groups.Read(planner.Tracker.HasIncident), Instant.Now(time));
             reporter.ReportPlan(plan);
             if (await RemoveBatchAsync(planner, plan, cancellationToken))
                 failures = 0;
@@ -141,6 +147,17 @@ internal sealed class DeadEndpointRemover
         { Icmp: "Reachable", Status: not "Gone" } => KernelLiveness.Alive,
         _ => KernelLiveness.Unknown,
     };
+
+    /// <summary>Subscribes to the changes that affect the result of <see cref="ReadNodes"/>.</summary>
+    private ChangeDetector WatchNodes()
+    {
+        var changes = new ChangeDetector(() => { });
+        changes.Watch(informers.SpeakerPods);
+        changes.Watch(informers.Nodes);
+        changes.Watch(
+            leases, change => change.Before?.Spec.LeaseDurationSeconds != change.After?.Spec.LeaseDurationSeconds);
+        return changes;
+    }
 
     private Dictionary<NodeName, MonitoredNode> ReadNodes()
     {

@@ -1,6 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
+using Clarion.Inputs;
 using Clarion.Model.Services;
 using Clarion.Placement.DeadEndpoints;
 
@@ -13,8 +14,11 @@ namespace Clarion.Controller.DeadEndpoints;
 internal sealed class EndpointGroupReader(
     ControllerInformers informers, GatewayBackendInformers gateways, string lbClass)
 {
-    /// <summary>Returns all groups. The caches are read when the result is enumerated.</summary>
-    public IEnumerable<EndpointGroup> Read()
+    /// <summary>
+    /// Returns at least the groups that have an endpoint on a selected node. The caches are read when the result is
+    /// enumerated.
+    /// </summary>
+    public IEnumerable<EndpointGroup> Read(Func<NodeName, bool> isSelected)
     {
         // The EndpointSlices of Gateways do not name their pods, but all Gateways share the same proxies.
         yield return new EndpointGroup(
@@ -24,6 +28,10 @@ internal sealed class EndpointGroupReader(
         var gatewayBackends = gateways.GetBackendServices();
         var services = informers.Services.Store;
         var slicesByGroup = informers.EndpointSlices.Store.Objects
+            .Where(slice => (slice.Endpoints ?? []).Any(
+                endpoint => ToNodeName(endpoint.NodeName) is { } node && isSelected(node)))
+            .Select(FactsReader.GetServiceName).OfType<ServiceName>().Distinct()
+            .SelectMany(informers.GetSlices)
             .GroupBy(slice => (Service: GetServiceKey(slice), slice.AddressType));
         foreach (var slices in slicesByGroup)
         {

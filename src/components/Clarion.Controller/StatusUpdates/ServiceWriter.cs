@@ -73,19 +73,13 @@ internal sealed class ServiceWriter(
     }
 
     /// <summary>
-    /// Sets the conditions of the unhealthy Services. While the set is null (unknown), existing conditions are left
-    /// unchanged.
+    /// Sets the conditions of the unhealthy Services. Until the first call, existing conditions are left unchanged.
     /// </summary>
-    public void SetHealth(ImmutableDictionary<ServiceName, HealthConditions>? current)
+    public void SetHealth(HealthUpdate update)
     {
-        if (ReferenceEquals(current, health))
-            return;
-        var previous = health;
-        health = current;
         // Check every Service the first time, because any of them may have a stale condition.
-        var affected = previous is null
-            ? services.Keys
-            : current!.Except(previous).Union(previous.Except(current!)).Select(entry => entry.Key);
+        var affected = health is null ? services.Keys : update.Changed;
+        health = update.Conditions;
         foreach (var name in affected)
         {
             services.GetValueOrDefault(name)?.ResetWriteHistory();

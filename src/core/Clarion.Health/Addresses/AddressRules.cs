@@ -1,6 +1,5 @@
 using Clarion.Api.Vocabulary;
 using Clarion.Health.Facts;
-using Clarion.Model.Hosts;
 using Clarion.Model.Services;
 
 namespace Clarion.Health.Addresses;
@@ -8,13 +7,6 @@ namespace Clarion.Health.Addresses;
 /// <summary>Checks the IPs that Services have or request.</summary>
 internal sealed class AddressRules : HealthRules
 {
-    /// <summary>
-    /// Reports the assigned IPs that a node's subnet reserves or that a node uses as a gateway. The allocator does not
-    /// withdraw them, because clients may be using them.
-    /// </summary>
-    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
-        CheckSubnets(cluster).Concat(CheckGateways(cluster));
-
     public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
     {
         if (CheckMissingFamily(service, cluster) is { } finding)
@@ -24,7 +16,7 @@ internal sealed class AddressRules : HealthRules
     }
 
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster) =>
-        address.Services.Count == 1 ? [] : CheckSharing(address);
+        CheckSharing(address).Concat(CheckSubnets(address, cluster)).Concat(CheckGateways(address, cluster));
 
     /// <summary>
     /// Returns whether another controller has replaced the IPs that Clarion assigned. Findings about its IPs would
@@ -40,6 +32,8 @@ internal sealed class AddressRules : HealthRules
     /// <summary>Reports each Service that may not share the IP with an older Service.</summary>
     private static IEnumerable<HealthFinding> CheckSharing(AddressFacts address)
     {
+        if (address.Services.Count == 1)
+            yield break;
         var requests = address.Services.Where(service => !IsOverwrittenByOtherController(service))
             .Select(service => service.Request).OrderBy(request => request.CreationTimestamp).ToList();
         if (requests is not [var oldest, ..])
@@ -64,44 +58,25 @@ internal sealed class AddressRules : HealthRules
         }
     }
 
-    private static IEnumerable<HealthFinding> CheckSubnets(ObservedCluster cluster)
-    {
-        var reserved = cluster.Reporting.SelectMany(entry => SubnetAddresses.Read(entry.Report.Host))
-            .Select(address => address.Subnet).Distinct().SelectMany(SubnetAddresses.GetReserved)
-            .ToLookup(host => host.Address);
-        return
-            from service in cluster.Services
-            from address in service.Request.AssignedAddresses
-            from host in reserved[address].Take(1)
-            select AddressHealthReason.AddressReservedInSubnet.ToFinding(
-                GetReservedEffect(address), CauseRank.Allocation, $"Load balancer IP {host}") with
-            {
-                Service = service.Name,
-                Subject = service.Name.ToObjectId(),
-                Affects = facts => facts.Address == address,
-            };
-    }
+    /// <summary>Reports an IP that a node's subnet reserves. It stays assigned, because clients may use it.</summary>
+    private static IEnumerable<HealthFinding> CheckSubnets(AddressFacts address, ObservedCluster cluster) =>
+        from host in cluster.ReservedAddresses[address.Address].Take(1)
+        from service in address.Services
+        select AddressHealthReason.AddressReservedInSubnet.ToFinding(
+            GetReservedEffect(address.Address), CauseRank.Allocation, $"Load balancer IP {host}") with
+        {
+            Service = service.Name,
+        };
 
-    private static IEnumerable<HealthFinding> CheckGateways(ObservedCluster cluster)
-    {
-        var nodesByGateway = cluster.Reporting
-            .SelectMany(
-                entry => IpAddress.ParseDistinct(entry.Report.Host.Gateways),
-                (entry, gateway) => (Gateway: gateway, Node: entry.Report.Metadata.Name))
-            .ToLookup(route => route.Gateway, route => route.Node);
-        return
-            from service in cluster.Services
-            from address in service.Request.AssignedAddresses
-            from node in nodesByGateway[address].Take(1)
-            where !IsOverwrittenByOtherController(service)
-            select AddressHealthReason.AddressIsGateway.ToFinding(DiagnosticEffect.None, CauseRank.Allocation,
-                $"Load balancer IP {address} is the gateway of a route on node \"{node}\"") with
-            {
-                Service = service.Name,
-                Subject = service.Name.ToObjectId(),
-                Affects = facts => facts.Address == address,
-            };
-    }
+    private static IEnumerable<HealthFinding> CheckGateways(AddressFacts address, ObservedCluster cluster) =>
+        from node in cluster.NodesByGateway[address.Address].Take(1)
+        from service in address.Services
+        where !IsOverwrittenByOtherController(service)
+        select AddressHealthReason.AddressIsGateway.ToFinding(DiagnosticEffect.None, CauseRank.Allocation,
+            $"Load balancer IP {address.Address} is the gateway of a route on node \"{node}\"") with
+        {
+            Service = service.Name,
+        };
 
     /// <summary>
     /// Returns only a notice for an IPv4 network address, which most clients can reach. A network address is always

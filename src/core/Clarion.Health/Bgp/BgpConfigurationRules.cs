@@ -138,7 +138,8 @@ internal sealed class BgpConfigurationRules : HealthRules
 
         if (!rule.IsWeighted)
             yield break;
-        var services = cluster.Services.Where(service => !service.Request.AssignedAddresses.IsEmpty
+        var allServices = cluster.ObserveServices(cluster.Input.Services, cluster.State);
+        var services = allServices.Where(service => !service.Request.AssignedAddresses.IsEmpty
             && service.Eligibility.BgpRules.Any(other => other.Name == rule.Name)).ToList();
         if (services.Count > 0 && !services.Exists(service => service.IsLocal))
         {

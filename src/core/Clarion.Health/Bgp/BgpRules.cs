@@ -59,7 +59,7 @@ internal sealed class BgpRules : HealthRules
         select NetworkRules.DescribeSetting(DiagnosticEffect.Degraded, node, problem, setting.Detail) with
         {
             Node = node,
-            Affects = address => address.Address.Family == family && address.BgpNodes.Contains(node)
+            Affects = address => address.Address.Family == family && address.IsAnnouncedBy(node)
                 && !address.Layer2Nodes.Contains(node),
         };
 

@@ -6,18 +6,17 @@ namespace Clarion.Health.Facts;
 /// <param name="Services">The Services that use the IP, sorted by name. There is at least one.</param>
 /// <param name="Owners">The nodes that own the IP on layer 2, whether or not they reply, sorted by name.</param>
 /// <param name="Routes">For each session, the most specific route that covers the IP, sorted by node.</param>
+/// <param name="BgpNodes">The nodes that have sent these routes, sorted.</param>
 public sealed record AddressFacts(
     IpAddress Address,
     IReadOnlyList<ObservedService> Services,
     IReadOnlyList<Layer2Owner> Owners,
-    IReadOnlyList<SentRoute> Routes)
+    IReadOnlyList<SentRoute> Routes,
+    ImmutableArray<NodeName> BgpNodes)
 {
     /// <summary>The nodes that reply to ARP or NDP requests for the IP, sorted.</summary>
     public ImmutableArray<NodeName> Layer2Nodes { get; } =
         [.. Owners.Where(owner => owner.Entry.Interfaces.Count > 0).Select(owner => owner.Node.Name)];
-
-    /// <summary>The nodes that have sent a route that covers the IP, sorted.</summary>
-    public ImmutableArray<NodeName> BgpNodes { get; } = [.. Routes.Select(route => route.Node.Name).Distinct()];
 
     /// <summary>Whether an L2Advertisement selects one of the Services, or a node owns the IP.</summary>
     public bool UsesLayer2 => Owners.Count > 0 || Services.Any(service => !service.Eligibility.Layer2Rules.IsEmpty);

@@ -1,14 +1,17 @@
 using Clarion.Api.Reports;
 using Clarion.Health.Flows;
+using Clarion.Model.Hosts;
 using Clarion.Model.Peers;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Health.Facts;
 
-/// <summary>The input of one evaluation, indexed for the health rules.</summary>
+/// <summary>The input of the evaluator, indexed for the health rules.</summary>
 internal sealed class ObservedCluster
 {
+    private readonly ImmutableArray<NodeFacts> nodeFacts;
+
     public ObservedCluster(HealthInput input)
     {
         Input = input;
@@ -19,11 +22,13 @@ internal sealed class ObservedCluster
         State = input.Cluster.WithReadyNodes([.. runningNodes.Select(node => node.Name)], []);
         PeersByName = Configuration.Peers.DistinctBy(peer => peer.Name).ToDictionary(peer => peer.Name);
         UnobservedNodes = Nodes.RemoveAll(node => !node.IsUnobserved);
-        Sessions =
-            [.. Reporting.SelectMany(entry => entry.Report.Bgp.Sessions, (entry, session) => (entry.Node, session))];
-        ImmutableArray<NodeFacts> nodeFacts = [.. State.Nodes.Values];
-        var services = input.Services.Select(service => new ObservedService(service, State, nodeFacts));
-        Services = [.. services.OrderBy(service => service.Name)];
+        var sessions = Reporting
+            .SelectMany(entry => entry.Report.Bgp.Sessions, (entry, session) => (entry.Node, Session: session))
+            .ToList();
+        SessionsByState = sessions.ToLookup(entry => entry.Session.State);
+        ImpairedSessions =
+            sessions.FindAll(entry => entry.Session is { OmittedPrefixes: > 0 } or { Problems.Count: > 0 });
+        nodeFacts = [.. State.Nodes.Values];
     }
 
     public HealthInput Input { get; }
@@ -48,10 +53,22 @@ internal sealed class ObservedCluster
     public ImmutableArray<ObservedNode> UnobservedNodes { get; }
 
     /// <summary>The BGP sessions in the current reports, sorted by node.</summary>
-    public ImmutableArray<(ObservedNode Node, BgpSessionReport Session)> Sessions { get; }
+    public ILookup<string, (ObservedNode Node, BgpSessionReport Session)> SessionsByState { get; }
 
-    /// <summary>The managed LoadBalancer Services, sorted by name.</summary>
-    public ImmutableArray<ObservedService> Services { get; }
+    /// <summary>The sessions that have problems or whose reports omit routes, sorted by node.</summary>
+    public IReadOnlyList<(ObservedNode Node, BgpSessionReport Session)> ImpairedSessions { get; }
+
+    /// <summary>The addresses that the subnets in the current reports reserve, such as broadcast addresses.</summary>
+    public ILookup<IpAddress, HostAddress> ReservedAddresses => field ??= Reporting
+        .SelectMany(entry => SubnetAddresses.Read(entry.Report.Host))
+        .Select(address => address.Subnet).Distinct().SelectMany(SubnetAddresses.GetReserved)
+        .ToLookup(host => host.Address);
+
+    /// <summary>The nodes whose current reports list each gateway.</summary>
+    public ILookup<IpAddress, NodeName> NodesByGateway => field ??= (
+        from entry in Reporting
+        from gateway in IpAddress.ParseDistinct(entry.Report.Host.Gateways)
+        select (Gateway: gateway, entry.Node.Name)).ToLookup(route => route.Gateway, route => route.Name);
 
     /// <summary>The nodes that have each subnet on an interface, even if the node or the interface is down.</summary>
     public ILookup<Prefix, NodeName> NodesBySubnet => field ??= (
@@ -67,32 +84,16 @@ internal sealed class ObservedCluster
     /// <summary>The reports that may not show a recent takeover yet.</summary>
     public ReportLag Lag => field ??= new ReportLag(Nodes);
 
-    /// <summary>The Services that use each assigned IP, sorted by name.</summary>
-    public ILookup<IpAddress, ObservedService> ServicesByAddress => field ??= (
-        from service in Services
-        from address in service.Request.AssignedAddresses
-        select (Address: address, Service: service)).ToLookup(entry => entry.Address, entry => entry.Service);
-
     /// <summary>The plans of the Services that request stable flows.</summary>
     public ObservedFlows Flows => field ??= new ObservedFlows(Input, NodesByName);
 
-    /// <summary>Computes the facts of each assigned IP in turn, so that they need not all be in memory.</summary>
-    public IEnumerable<AddressFacts> GetAddresses()
+    /// <summary>Prepares Services for the rules, and sorts them by name.</summary>
+    /// <param name="state">The placement facts of the input, together with those of the Services.</param>
+    public List<ObservedService> ObserveServices(IEnumerable<ManagedService> services, ClusterState state)
     {
-        var owners = GetOwners().ToLookup(entry => entry.Address, entry => entry.Owner);
-        var sessions = Sessions.Where(entry => entry.Session.State == BgpSessionReport.Established)
-            .Select(entry => new SessionRoutes(entry.Node, entry.Session)).ToList();
-        foreach (var services in ServicesByAddress)
-        {
-            var routes = new List<SentRoute>(sessions.Count);
-            foreach (var session in sessions)
-            {
-                if (session.Find(services.Key) is { } route)
-                    routes.Add(route);
-            }
-
-            yield return new AddressFacts(services.Key, [.. services], [.. owners[services.Key]], routes);
-        }
+        var withReadyNodes = state.WithReadyNodes(State.ReadyNodes, []);
+        var observed = services.Select(service => new ObservedService(service, withReadyNodes, nodeFacts));
+        return [.. observed.OrderBy(service => service.Name)];
     }
 
     private List<IpAddress> FindRouters()
@@ -102,17 +103,5 @@ internal sealed class ObservedCluster
             .Select(cidr => cidr.Split('/')[0])
             .Concat(Input.Nodes.SelectMany(node => node.Status.Addresses ?? []).Select(entry => entry.Address));
         return [.. IpAddress.ParseDistinct(hosts.SelectMany(host => host.Gateways).Except(nodeAddresses))];
-    }
-
-    private IEnumerable<(IpAddress Address, Layer2Owner Owner)> GetOwners()
-    {
-        foreach (var (node, report) in Reporting)
-        {
-            foreach (var entry in report.Layer2.Addresses)
-            {
-                if (IpAddress.TryParse(entry.Address, out var address))
-                    yield return (address, new Layer2Owner(node, entry));
-            }
-        }
     }
 }

@@ -9,6 +9,7 @@ namespace Clarion.Health.Facts;
 /// </summary>
 internal sealed class ReportLag
 {
+    private readonly Dictionary<string, ObservedNode> failed;
     private readonly HashSet<NodeName> nodesListingFailedPeer;
     private readonly ILookup<string, ObservedNode> failedOwnersByAddress;
 
@@ -16,7 +17,7 @@ internal sealed class ReportLag
     {
         var reportedAsFailed = nodes.SelectMany(GetPeers).Where(peer => NodeObserver.IsFailure(peer.Status))
             .Select(peer => peer.Node).ToHashSet();
-        var failed = nodes.Where(node => HasStopped(node) || reportedAsFailed.Contains(node.Name.Value))
+        failed = nodes.Where(node => HasStopped(node) || reportedAsFailed.Contains(node.Name.Value))
             .ToDictionary(node => node.Name.Value);
         nodesListingFailedPeer =
         [
@@ -29,6 +30,9 @@ internal sealed class ReportLag
             .SelectMany(node => node.LastReport?.Layer2.Addresses ?? [], (node, entry) => (entry.Address, Node: node))
             .ToLookup(owner => owner.Address, owner => owner.Node);
     }
+
+    /// <summary>Returns whether the speaker of a node has stopped, or any peer reports that it has.</summary>
+    public bool HasFailed(NodeName node) => failed.ContainsKey(node.Value);
 
     /// <summary>Returns whether a node may have taken over an IP after it wrote its current report.</summary>
     public bool MayHideTakeover(ObservedNode node, IpAddress address)

@@ -28,7 +28,8 @@ internal sealed class AnnouncementRules : HealthRules
         {
             Subject = new ObjectId("BGPPeer", sessions.Key.Peer),
             Node = nodes is [var node] ? node : null,
-            Affects = address => nodes.Exists(name => ShouldAdvertise(address, name, sessions.Key.Peer, cluster)),
+            Affects = address => address.UsesBgp
+                && nodes.Exists(name => ShouldAdvertise(address, name, sessions.Key.Peer, cluster)),
         };
 
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
@@ -132,7 +133,9 @@ internal sealed class AnnouncementRules : HealthRules
     private static HealthFinding DescribeMissingRoute(AddressFacts address, ObservedCluster cluster)
     {
         BgpSessionReport? FindInState(string state) =>
-            FindSession(address, cluster, session => session.State == state).Session;
+            cluster.SessionsByState[state]
+                .FirstOrDefault(entry => ShouldAdvertise(address, entry.Node.Name, entry.Session.Peer, cluster))
+                .Session;
 
         if (FindInState(BgpSessionReport.Connecting) is { } connecting)
         {
@@ -159,10 +162,10 @@ internal sealed class AnnouncementRules : HealthRules
         return notSent.WithCause($"No node has sent a route to a BGP peer{suffix}").WithFix(problem?.Fix);
     }
 
-    /// <summary>Returns the first matching session that should carry the IP, or a pair of nulls.</summary>
+    /// <summary>Returns the first matching impaired session that should carry the IP, or two nulls.</summary>
     private static (ObservedNode? Node, BgpSessionReport? Session) FindSession(
         AddressFacts address, ObservedCluster cluster, Func<BgpSessionReport, bool> matches) =>
-        cluster.Sessions.FirstOrDefault(
+        cluster.ImpairedSessions.FirstOrDefault(
             entry => matches(entry.Session) && ShouldAdvertise(address, entry.Node.Name, entry.Session.Peer, cluster));
 
     /// <summary>Returns whether the configuration makes a node advertise the IP to a peer.</summary>

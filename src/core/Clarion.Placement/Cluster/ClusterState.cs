@@ -69,9 +69,12 @@ public sealed record ClusterState
     /// <summary>
     /// Creates a snapshot from a complete list of inputs, as a newly started speaker would. It has no ready nodes.
     /// </summary>
-    public static ClusterState Create(IEnumerable<PlacementInput> inputs)
+    public static ClusterState Create(IEnumerable<PlacementInput> inputs) => Empty.With(inputs);
+
+    /// <summary>Returns the snapshot that <see cref="Create"/> would have created with additional inputs.</summary>
+    public ClusterState With(IEnumerable<PlacementInput> inputs)
     {
-        var update = new ClusterStateUpdate(Empty);
+        var update = new ClusterStateUpdate(this);
         foreach (var input in inputs)
             update.Apply(input);
         var cluster = update.ToClusterState();

@@ -27,7 +27,7 @@ public sealed class DeadEndpointPlanner
 
     /// <summary>Returns the decisions and the pods that remain to be marked.</summary>
     /// <param name="nodes">The nodes that have a speaker pod.</param>
-    /// <param name="groups">All groups in the cluster. They are enumerated only if a node is dead.</param>
+    /// <param name="groups">The groups on nodes with an incident. They are enumerated only if a node is dead.</param>
     /// <param name="now">The current time.</param>
     public DeadEndpointPlan Plan(
         IReadOnlyDictionary<NodeName, MonitoredNode> nodes, IEnumerable<EndpointGroup> groups, Instant now)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Clarion.Controller.Conditions;
 using Clarion.Health;
 using Clarion.Health.Facts;
@@ -11,8 +10,7 @@ public sealed class HealthDebouncerTests
 {
     private static readonly ServiceName Name = new("default", "web");
 
-    private readonly HealthDebouncer debouncer = new(TimeSpan.FromSeconds(10));
-    private ImmutableDictionary<ServiceName, HealthConditions> published = [];
+    private readonly HealthDebouncer debouncer = new(TimeSpan.FromSeconds(10), []);
 
     [Theory]
     [InlineData(HealthState.Down, false, 10)]
@@ -22,7 +20,6 @@ public sealed class HealthDebouncerTests
     public void Problem_is_published_after_its_grace_period(HealthState state, bool isTransient, int seconds)
     {
         Assert.Null(Update(0, state, "Cause", isTransient: isTransient));
-        Assert.Equal(Instant.Zero + TimeSpan.FromSeconds(seconds), debouncer.NextDeadline);
         Assert.Null(Update(seconds - 1, state, "Cause", isTransient: isTransient));
         Assert.Equal($"{state}: Cause.", Update(seconds, state, "Cause", isTransient: isTransient));
         Assert.Null(Update(seconds + 1, HealthState.Healthy, ""));
@@ -65,8 +62,39 @@ public sealed class HealthDebouncerTests
         Assert.Equal("Degraded: SessionDown.", Update(22, HealthState.Unknown, "HealthDataMissing"));
     }
 
+    [Fact]
+    public void Mass_failure_is_published_in_batches_and_skips_the_Services_that_have_recovered()
+    {
+        const int Limit = HealthDebouncer.MaxChangesPerUpdate;
+        var down = CreateHealth(HealthState.Down, "NoEndpoints", "a", isTransient: false);
+        var names = Enumerable.Range(0, 10 * Limit).Select(i => new ServiceName("default", $"s{i}")).ToList();
+        var verdict = down.Services[Name];
+        down = down with { Services = names.ToDictionary(name => name, name => verdict with { Name = name }) };
+        var healthy = down with
+        {
+            Services = names.ToDictionary(name => name, name => new ServiceHealth(name, HealthState.Healthy, [], [])),
+        };
+        int CountChanges(int second, ClusterHealth health, List<ServiceName> evaluated) =>
+            debouncer.Update(health, evaluated, Instant.Zero + TimeSpan.FromSeconds(second)).Count;
+
+        Assert.Equal(0, CountChanges(0, down, names));
+        Assert.Equal(0, CountChanges(9, down, []));
+        Assert.Equal(Limit, CountChanges(10, down, []));
+        Assert.Equal(Limit, CountChanges(11, down, []));
+        Assert.Equal(Limit, CountChanges(12, healthy, names));
+        Assert.Equal(Limit, CountChanges(13, healthy, []));
+        Assert.Empty(debouncer.Conditions);
+    }
+
     /// <summary>Applies a verdict and returns the message of the Healthy condition.</summary>
     private string? Update(int second, HealthState state, string reason, string node = "a", bool isTransient = false)
+    {
+        var health = CreateHealth(state, reason, node, isTransient);
+        debouncer.Update(health, [Name], Instant.Zero + TimeSpan.FromSeconds(second));
+        return debouncer.Conditions.GetValueOrDefault(Name)?.Healthy?.Message;
+    }
+
+    private static ClusterHealth CreateHealth(HealthState state, string reason, string node, bool isTransient)
     {
         var effect = state == HealthState.Healthy ? DiagnosticEffect.None : Enum.Parse<DiagnosticEffect>($"{state}");
         var finding = HealthFinding.Create(effect, CauseRank.Node, new ReasonText(reason, "", "", ""), reason) with
@@ -75,11 +103,9 @@ public sealed class HealthDebouncerTests
             IsTransient = isTransient,
         };
         var address = new AddressHealth(IpAddress.ParseOrThrow("192.0.2.1"), state, [finding], [Name], [], []);
-        var health = new ClusterHealth(
+        return new ClusterHealth(
             new Dictionary<IpAddress, AddressHealth> { [address.Address] = address },
             new Dictionary<ServiceName, ServiceHealth> { [Name] = new(Name, state, [finding], [address]) },
             new Dictionary<NodeName, ObservedNode>(), [], []);
-        published = debouncer.Update(health, published, Instant.Zero + TimeSpan.FromSeconds(second));
-        return published.GetValueOrDefault(Name)?.Healthy?.Message;
     }
 }
