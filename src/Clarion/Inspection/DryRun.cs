@@ -166,14 +166,14 @@ internal sealed class DryRun
 
     private static PlacementInput.OwnersUpdated CreateOwnersInput(Planner planner)
     {
-        var owners = ImmutableDictionary.CreateBuilder<IpAddress, NodeName>();
+        var owners = new Dictionary<IpAddress, NodeName>();
         foreach (var placement in planner.Placements.Values)
         {
             foreach (var address in placement.Addresses)
                 owners[address] = placement.Owner!.Value;
         }
 
-        return new PlacementInput.OwnersUpdated(owners.ToImmutable());
+        return new PlacementInput.OwnersUpdated(owners.ToSnapshotMap());
     }
 
     /// <summary>Returns the speaker pod on a node. If there are two, the Ready one is preferred.</summary>

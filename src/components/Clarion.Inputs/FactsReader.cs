@@ -86,7 +86,7 @@ public static class FactsReader
                 nodes.TryAdd(name, new NodeName(node));
         }
 
-        var announcers = ImmutableDictionary.CreateBuilder<IpAddress, NodeName>();
+        var announcers = new Dictionary<IpAddress, NodeName>();
         foreach (var service in inputs.OfType<PlacementInput.ServiceUpdated>().Select(input => input.Service))
         {
             if (!nodes.TryGetValue(service.Name, out var node))
@@ -95,7 +95,7 @@ public static class FactsReader
                 announcers[address] = node;
         }
 
-        return new PlacementInput.AnnouncersUpdated(announcers.ToImmutable());
+        return new PlacementInput.AnnouncersUpdated(announcers.ToSnapshotMap());
     }
 
     /// <param name="options">The options that the speakers run with.</param>

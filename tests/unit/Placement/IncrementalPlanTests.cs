@@ -1,7 +1,10 @@
 using System.Collections.Immutable;
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Advertisements;
+using Clarion.Model.Peers;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
+using Clarion.Placement.Bgp;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
@@ -67,6 +70,64 @@ public sealed class IncrementalPlanTests
                 entry => Assert.Null(entry.Value.Owner));
         }).Verify(cases: 300, maxSize: 120);
 
+    [Fact]
+    public void Plan_from_node_classes_matches_an_evaluation_of_every_node() =>
+        Prop.ForAll(Gen.Choose(0, int.MaxValue).ArrayOf().ToArbitrary(), numbers =>
+        {
+            var planner = new Planner(TimeSpan.Zero);
+            var outbox = new Outbox<ServicePlacement>();
+            planner.Handle(CreateInitialInputs(), Instant.Zero, outbox);
+            foreach (var number in numbers)
+            {
+                var owners = planner.Placements.Values.SelectMany(placement =>
+                    placement.Addresses.Select(address => KeyValuePair.Create(address, placement.Owner!.Value)));
+                planner.Handle([new PlacementInput.OwnersUpdated(owners.ToSnapshotMap())], Instant.Zero, outbox);
+                var input = number % 3 == 0 ? GenerateInterfaces(number) : GenerateInput(number);
+                planner.Handle([input], Instant.Zero, outbox);
+                foreach (var (name, placement) in planner.Placements)
+                {
+                    var verdicts = PlacementExplanation.Create(planner.ClusterState, name, placement.Owner).Nodes;
+                    var expected = verdicts.FirstOrDefault(verdict => verdict.Reason == NodeReason.Owner).Node;
+                    Assert.Equal(expected.Value, placement.Owner?.Value);
+                }
+            }
+        }).Verify(cases: 100, maxSize: 60);
+
+    [Fact]
+    public void Incremental_routes_match_routes_that_are_computed_from_scratch() =>
+        Prop.ForAll(Gen.Choose(0, int.MaxValue).ArrayOf().ToArbitrary(), numbers =>
+        {
+            var node = new NodeName("a");
+            var peer = new PeerDefinition("tor", new Asn(64500)) { Address = IpAddress.ParseOrThrow("192.0.2.1") };
+            var configuration = DefaultConfiguration with { BgpRules = [new BgpRule("all")], Peers = [peer] };
+            var tracker = new ClusterTracker(TimeSpan.Zero);
+            var planner = new RoutePlanner(node, TimeSpan.Zero, TimeSpan.Zero);
+            var readyNodes = NodeNames.Select(name => new NodeName(name)).ToImmutableSortedSet();
+            var now = Instant.Zero;
+            foreach (var input in CreateInitialInputs().Concat(numbers.Select(GenerateInput)))
+            {
+                tracker.Handle([input, Observed(configuration)], readyNodes, now);
+                planner.PlanRoutes(tracker.ClusterState, now);
+                now += TimeSpan.FromSeconds(10);
+                var routes = planner.PlanRoutes(tracker.ClusterState, now);
+                var expected = NodeRoutes.Compute(tracker.ClusterState, node);
+                Assert.True(expected.All.ToHashSet().SetEquals(routes.All));
+                Assert.Empty(routes.Services.GetChangedKeys(expected.Services));
+            }
+        }).Verify(cases: 100, maxSize: 60);
+
+    private static PlacementInput.InterfacesUpdated GenerateInterfaces(int number)
+    {
+        var random = new Random(number);
+        string[] networks = ["10.0.0.0", "10.0.1.0", "192.168.0.0", "fd01::"];
+        return new PlacementInput.InterfacesUpdated(NodeNames.ToImmutableDictionary(name => new NodeName(name), _ =>
+        {
+            var subnets = random.GetItems(networks, random.Next(2))
+                .Select(network => Prefix.Create(IpAddress.ParseOrThrow(network), 24));
+            return new NodeInterfaces([new UsableInterface($"eth{random.Next(2)}", [.. subnets])]);
+        }));
+    }
+
     /// <summary>
     /// Creates a cluster in which all Services are announced. The node "anchor" ensures that one node is always Ready.
     /// </summary>
@@ -124,7 +185,7 @@ public sealed class IncrementalPlanTests
                 new PlacementInput.OwnersUpdated(incrementalPlanner.Placements.Values
                     .SelectMany(placement => placement.Addresses.Select(address => (Address: address, placement.Owner)))
                     .DistinctBy(item => item.Address)
-                    .ToImmutableDictionary(item => item.Address, item => item.Owner!.Value)),
+                    .ToSnapshotMap(item => item.Address, item => item.Owner!.Value)),
             ],
             Instant.Zero, new Outbox<ServicePlacement>());
         return planner;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
@@ -85,7 +84,7 @@ public sealed class SharedAddressTests
                 [IpAddress.ParseOrThrow("10.0.0.1")] = new NodeName("c"),
                 [IpAddress.ParseOrThrow("fd00::1")] = new NodeName("c"),
                 [IpAddress.ParseOrThrow("10.0.0.2")] = new NodeName("a"),
-            }.ToImmutableDictionary()));
+            }.ToSnapshotMap()));
         Assert.Equal(("c", "a"), ($"{GetOwner("pair")}", $"{GetOwner("one")}"));
 
         Handle(Observed(Service("bridging", "10.0.0.2", "fd00::1")), Endpoints("bridging", "b"));

@@ -15,7 +15,7 @@ internal sealed class SpeakerGroupFixture
     private readonly List<(NodeName Node, OwnershipChanges Changes)> undeliveredChanges = [];
     private readonly Outbox<ServicePlacement> outbox = new();
     private MembershipState membership;
-    private ImmutableDictionary<IpAddress, NodeName> owners = ImmutableDictionary<IpAddress, NodeName>.Empty;
+    private SnapshotMap<IpAddress, NodeName> owners = SnapshotMap<IpAddress, NodeName>.Empty;
 
     /// <summary>Creates a speaker for each node.</summary>
     /// <param name="hasGossip">Whether gossip between the speakers works.</param>
@@ -40,7 +40,7 @@ internal sealed class SpeakerGroupFixture
     public IpOwnership this[string node] => ownerships[new NodeName(node)];
 
     /// <summary>Gets the owner of each address, according to the delivered claims.</summary>
-    public ImmutableDictionary<IpAddress, NodeName> Owners => owners;
+    public SnapshotMap<IpAddress, NodeName> Owners => owners;
 
     /// <summary>Gets the number of addresses that each running node owns.</summary>
     public IEnumerable<int> OwnedAddressCounts =>
@@ -69,24 +69,23 @@ internal sealed class SpeakerGroupFixture
     {
         while (true)
         {
-            var nextOwners = owners.ToBuilder();
+            var nextOwners = owners;
             foreach (var (node, changes) in undeliveredChanges.OrderBy(entry => entry.Node))
             {
                 foreach (var (address, _) in changes.Claimed)
                 {
                     if (nextOwners.TryGetValue(address, out var previousOwner) && previousOwner != node)
                         MoveCount++;
-                    nextOwners[address] = node;
+                    nextOwners = nextOwners.SetItem(address, node);
                 }
 
-                nextOwners.RemoveRange(changes.Released);
+                nextOwners = nextOwners.RemoveRange(changes.Released);
             }
 
             undeliveredChanges.Clear();
-            var updatedOwners = nextOwners.ToImmutable();
-            if (ReferenceEquals(updatedOwners, owners))
+            if (ReferenceEquals(nextOwners, owners))
                 return;
-            owners = updatedOwners;
+            owners = nextOwners;
             foreach (var node in ownerships.Keys)
                 Handle(node.Value, seconds);
         }

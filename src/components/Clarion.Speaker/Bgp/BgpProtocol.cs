@@ -178,9 +178,10 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
                 if (Volatile.Read(ref plan)?.Cluster is { } clusterState
                     && (!ReferenceEquals(clusterState, plannedState) || planner.NextDeadline <= now))
                 {
-                    Volatile.Write(ref routes, planner.PlanRoutes(clusterState, now));
+                    var plannedRoutes = planner.PlanRoutes(clusterState, now);
+                    hasChanged |= plannedState is null || !ReferenceEquals(plannedRoutes, routes);
+                    Volatile.Write(ref routes, plannedRoutes);
                     plannedState = clusterState;
-                    hasChanged = true;
                 }
 
                 hasChanged |= plannedState is not null && snapshot.Update(now);

@@ -70,18 +70,12 @@ internal sealed class BgpStatusReporter(
     {
         var previous = reportedRoutes ?? NodeRoutes.None;
         reportedRoutes = current;
-        foreach (var (service, peers) in current.Services)
+        foreach (var service in current.Services.GetChangedKeys(previous.Services))
         {
-            var wasReported = previous.Services.TryGetValue(service, out var previousPeers);
-            if (wasReported && previousPeers.AsSpan().SequenceEqual(peers.AsSpan()))
-                continue;
             statusReconciler.Enqueue(service);
-            if (!wasReported && !WasAdvertised(service))
+            if (!previous.Services.ContainsKey(service) && !WasAdvertised(service))
                 RecordNodeAssignedEvent(service);
         }
-
-        foreach (var service in previous.Services.Keys.Where(service => !current.Services.ContainsKey(service)))
-            statusReconciler.Enqueue(service);
     }
 
     private DesiredAnnouncement GetDesiredStatus(ServiceName service) =>

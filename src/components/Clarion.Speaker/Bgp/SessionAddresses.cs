@@ -19,6 +19,11 @@ internal sealed class SessionAddresses(
     /// <summary>How often to select the next hops again. Addresses may be assigned late, or may expire.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
 
+    private readonly Dictionary<IpFamily, int> routeCounts = [];
+    private readonly HashSet<Prefix> oversizedRoutes = [];
+    private SnapshotMap<Prefix, RoutePolicy> policies = SnapshotMap<Prefix, RoutePolicy>.Empty;
+    private SnapshotMap<Prefix, RouteAttributes> builtRoutes = SnapshotMap<Prefix, RouteAttributes>.Empty;
+    private bool haveNextHopsChanged;
     private Instant nextPoll;
     private NextHopOverride? appliedOverride;
     private ImmutableArray<SessionProblem> nextHopProblems = [];
@@ -58,40 +63,51 @@ internal sealed class SessionAddresses(
         NextHops = nextHops.ToImmutable();
         var problems = Enum.GetValues<IpFamily>().Select(family => CheckNextHop(family, peer, addresses));
         nextHopProblems = [.. problems.OfType<SessionProblem>()];
-        return NextHops.Count != previousNextHops.Count || NextHops.Except(previousNextHops).Any()
-            || !nextHopProblems.SequenceEqual(previousProblems);
+        haveNextHopsChanged |= NextHops.Count != previousNextHops.Count || NextHops.Except(previousNextHops).Any();
+        return haveNextHopsChanged || !nextHopProblems.SequenceEqual(previousProblems);
     }
 
     /// <summary>Builds the path attributes of each route. Routes without a usable next hop are omitted.</summary>
-    public Dictionary<Prefix, RouteAttributes> BuildRoutes(
-        IReadOnlyDictionary<Prefix, RoutePolicy> routes, Asn localAsn)
+    public SnapshotMap<Prefix, RouteAttributes> BuildRoutes(SnapshotMap<Prefix, RoutePolicy> routes, Asn localAsn)
     {
-        var result = new Dictionary<Prefix, RouteAttributes>(routes.Count);
+        var changed = routes.GetChangedKeys(policies);
         var attributeCache = new Dictionary<(IpAddress, RoutePolicy), RouteAttributes>();
-        var families = new HashSet<IpFamily>();
-        foreach (var (prefix, policy) in routes)
+        foreach (var prefix in haveNextHopsChanged ? changed.Union(routes.Keys) : changed)
         {
-            families.Add(prefix.Network.Family);
-            if (!NextHops.TryGetValue(prefix.Network.Family, out var nextHop))
+            var family = prefix.Network.Family;
+            var countChange = (routes.ContainsKey(prefix) ? 1 : 0) - (policies.ContainsKey(prefix) ? 1 : 0);
+            routeCounts[family] = routeCounts.GetValueOrDefault(family) + countChange;
+            oversizedRoutes.Remove(prefix);
+            if (!routes.TryGetValue(prefix, out var policy) || !NextHops.TryGetValue(family, out var nextHop))
+            {
+                builtRoutes = builtRoutes.Remove(prefix);
                 continue;
+            }
+
             if (!attributeCache.TryGetValue((nextHop, policy), out var attributes))
             {
                 attributes = CreateAttributes(nextHop, policy, parameters, localAsn);
                 attributeCache[(nextHop, policy)] = attributes;
             }
-            result[prefix] = attributes;
+
+            builtRoutes = builtRoutes.SetItem(prefix, attributes);
+            if (!attributes.FitsInMessage)
+                oversizedRoutes.Add(prefix);
         }
 
+        policies = routes;
+        haveNextHopsChanged = false;
+
         // A family without routes needs no next hop, so its problems are not reported.
-        Problems = nextHopProblems.RemoveAll(problem => !families.Contains(problem.Family!.Value));
-        if (attributeCache.Values.Any(attributes => !attributes.FitsInMessage))
+        Problems = nextHopProblems.RemoveAll(problem => routeCounts.GetValueOrDefault(problem.Family!.Value) == 0);
+        if (oversizedRoutes.Count > 0)
         {
             Problems = Problems.Add(new SessionProblem(BgpProblemKind.AttributesTooLarge,
                 "routes whose communities do not fit in a 4,096-byte UPDATE message are not advertised",
                 "Use fewer communities."));
         }
 
-        return result;
+        return builtRoutes;
     }
 
     private IpAddress? SelectNextHop(IpFamily family, PeerDefinition peer, LocalAddresses addresses)

@@ -13,47 +13,54 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
 {
     private readonly UpdateWriter writer = new(hasFourOctetAsn);
 
-    /// <summary>The routes that the peer has. A null value marks a route that must be sent again.</summary>
-    private readonly Dictionary<Prefix, RouteAttributes?> advertised = [];
+    /// <summary>The advertised routes that must be sent again because of a refresh.</summary>
+    private readonly HashSet<Prefix> stale = [];
 
     private readonly Queue<Batch> batches = new();
     private readonly Queue<IpFamily> pendingEndOfRib = new(families);
     private readonly Queue<IpFamily> pendingRefreshBegins = new();
     private readonly Queue<IpFamily> pendingRefreshEnds = new();
-    private IReadOnlyDictionary<Prefix, RouteAttributes>? desired;
-    private KeyValuePair<Prefix, RouteAttributes>[]? sent;
+    private SnapshotMap<Prefix, RouteAttributes>? desired;
     private bool isComplete;
 
     /// <summary>The number of routes advertised to the peer.</summary>
-    public int Count => advertised.Count;
+    public int Count => Sent.Count;
 
-    /// <summary>A snapshot of the routes that were sent. It is the same instance until an UPDATE is written.</summary>
-    public IReadOnlyList<KeyValuePair<Prefix, RouteAttributes>> Sent => sent ??=
-    [
-        .. advertised.Where(route => route.Value is not null)
-            .Select(route => KeyValuePair.Create(route.Key, route.Value!)),
-    ];
+    /// <summary>The routes that the peer has. It is the same instance until an UPDATE changes them.</summary>
+    public SnapshotMap<Prefix, RouteAttributes> Sent { get; private set; } = SnapshotMap<Prefix, RouteAttributes>.Empty;
 
     /// <summary>
     /// Replaces the set of routes that the peer should have. Routes of other families are skipped, as are routes with
     /// more communities than fit in one message (about 900).
     /// </summary>
+    /// <param name="routes">All routes. Only the changed entries of a snapshot are examined.</param>
     /// <param name="areComplete">See <see cref="Session.PeerInput.SetRoutes"/>.</param>
     public void SetDesired(IReadOnlyDictionary<Prefix, RouteAttributes> routes, bool areComplete = true)
     {
         isComplete = areComplete;
-        desired = routes;
+        var next = routes.ToSnapshotMap();
+        var candidates = next.GetChangedKeys(desired ?? Sent).Concat(stale)
+            .Union(batches.SelectMany(batch => batch.Prefixes.Skip(batch.SentCount)))
+            .Where(prefix => families.Contains(prefix.Network.Family));
+        var withdrawn = new List<Prefix>();
+        var changed = new List<Prefix>();
+        foreach (var prefix in Sort(candidates))
+        {
+            var lastSent = Sent.GetValueOrDefault(prefix);
+            var canSend = next.TryGetValue(prefix, out var route) && UpdateWriter.FitsInMessage(route);
+            if (canSend && (stale.Contains(prefix) || !Equals(route, lastSent)))
+                changed.Add(prefix);
+            else if (!canSend && lastSent is not null)
+                withdrawn.Add(prefix);
+        }
+
+        desired = next;
         batches.Clear();
-        var withdrawn = advertised.Keys
-            .Where(prefix => !routes.TryGetValue(prefix, out var route) || !UpdateWriter.FitsInMessage(route));
-        var changed = routes.Where(route => families.Contains(route.Key.Network.Family)
-            && (!advertised.TryGetValue(route.Key, out var lastSent) || !route.Value.Equals(lastSent))
-            && UpdateWriter.FitsInMessage(route.Value));
         // Send withdrawals first, so that the new routes do not push the peer over its prefix limit.
         foreach (var group in withdrawn.GroupBy(prefix => prefix.Network.Family))
-            batches.Enqueue(new Batch(null, Sort(group)));
-        foreach (var group in changed.GroupBy(route => (route.Key.Network.Family, route.Value), route => route.Key))
-            batches.Enqueue(new Batch(group.Key.Value, Sort(group)));
+            batches.Enqueue(new Batch(null, [.. group]));
+        foreach (var group in changed.GroupBy(prefix => (prefix.Network.Family, Attributes: next[prefix])))
+            batches.Enqueue(new Batch(group.Key.Attributes, [.. group]));
     }
 
     /// <summary>Handles a ROUTE-REFRESH request by scheduling all routes of a family to be sent again.</summary>
@@ -66,8 +73,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
         // Do not start an enhanced refresh before the initial End-of-RIB has been sent (RFC 7313, section 4).
         if (isEnhanced && !pendingEndOfRib.Contains(family) && !pendingRefreshBegins.Contains(family))
             pendingRefreshBegins.Enqueue(family);
-        foreach (var prefix in advertised.Keys.Where(prefix => prefix.Network.Family == family).ToList())
-            advertised[prefix] = null;
+        stale.UnionWith(Sent.Keys.Where(prefix => prefix.Network.Family == family));
         if (desired is not null)
             SetDesired(desired, isComplete);
     }
@@ -106,13 +112,10 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
             : UpdateWriter.WriteWithdrawal(buffer, remaining[0].Network.Family, remaining, out length);
         foreach (var prefix in remaining[..count])
         {
-            if (batch.Attributes is null)
-                advertised.Remove(prefix);
-            else
-                advertised[prefix] = batch.Attributes;
+            Sent = batch.Attributes is null ? Sent.Remove(prefix) : Sent.SetItem(prefix, batch.Attributes);
+            stale.Remove(prefix);
         }
 
-        sent = null;
         batch.SentCount += count;
         if (batch.SentCount == batch.Prefixes.Length)
             batches.Dequeue();

@@ -49,7 +49,7 @@ internal sealed class ClaimExchange(
     private int catchUpRoundsLeft;
 
     /// <summary>The owner of each claimed address. Every change produces a new instance.</summary>
-    public ImmutableDictionary<IpAddress, NodeName> Owners => table.Owners;
+    public SnapshotMap<IpAddress, NodeName> Owners => table.Owners;
 
     /// <inheritdoc cref="ClaimTable.Shared"/>
     public IEnumerable<Claim> SharedClaims => table.Shared;

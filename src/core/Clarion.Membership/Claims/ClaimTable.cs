@@ -49,8 +49,8 @@ internal sealed class ClaimTable
     public ulong Digest => cachedDigest ??= Shared.Aggregate(0UL, (digest, claim) => digest ^ ComputeHash(claim));
 
     /// <summary>The owner of each address whose claim is not released.</summary>
-    public ImmutableDictionary<IpAddress, NodeName> Owners { get; private set; } =
-        ImmutableDictionary<IpAddress, NodeName>.Empty;
+    public SnapshotMap<IpAddress, NodeName> Owners { get; private set; } =
+        SnapshotMap<IpAddress, NodeName>.Empty;
 
     /// <summary>
     /// The claims that peers can pull, including released ones, in no particular order. Claims on unused addresses are
@@ -81,7 +81,6 @@ internal sealed class ClaimTable
         if (claims.Count + incoming.Length > MaxAddresses)
             RemoveUnused();
 
-        var owners = Owners.ToBuilder();
         foreach (var claim in incoming)
         {
             var isAccepted = claims.TryGetValue(claim.Address, out var current)
@@ -92,14 +91,9 @@ internal sealed class ClaimTable
 
             cachedDigest = null;
             claims[claim.Address] = claim;
-            if (claim.IsReleased)
-                owners.Remove(claim.Address);
-            else
-                owners[claim.Address] = claim.Owner;
+            Owners = claim.IsReleased ? Owners.Remove(claim.Address) : Owners.SetItem(claim.Address, claim.Owner);
             highestEpoch = Math.Max(highestEpoch, claim.Epoch);
         }
-
-        Owners = owners.ToImmutable();
     }
 
     /// <summary>Removes the claims on addresses that no Service uses.</summary>

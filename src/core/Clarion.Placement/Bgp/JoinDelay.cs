@@ -1,6 +1,5 @@
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
-using Clarion.Placement.Reasons;
 
 namespace Clarion.Placement.Bgp;
 
@@ -23,63 +22,78 @@ internal sealed class JoinDelay(NodeName node)
     /// </summary>
     private static readonly Instant BootWindowEnd = Instant.Zero + TimeSpan.FromMinutes(2);
 
-    private readonly Dictionary<ServiceName, (Instant Until, ImmutableHashSet<NodeName> Advertisers)> joining = [];
-    private (ClusterState Cluster, NodeRoutes Routes)? previous;
-
     /// <summary>
-    /// When the next delay ends and <see cref="Update"/> must be called again, or null if no delay is running.
+    /// The number of other advertisers that are tracked for a Service. If all of them stop, the delay ends early.
     /// </summary>
-    public Instant? NextDeadline => joining.Count == 0 ? null : joining.Values.Min(entry => entry.Until);
+    private const int MaxAdvertisers = 8;
 
-    /// <summary>Starts and ends delays, given all routes that the node could advertise.</summary>
-    /// <param name="now">The current time, measured from the node's boot.</param>
-    /// <returns>The Services that must not be advertised yet.</returns>
-    public IReadOnlyCollection<ServiceName> Update(ClusterState cluster, NodeRoutes routes, Instant now)
+    private readonly HashSet<ServiceName> servicesWithRoutes = [];
+    private readonly Dictionary<ServiceName, PendingJoin> joining = [];
+    private Instant? nextEnd;
+
+    /// <summary>When <see cref="Expire"/> is due, or null if no delay is running.</summary>
+    public Instant? NextDeadline => joining.Count == 0 ? null : nextEnd;
+
+    /// <summary>The Services that must not be advertised yet.</summary>
+    public IEnumerable<ServiceName> DelayedServices => joining.Keys;
+
+    /// <summary>Ends the delays that are over, and returns their Services.</summary>
+    public IReadOnlyCollection<ServiceName> Expire(Instant now)
     {
-        foreach (var service in routes.Services.Keys)
+        if (NextDeadline is not { } due || now < due)
+            return [];
+
+        var expired = joining.Keys.Where(service => joining[service].Until <= now).ToList();
+        foreach (var service in expired)
+            joining.Remove(service);
+        nextEnd = joining.Values.Min(join => (Instant?)join.Until);
+        return expired;
+    }
+
+    /// <summary>Starts or ends the delay of a Service, and returns whether it must not be advertised yet.</summary>
+    /// <param name="hasRoutes">Whether the node could advertise the Service.</param>
+    /// <param name="previous">The snapshot of the previous plan, or null for the first plan.</param>
+    /// <param name="now">The current time, measured from the node's boot.</param>
+    public bool Update(ServiceName service, bool hasRoutes, ClusterState? previous, ClusterState cluster, Instant now)
+    {
+        joining.Remove(service, out var join);
+        if (!hasRoutes)
         {
-            if (previous is not var (previousCluster, previousRoutes))
-            {
-                if (now < BootWindowEnd)
-                    joining[service] = (now + BootDelay, GetOtherAdvertisers(cluster, service));
-            }
-            else if (!previousRoutes.Services.ContainsKey(service))
-            {
-                joining[service] = (now + Delay, GetOtherAdvertisers(previousCluster, service));
-            }
+            servicesWithRoutes.Remove(service);
+            return false;
+        }
+
+        if (servicesWithRoutes.Add(service) && (previous is not null || now < BootWindowEnd))
+        {
+            var advertisers = GetOtherAdvertisers(previous ?? cluster, service, among: null).Take(MaxAdvertisers);
+            join = new PendingJoin(now + (previous is null ? BootDelay : Delay), [.. advertisers]);
         }
 
         // Wait only while a node that advertised the Service earlier still does. Nodes that joined at the same time are
-        // delayed too, so they do not count.
-        foreach (var (service, (until, earlierAdvertisers)) in joining.ToList())
-        {
-            // A node that stops advertising is removed from the set permanently, so it does not count if it returns.
-            var remainingAdvertisers = earlierAdvertisers.Intersect(GetOtherAdvertisers(cluster, service));
-            if (until <= now || !routes.Services.ContainsKey(service) || remainingAdvertisers.IsEmpty)
-                joining.Remove(service);
-            else
-                joining[service] = (until, remainingAdvertisers);
-        }
+        // delayed too, so they do not count. Neither does a node that stopped advertising and returned.
+        join?.Advertisers.IntersectWith(GetOtherAdvertisers(cluster, service, join.Advertisers).ToList());
+        if (join is not { Advertisers.Count: > 0 })
+            return false;
 
-        previous = (cluster, routes);
-        return joining.Keys;
+        nextEnd = Instant.Earliest(NextDeadline, join.Until);
+        joining[service] = join;
+        return true;
     }
 
     /// <summary>
     /// Returns the other nodes that advertise a Service. While the ready nodes are still unknown at startup, all nodes
     /// that might advertise it are included.
     /// </summary>
-    private ImmutableHashSet<NodeName> GetOtherAdvertisers(ClusterState cluster, ServiceName service)
+    private IEnumerable<NodeName> GetOtherAdvertisers(
+        ClusterState cluster, ServiceName name, IReadOnlySet<NodeName>? among)
     {
-        if (!cluster.Services.ContainsKey(service))
+        if (!cluster.Services.TryGetValue(name, out var service)
+            || BgpEligibility.Compute(cluster, service, out _) is not { } eligibility)
             return [];
-        return
-        [
-            .. RouteExplanation.ExplainNodes(cluster, service)
-                .Where(verdict => verdict.Reason == NodeReason.Owner
-                    || (cluster.ReadyNodes.IsEmpty && verdict.Reason == NodeReason.SpeakerNotReady))
-                .Where(verdict => verdict.Node != node)
-                .Select(verdict => verdict.Node),
-        ];
+        var readyNodes = cluster.ReadyNodes.IsEmpty ? null : cluster.ReadyNodes;
+        return eligibility.FindEligible(cluster, among ?? readyNodes)
+            .Where(other => other != node && readyNodes?.Contains(other) != false);
     }
+
+    private sealed record PendingJoin(Instant Until, HashSet<NodeName> Advertisers);
 }

@@ -39,19 +39,10 @@ public sealed record RouteExplanation(
     {
         if (BgpEligibility.Compute(cluster, service, out var reason) is not { } eligibility)
             return reason;
-        reason = PlacementReason.NoMatchingAdvertisement;
-        var hasEligibleNode = false;
-        foreach (var node in cluster.Nodes.Values)
-        {
-            if (eligibility.FindIneligibilityReason(node) is { } ineligibilityReason)
-                reason = ineligibilityReason > reason ? ineligibilityReason : reason;
-            else if (cluster.ReadyNodes.Contains(node.Name))
-                return PlacementReason.AnnouncedByBgp;
-            else
-                hasEligibleNode = true;
-        }
-
-        return hasEligibleNode ? PlacementReason.NoSpeaker : reason;
+        if (eligibility.FindEligible(cluster, cluster.ReadyNodes).Any())
+            return PlacementReason.AnnouncedByBgp;
+        var eligibleNodes = eligibility.FilterEligible([.. cluster.Nodes.Values], out reason);
+        return eligibleNodes.IsEmpty ? reason : PlacementReason.NoSpeaker;
     }
 
     private static NodeReason GetNodeReason(

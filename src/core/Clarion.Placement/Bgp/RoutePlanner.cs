@@ -1,3 +1,6 @@
+using Clarion.Model.Advertisements;
+using Clarion.Model.Services;
+using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Placement.Bgp;
@@ -21,6 +24,13 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
     private readonly TerminatingEndpointHold endpointHold = new();
     private readonly JoinDelay joinDelay = new(node);
 
+    /// <summary>The Services that this node advertises only while no other node has a ready endpoint.</summary>
+    private readonly HashSet<ServiceName> terminating = [];
+
+    private NodeRouteTable table = new(ClusterState.Empty, node, isGracefulShutdown: false);
+    private CommonInputs? plannedInputs;
+    private ClusterState? planned;
+
     /// <summary>
     /// When to call <see cref="PlanRoutes"/> again even if the snapshot has not changed, or null if no timer is
     /// running.
@@ -29,21 +39,60 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         Instant.Earliest(deletedPeers.NextDeadline, drain.NextDeadline),
         Instant.Earliest(endpointHold.NextDeadline, joinDelay.NextDeadline));
 
-    /// <summary>Returns the routes that the node should advertise now.</summary>
+    /// <summary>Returns the routes that the node should advertise now. It replans only what changed.</summary>
     /// <param name="cluster">The latest snapshot.</param>
     /// <param name="now">The current time, measured from the node's boot.</param>
     public NodeRoutes PlanRoutes(ClusterState cluster, Instant now)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         var peers = deletedPeers.Update(cluster.Configuration.Peers, now);
+        var inputs = new CommonInputs(
+            cluster.Configuration, peers.Length, cluster.BgpRules, cluster.Nodes.GetValueOrDefault(node),
+            IsGracefulShutdown: drain.Update(cluster, now));
         if (deletedPeers.NextDeadline is not null)
             cluster = cluster with { Configuration = cluster.Configuration with { Peers = peers } };
         cluster = endpointHold.Update(cluster, now);
-        var isGracefulShutdown = drain.Update(cluster, now);
-        var allRoutes = NodeRoutes.Compute(cluster, node, isGracefulShutdown);
-        var delayedServices = joinDelay.Update(cluster, allRoutes, now);
-        return delayedServices.Count == 0
-            ? allRoutes
-            : NodeRoutes.Compute(cluster, node, isGracefulShutdown, delayedServices);
+
+        var previous = planned ?? ClusterState.Empty;
+        var changed = cluster.GetChangedServices(previous);
+        changed.UnionWith(joinDelay.Expire(now));
+        if (inputs != plannedInputs)
+        {
+            table = new NodeRouteTable(cluster, node, inputs.IsGracefulShutdown);
+            changed.UnionWith(cluster.Services.Keys);
+        }
+        else if (cluster.Nodes != previous.Nodes || cluster.ReadyNodes != previous.ReadyNodes)
+        {
+            changed.UnionWith(terminating);
+            changed.UnionWith(joinDelay.DelayedServices);
+        }
+
+        foreach (var service in changed)
+            PlanService(cluster, service, now);
+        plannedInputs = inputs;
+        planned = cluster;
+        return table.Current;
     }
+
+    private void PlanService(ClusterState cluster, ServiceName service, Instant now)
+    {
+        var routes = table.ComputeRoutes(cluster, service);
+        var isDelayed = joinDelay.Update(service, hasRoutes: routes is not null, planned, cluster, now);
+        table.Set(service, isDelayed ? null : routes);
+
+        var slices = cluster.Endpoints.GetValueOrDefault(service)?.Values ?? [];
+        if (slices.Any(slice => slice.TerminatingNodes.Contains(node)))
+            terminating.Add(service);
+        else
+            terminating.Remove(service);
+    }
+
+    /// <summary>The inputs that affect the routes of all Services.</summary>
+    /// <param name="PeerCount">The number of peers, including the deleted peers that are still in effect.</param>
+    private sealed record CommonInputs(
+        Configuration Configuration,
+        int PeerCount,
+        EffectiveRules<BgpRule> Rules,
+        NodeFacts? Node,
+        bool IsGracefulShutdown);
 }

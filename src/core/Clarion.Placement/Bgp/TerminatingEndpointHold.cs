@@ -14,6 +14,8 @@ internal sealed class TerminatingEndpointHold
     private static readonly TimeSpan Delay = JoinDelay.Delay + TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<ServiceName, ServiceEndpoints> services = [];
+    private readonly List<ServiceName> heldServices = [];
+    private ClusterState previous = ClusterState.Empty;
 
     /// <summary>
     /// When the next hold ends and <see cref="Update"/> must be called again, or null if no endpoints are held.
@@ -24,11 +26,18 @@ internal sealed class TerminatingEndpointHold
     public ClusterState Update(ClusterState cluster, Instant now)
     {
         NextDeadline = null;
-        foreach (var deleted in services.Keys.Where(name => !cluster.Services.ContainsKey(name)).ToList())
-            services.Remove(deleted);
-        foreach (var service in cluster.Services.Values.Where(
-            candidate => candidate.TrafficPolicy == ExternalTrafficPolicy.Local))
+        var changed = cluster.GetChangedServices(previous);
+        changed.UnionWith(heldServices);
+        heldServices.Clear();
+        previous = cluster;
+        foreach (var name in changed)
         {
+            if (cluster.Services.GetValueOrDefault(name) is not { TrafficPolicy: ExternalTrafficPolicy.Local } service)
+            {
+                services.Remove(name);
+                continue;
+            }
+
             if (!cluster.Endpoints.TryGetValue(service.Name, out var slices))
                 continue;
             if (!services.TryGetValue(service.Name, out var endpoints))
@@ -38,6 +47,7 @@ internal sealed class TerminatingEndpointHold
             }
             if (endpoints.Update([.. slices.Values], now) is not { } holdEnd)
                 continue;
+            heldServices.Add(name);
             NextDeadline = Instant.Earliest(NextDeadline, holdEnd);
             cluster = cluster with
             {

@@ -20,15 +20,15 @@ public sealed record ClusterState
     }
 
     /// <summary>The Services that have addresses.</summary>
-    public ImmutableDictionary<ServiceName, ServiceFacts> Services { get; internal init; } =
-        ImmutableDictionary<ServiceName, ServiceFacts>.Empty;
+    public SnapshotMap<ServiceName, ServiceFacts> Services { get; internal init; } =
+        SnapshotMap<ServiceName, ServiceFacts>.Empty;
 
     /// <summary>The EndpointSlices by Service and slice name, including those of Services without an address.</summary>
-    public ImmutableDictionary<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> Endpoints
+    public SnapshotMap<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> Endpoints
     {
         get;
         internal init;
-    } = ImmutableDictionary<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>>.Empty;
+    } = SnapshotMap<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>>.Empty;
 
     /// <summary>All Nodes.</summary>
     public ImmutableSortedDictionary<NodeName, NodeFacts> Nodes { get; internal init; } =
@@ -41,15 +41,15 @@ public sealed record ClusterState
     public ImmutableSortedSet<NodeName> Candidates { get; private init; } = [];
 
     /// <summary>The node that has claimed each address through gossip.</summary>
-    public ImmutableDictionary<IpAddress, NodeName> Owners { get; internal init; } =
-        ImmutableDictionary<IpAddress, NodeName>.Empty;
+    public SnapshotMap<IpAddress, NodeName> Owners { get; internal init; } =
+        SnapshotMap<IpAddress, NodeName>.Empty;
 
     /// <summary>
     /// The last announcing node of each address according to the API server. An entry is removed once no Service has
     /// the address.
     /// </summary>
-    public ImmutableDictionary<IpAddress, NodeName> Announcers { get; internal init; } =
-        ImmutableDictionary<IpAddress, NodeName>.Empty;
+    public SnapshotMap<IpAddress, NodeName> Announcers { get; internal init; } =
+        SnapshotMap<IpAddress, NodeName>.Empty;
 
     /// <summary>The pools, advertisements and peers.</summary>
     public Configuration Configuration { get; internal init; } = Configuration.Empty;
@@ -63,8 +63,8 @@ public sealed record ClusterState
         ImmutableDictionary<NodeName, NodeInterfaces>.Empty;
 
     /// <summary>The Services that use each address.</summary>
-    internal ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>> ServicesByAddress { get; init; } =
-        ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>>.Empty;
+    internal SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>> ServicesByAddress { get; init; } =
+        SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>>.Empty;
 
     /// <summary>
     /// Creates a snapshot from a complete list of inputs, as a newly started speaker would. It has no ready nodes.
@@ -91,6 +91,10 @@ public sealed record ClusterState
     public ClusterState WithReadyNodes(
         ImmutableSortedSet<NodeName> readyNodes, ImmutableSortedSet<NodeName> silentNodes) =>
         this with { ReadyNodes = readyNodes, Candidates = readyNodes.Except(silentNodes) };
+
+    /// <summary>Returns the Services whose facts or endpoints differ from those in an earlier snapshot.</summary>
+    internal HashSet<ServiceName> GetChangedServices(ClusterState previous) =>
+        [.. Services.GetChangedKeys(previous.Services), .. Endpoints.GetChangedKeys(previous.Endpoints)];
 
     /// <summary>
     /// Returns the node that announces an address or last announced it. Returns null if that node is unknown or not

@@ -8,18 +8,14 @@ namespace Clarion.Placement.Cluster;
 /// <param name="before">The previous snapshot, which is not modified.</param>
 internal sealed class ClusterStateUpdate(ClusterState before)
 {
-    private readonly ImmutableDictionary<ServiceName, ServiceFacts>.Builder services = before.Services.ToBuilder();
-    private readonly ImmutableDictionary<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>>.Builder
-        endpoints = before.Endpoints.ToBuilder();
-
     private readonly ImmutableSortedDictionary<NodeName, NodeFacts>.Builder nodes = before.Nodes.ToBuilder();
-    private readonly ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>>.Builder servicesByAddress =
-        before.ServicesByAddress.ToBuilder();
-
     private readonly HashSet<ServiceName> removedServices = [];
     private readonly HashSet<IpAddress> vacatedAddresses = [];
-    private ImmutableDictionary<IpAddress, NodeName> owners = before.Owners;
-    private ImmutableDictionary<IpAddress, NodeName> announcers = before.Announcers;
+    private SnapshotMap<ServiceName, ServiceFacts> services = before.Services;
+    private SnapshotMap<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> endpoints = before.Endpoints;
+    private SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>> servicesByAddress = before.ServicesByAddress;
+    private SnapshotMap<IpAddress, NodeName> owners = before.Owners;
+    private SnapshotMap<IpAddress, NodeName> announcers = before.Announcers;
     private ImmutableDictionary<NodeName, NodeInterfaces> interfaces = before.Interfaces;
     private Configuration configuration = before.Configuration;
     private bool hasChanged;
@@ -56,10 +52,10 @@ internal sealed class ClusterStateUpdate(ClusterState before)
     /// <summary>Returns the updated snapshot, or the original instance if nothing changed.</summary>
     public ClusterState ToClusterState() => !hasChanged ? before : before with
     {
-        Services = services.ToImmutable(),
-        Endpoints = endpoints.ToImmutable(),
+        Services = services,
+        Endpoints = endpoints,
         Nodes = nodes.ToImmutable(),
-        ServicesByAddress = servicesByAddress.ToImmutable(),
+        ServicesByAddress = servicesByAddress,
         Owners = owners,
         Interfaces = interfaces,
         Announcers = announcers.RemoveRange(FreedAddresses),
@@ -75,16 +71,23 @@ internal sealed class ClusterStateUpdate(ClusterState before)
             return false;
         RemoveFromAddressIndex(service.Name);
         foreach (var address in service.Addresses)
-            servicesByAddress[address] = servicesByAddress.GetValueOrDefault(address, []).Add(service.Name);
-        services[service.Name] = service;
+        {
+            var users = servicesByAddress.GetValueOrDefault(address, []);
+            servicesByAddress = servicesByAddress.SetItem(address, users.Add(service.Name));
+        }
+
+        services = services.SetItem(service.Name, service);
         return true;
     }
 
     private bool Remove(ServiceName name)
     {
+        if (!services.ContainsKey(name))
+            return false;
         RemoveFromAddressIndex(name);
         removedServices.Add(name);
-        return services.Remove(name);
+        services = services.Remove(name);
+        return true;
     }
 
     private void RemoveFromAddressIndex(ServiceName name)
@@ -96,12 +99,12 @@ internal sealed class ClusterStateUpdate(ClusterState before)
             var remaining = servicesByAddress.GetValueOrDefault(address, []).Remove(name);
             if (remaining.IsEmpty)
             {
-                servicesByAddress.Remove(address);
+                servicesByAddress = servicesByAddress.Remove(address);
                 vacatedAddresses.Add(address);
             }
             else
             {
-                servicesByAddress[address] = remaining;
+                servicesByAddress = servicesByAddress.SetItem(address, remaining);
             }
         }
     }
@@ -111,7 +114,7 @@ internal sealed class ClusterStateUpdate(ClusterState before)
         var slices = endpoints.GetValueOrDefault(slice.Service, ImmutableSortedDictionary<string, EndpointFacts>.Empty);
         if (slice.Equals(slices.GetValueOrDefault(slice.Slice)))
             return false;
-        endpoints[slice.Service] = slices.SetItem(slice.Slice, slice);
+        endpoints = endpoints.SetItem(slice.Service, slices.SetItem(slice.Slice, slice));
         return true;
     }
 
@@ -121,9 +124,9 @@ internal sealed class ClusterStateUpdate(ClusterState before)
             return false;
         var remaining = slices.Remove(slice);
         if (remaining.IsEmpty)
-            endpoints.Remove(service);
+            endpoints = endpoints.Remove(service);
         else
-            endpoints[service] = remaining;
+            endpoints = endpoints.SetItem(service, remaining);
         return true;
     }
 
@@ -153,7 +156,7 @@ internal sealed class ClusterStateUpdate(ClusterState before)
     }
 
     private static bool Set(
-        ImmutableDictionary<IpAddress, NodeName> next, ref ImmutableDictionary<IpAddress, NodeName> current)
+        SnapshotMap<IpAddress, NodeName> next, ref SnapshotMap<IpAddress, NodeName> current)
     {
         if (ReferenceEquals(next, current))
             return false;

@@ -86,6 +86,12 @@ internal sealed class NodeEligibility<TRule>
         return eligible.DrainToImmutable();
     }
 
+    /// <summary>Lazily returns the eligible nodes among the given ones, in unspecified order.</summary>
+    /// <param name="among">The nodes to consider, or null for all nodes.</param>
+    public IEnumerable<NodeName> FindEligible(ClusterState cluster, IReadOnlySet<NodeName>? among) =>
+        (nodesWithLocalEndpoints ?? among ?? cluster.Nodes.Keys).Where(name => among?.Contains(name) != false
+            && cluster.Nodes.TryGetValue(name, out var node) && FindIneligibilityReason(node) is null);
+
     /// <summary>
     /// Returns why a node is ineligible, or null if it is eligible. The checks run in the order of
     /// <see cref="PlacementReason"/>. Whether the node has a live speaker is not considered.

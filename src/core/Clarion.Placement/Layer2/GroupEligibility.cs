@@ -24,7 +24,7 @@ internal sealed class GroupEligibility
     /// <summary>
     /// The input for <see cref="OwnerSelector"/>: the eligible nodes and the address that is hashed to rank them.
     /// </summary>
-    public AddressGroup Group { get; private set; }
+    public AddressGroup Group { get; set; }
 
     /// <summary>The Services that the placement decision applies to.</summary>
     public IReadOnlyList<NodeEligibility<L2Rule>> Included => included;

@@ -13,6 +13,12 @@ namespace Clarion.Placement.Layer2;
 /// </remarks>
 internal sealed class PlacementByLoad(NodeLoads loads, IReadOnlyDictionary<ServiceName, ServicePlacement> placements)
 {
+    /// <summary>
+    /// The number of interchangeable nodes whose loads are compared. A sample of this size almost always contains one
+    /// of the least loaded nodes.
+    /// </summary>
+    public const int MaxComparedNodes = 64;
+
     private readonly List<(GroupEligibility Eligibility, ImmutableSortedSet<NodeName> Candidates)> pending = [];
 
     /// <summary>Returns whether a group should be placed by load.</summary>

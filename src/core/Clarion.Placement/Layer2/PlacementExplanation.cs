@@ -43,11 +43,14 @@ public sealed record PlacementExplanation(
             verdicts.Add(
                 new NodeVerdict(
                     node.Node, node == failoverOrder[0] ? NodeReason.Owner : NodeReason.Successor, node.Weight));
-        foreach (var node in nodes.Where(node => !failoverOrder.Any(ordered => ordered.Node == node.Name)))
+        var orderedNodes = failoverOrder.Select(ordered => ordered.Node).ToHashSet();
+        var eligibleNodes = group.Group.Eligible.Select(eligible => eligible.Node).ToHashSet();
+        var commonNodes = group.CommonNodes.Select(common => common.Name).ToHashSet();
+        foreach (var node in nodes.Where(node => !orderedNodes.Contains(node.Name)))
         {
-            var isEligibleForGroup = isIncluded && group.Group.Eligible.Any(eligible => eligible.Node == node.Name);
+            var isEligibleForGroup = isIncluded && eligibleNodes.Contains(node.Name);
             var reason = isEligibleForGroup ? NodeReason.SpeakerNotReady : NodeReason.SharedIpIneligible;
-            if (isIncluded && !isEligibleForGroup && group.CommonNodes.Contains(node))
+            if (isIncluded && !isEligibleForGroup && commonNodes.Contains(node.Name))
                 reason = NodeReason.NotOnSubnet;
             if (eligibility.FindIneligibilityReason(node) is { } ineligibilityReason)
                 reason = NodeReasons.FromPlacementReason(ineligibilityReason);

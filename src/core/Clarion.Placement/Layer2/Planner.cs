@@ -31,6 +31,7 @@ public sealed class Planner
     private readonly Dictionary<ServiceName, ServicePlacement> placements = [];
     private readonly DirtySet dirty = new();
     private ImmutableSortedSet<NodeName> silentNodes = [];
+    private NodeClasses classes = new(ClusterState.Empty);
     private bool isInitialized;
 
     /// <summary>Creates a planner that predicts placements and makes no claims.</summary>
@@ -78,6 +79,8 @@ public sealed class Planner
         UpdateRules(before, now);
         policy?.ExpireTimers(ClusterState, dirty, now);
         var haveReadyNodesChanged = UpdateReadyNodes(inputs, now);
+        if (!ReferenceEquals(before.Configuration, ClusterState.Configuration))
+            classes = new NodeClasses(ClusterState);
         var hasPlannedGroups = ReplanDirtyGroups(now, outbox);
         return (haveReadyNodesChanged, hasPlannedGroups);
     }
@@ -111,7 +114,7 @@ public sealed class Planner
 
         ClusterState = update.ToClusterState();
         dirty.Nodes.UnionWith(update.NodesWithChangedInterfaces);
-        var reassignedAddresses = FindChangedClaims(before.Owners, ClusterState.Owners);
+        var reassignedAddresses = ClusterState.Owners.GetChangedKeys(before.Owners);
         dirty.Mark(reassignedAddresses, ClusterState);
         policy?.OnAddressesFreed(ClusterState, update.FreedAddresses);
         policy?.OnClaimsChanged(before, ClusterState, reassignedAddresses, now);
@@ -120,24 +123,6 @@ public sealed class Planner
         dirty.Services.UnionWith(changedServices);
         foreach (var name in changedServices)
             dirty.Services.UnionWith(before.GetGroup(name));
-    }
-
-    /// <summary>Returns the addresses that were claimed, changed owner or were released.</summary>
-    private static List<IpAddress> FindChangedClaims(
-        ImmutableDictionary<IpAddress, NodeName> before, ImmutableDictionary<IpAddress, NodeName> after)
-    {
-        var changed = new List<IpAddress>();
-        if (ReferenceEquals(before, after))
-            return changed;
-
-        foreach (var (address, owner) in after)
-        {
-            if (!before.TryGetValue(address, out var previousOwner) || previousOwner != owner)
-                changed.Add(address);
-        }
-
-        changed.AddRange(before.Keys.Where(address => !after.ContainsKey(address)));
-        return changed;
     }
 
     /// <summary>Keeps the rules of orphaned Services in force until their grace period ends.</summary>
@@ -175,11 +160,12 @@ public sealed class Planner
         if (dirty.NeedsFullReplan)
             dirty.Services.UnionWith(ClusterState.Services.Keys);
 
+        var haveClassesChanged = classes.Update(ClusterState, dirty.Nodes);
         var planned = new HashSet<ServiceName>();
         if (dirty.Services.Count > 0)
             PlanDirtyServices(planned, now, outbox);
         if (dirty.Nodes.Count > 0 && !dirty.NeedsFullReplan)
-            PlanForDirtyNodes(planned, now, outbox);
+            PlanForDirtyNodes(haveClassesChanged, planned, now, outbox);
         foreach (var (eligibility, decision) in placementByLoad.PlacePending())
             CommitPlacement(eligibility, decision, now, outbox);
 
@@ -189,50 +175,72 @@ public sealed class Planner
 
     private void PlanDirtyServices(HashSet<ServiceName> planned, Instant now, Outbox<ServicePlacement> outbox)
     {
-        ImmutableArray<NodeFacts> nodes = [.. ClusterState.Nodes.Values];
         foreach (var name in dirty.Services)
         {
             if (planned.Contains(name))
                 continue;
             if (ClusterState.Services.ContainsKey(name))
-                PlanGroup(ClusterState.GetGroup(name), nodes, planned, now, outbox);
+                PlanGroup(ClusterState.GetGroup(name), subset: null, planned, now, outbox);
             else
                 RemoveService(name, outbox);
         }
     }
 
     /// <summary>
-    /// Replans all remaining Services after a node change. The change can only move a Service to or from a changed
-    /// node. If a Service's owner has not changed, only the owner and the changed nodes are considered, so the cost per
-    /// Service does not grow with the cluster.
+    /// Replans the remaining Services that a node change can affect. The change can only move a Service to or from a
+    /// changed node, so a Service that was placed by rank compares only its node and the changed nodes.
     /// </summary>
-    private void PlanForDirtyNodes(HashSet<ServiceName> planned, Instant now, Outbox<ServicePlacement> outbox)
+    private void PlanForDirtyNodes(
+        bool haveClassesChanged, HashSet<ServiceName> planned, Instant now, Outbox<ServicePlacement> outbox)
     {
         var nodes = ClusterState.Nodes;
-        ImmutableArray<NodeFacts> allNodes = [.. nodes.Values];
         ImmutableArray<NodeFacts> changedNodes = [.. dirty.Nodes.Where(nodes.ContainsKey).Select(name => nodes[name])];
-        foreach (var name in ClusterState.Services.Keys)
+        var hasPreferences = ClusterState.L2Rules.Configured.Any(rule => !rule.Preferences.IsEmpty);
+        var mayAffectAll = haveClassesChanged || hasPreferences || policy?.HasHandovers == true;
+        foreach (var (name, service) in ClusterState.Services)
         {
             if (planned.Contains(name))
                 continue;
+            var placement = placements[name];
+            var isClaimed = placement.Reason == PlacementReason.Claimed;
+            var isOwnerUnchanged = placement.Owner is { } owner && !dirty.Nodes.Contains(owner);
+            if (isClaimed && isOwnerUnchanged && !mayAffectAll && !DependsOnDirtyNodes(service, placement))
+                continue;
 
             var group = ClusterState.GetGroup(name);
-            var canUseSubset = group.Count == 1 && policy?.HasHandovers != true;
-            if (canUseSubset && placements[name].Owner is { } owner && !dirty.Nodes.Contains(owner))
-                PlanGroup(group, changedNodes.Add(nodes[owner]), planned, now, outbox);
-            else
-                PlanGroup(group, allNodes, planned, now, outbox);
+            var canUseSubset = !isClaimed && isOwnerUnchanged && group.Count == 1 && policy?.HasHandovers != true;
+            ImmutableArray<NodeFacts>? subset = canUseSubset ? changedNodes.Add(nodes[placement.Owner!.Value]) : null;
+            PlanGroup(group, subset, planned, now, outbox);
         }
     }
 
+    /// <summary>Returns whether a changed node may matter to a claimed Service individually.</summary>
+    private bool DependsOnDirtyNodes(ServiceFacts service, ServicePlacement placement)
+    {
+        // This node may be waiting for a node to which it can transfer the Service.
+        if (placement.Owner == policy?.Self)
+            return true;
+        foreach (var address in service.Addresses)
+        {
+            if (ClusterState.Configuration.FindHost(address) is not null)
+                return true;
+        }
+
+        return service.TrafficPolicy == ExternalTrafficPolicy.Local
+            && ClusterState.Endpoints[service.Name].Values.Any(slice => dirty.Nodes.Overlaps(slice.Nodes));
+    }
+
+    /// <param name="subset">The only nodes to consider, or null for all nodes.</param>
     private void PlanGroup(
         ImmutableSortedSet<ServiceName> services,
-        ImmutableArray<NodeFacts> nodes,
+        ImmutableArray<NodeFacts>? subset,
         HashSet<ServiceName> planned,
         Instant now,
         Outbox<ServicePlacement> outbox)
     {
-        var eligibility = GroupEligibility.Compute(ClusterState, services, nodes);
+        var eligibility = subset is { } nodes
+            ? GroupEligibility.Compute(ClusterState, services, nodes)
+            : ComputeEligibility(services);
         planned.UnionWith(services);
         foreach (var (name, reason) in eligibility.Excluded)
         {
@@ -246,6 +254,26 @@ public sealed class Planner
             CommitPlacement(eligibility, decision, now, outbox);
     }
 
+    /// <summary>Computes the eligibility of a group, and lists its candidates only if one must be chosen.</summary>
+    private GroupEligibility ComputeEligibility(ImmutableSortedSet<ServiceName> services)
+    {
+        var eligibility = classes.ComputeEligibility(ClusterState, services, policy?.Self);
+        var eligible = eligibility.Group.Eligible;
+        var owner = eligible.FirstOrDefault(node => node.Node == eligibility.Owner);
+        var isSettled = owner.Node == eligibility.Owner
+            && !eligible.Any(node => node.Node == policy?.Self && node.Weight > owner.Weight);
+        if (!isSettled)
+        {
+            var maxPerClass = IsPlacedByLoad(eligibility) ? PlacementByLoad.MaxComparedNodes : int.MaxValue;
+            eligibility.Group = classes.Expand(ClusterState, eligibility, maxPerClass);
+        }
+
+        return eligibility;
+    }
+
+    private bool IsPlacedByLoad(GroupEligibility eligibility) =>
+        policy?.KnowsOtherSpeakers != false && PlacementByLoad.AppliesTo(eligibility);
+
     /// <returns>The decision, or null if the group was queued to be placed by load at the end of the batch.</returns>
     private PlacementDecision? Decide(GroupEligibility eligibility)
     {
@@ -253,8 +281,7 @@ public sealed class Planner
             return new PlacementDecision(eligibility.Owner, PlacementReason.Claimed);
 
         var candidates = policy?.GetCandidates(ClusterState, eligibility) ?? ClusterState.Candidates;
-        var areLoadsKnown = policy is null || policy.KnowsOtherSpeakers;
-        if (!areLoadsKnown || !PlacementByLoad.AppliesTo(eligibility))
+        if (!IsPlacedByLoad(eligibility))
         {
             var decision = OwnerSelector.SelectOwner(eligibility.Group, candidates, eligibility.Owner);
             return policy?.ApplyPreference(ClusterState, eligibility, decision) ?? decision;

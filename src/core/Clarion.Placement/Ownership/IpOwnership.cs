@@ -51,8 +51,8 @@ public sealed class IpOwnership
     /// <summary>The timer for rebalancing, or null if rebalancing is disabled.</summary>
     private readonly RebalancingTimer? rebalancing;
 
-    private ImmutableDictionary<IpAddress, NodeName> observedOwners = ImmutableDictionary<IpAddress, NodeName>.Empty;
-    private ImmutableDictionary<IpAddress, ImmutableSortedSet<ServiceName>>? reportedAddresses;
+    private SnapshotMap<IpAddress, NodeName> observedOwners = SnapshotMap<IpAddress, NodeName>.Empty;
+    private SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>>? reportedAddresses;
 
     /// <summary>Creates an instance that has no knowledge of the cluster.</summary>
     /// <param name="self">This node.</param>
@@ -92,7 +92,7 @@ public sealed class IpOwnership
     /// <param name="pendingInputs">The inputs for the next <see cref="Update"/>. Changes are appended.</param>
     public void Observe(
         MembershipState membership,
-        ImmutableDictionary<IpAddress, NodeName> owners,
+        SnapshotMap<IpAddress, NodeName> owners,
         ICollection<PlacementInput> pendingInputs)
     {
         if (!ReferenceEquals(membership, Membership))

@@ -39,6 +39,8 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     /// </summary>
     public bool IsReceivingClaims { get; private set; }
 
+    public NodeName Self => self;
+
     public bool HasHandovers => !handovers.IsEmpty;
 
     /// <summary>When <see cref="ExpireTimers"/> is due, or null if no timer is running.</summary>
@@ -187,11 +189,11 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
             return decision;
 
         var group = eligibility.Group;
+        if (GetWeight(group, self) <= GetWeight(group, decision.Owner))
+            return decision;
+
         var best = OwnerSelector.SelectOwner(group, cluster.Candidates, owner: null);
-        var isPreferred = best.Reason == PlacementReason.Preferred
-            && best.Owner == self
-            && GetWeight(group, self) > GetWeight(group, decision.Owner);
-        return isPreferred && CanServe(cluster, eligibility) ? best : decision;
+        return best.Owner == self && CanServe(cluster, eligibility) ? best : decision;
     }
 
     /// <inheritdoc cref="ClaimTransfers.CanServe"/>

@@ -10,10 +10,14 @@ internal sealed class YieldedAddresses
 
     private readonly Dictionary<IpAddress, Entry> entries = [];
 
-    /// <summary>When <see cref="Expire"/> is due, or null if no address is yielded.</summary>
-    public Instant? NextDeadline => entries.Count == 0 ? null : entries.Values.Min(entry => entry.End);
+    /// <summary>When <see cref="Expire"/> is due. The time may be early if an address has been removed.</summary>
+    public Instant? NextDeadline { get; private set; }
 
-    public void Add(IpAddress address, Instant now) => entries[address] = new Entry(now + YieldDuration);
+    public void Add(IpAddress address, Instant now)
+    {
+        entries[address] = new Entry(now + YieldDuration);
+        NextDeadline ??= now + YieldDuration;
+    }
 
     public void Remove(IpAddress address) => entries.Remove(address);
 
@@ -36,12 +40,13 @@ internal sealed class YieldedAddresses
     /// <summary>Removes and returns the addresses that this node may claim again.</summary>
     public IReadOnlyCollection<IpAddress> Expire(Instant now)
     {
-        if (entries.Count == 0)
+        if (NextDeadline is not { } due || now < due)
             return [];
 
         var expired = entries.Where(entry => entry.Value.End <= now).Select(entry => entry.Key).ToList();
         foreach (var address in expired)
             entries.Remove(address);
+        NextDeadline = entries.Values.Min(entry => (Instant?)entry.End);
         return expired;
     }
 

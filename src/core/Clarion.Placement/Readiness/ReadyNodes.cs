@@ -69,9 +69,10 @@ public sealed class ReadyNodes
         {
             case PlacementInput.NodeUpdated { Node: var node }:
                 var state = GetOrAddState(node.Name);
+                var hasChanged = !state.Exists || state.IsReady != node.IsReady;
                 state.Exists = true;
                 state.IsReady = node.IsReady;
-                return true;
+                return hasChanged;
             case PlacementInput.NodeRemoved { Node: var name }:
                 GetOrAddState(name).Exists = false;
                 return true;

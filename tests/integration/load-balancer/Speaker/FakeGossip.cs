@@ -17,11 +17,11 @@ internal sealed class FakeGossip : IGossip
         ImmutableSortedDictionary<NodeName, MemberStatus>.Empty;
 
     private MembershipState state = new(MembershipPhase.Connected, NoMembers);
-    private ImmutableDictionary<IpAddress, NodeName> owners = ImmutableDictionary<IpAddress, NodeName>.Empty;
+    private SnapshotMap<IpAddress, NodeName> owners = SnapshotMap<IpAddress, NodeName>.Empty;
 
     public MembershipState State => Volatile.Read(ref state);
 
-    public ImmutableDictionary<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
+    public SnapshotMap<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
 
     public GossipStatistics Statistics { get; init; } = new(new NodeName("a"), NullLogger.Instance);
 
