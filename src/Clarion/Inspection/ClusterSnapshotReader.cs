@@ -22,6 +22,9 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
 
     private static readonly ListQuery AllNamespaces = new() { PageSize = PageSize };
 
+    /// <summary>Whether to list the Services of other types even if no Service lacks an address.</summary>
+    public bool ListsAllServices { get; init; }
+
     private ListQuery ClarionNamespace => AllNamespaces with { Namespace = session.Namespace };
 
     /// <returns>
@@ -68,7 +71,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         };
         if (snapshot.Services.Error is { } error)
             return ApiResult<ClusterSnapshot>.Failure(error);
-        if (snapshot.Services.Items.Any(LacksAddress))
+        if (ListsAllServices || snapshot.Services.Items.Any(LacksAddress))
         {
             var query = AllNamespaces with { FieldSelector = "spec.type!=LoadBalancer" };
             snapshot = snapshot with { OtherServices = await ListAsync(Kinds.Service, query, cancellationToken) };
@@ -108,7 +111,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
     /// Lists a resource of another product. The API server checks permissions before it looks for the resource, so a
     /// denied request counts as an error only if the API group exists.
     /// </summary>
-    private async Task<ListResult<T>> ListOptionalAsync<T>(ObjectKind<T> kind, CancellationToken cancellationToken)
+    public async Task<ListResult<T>> ListOptionalAsync<T>(ObjectKind<T> kind, CancellationToken cancellationToken)
         where T : class, IObject
     {
         var result = await ListAsync(kind, AllNamespaces, cancellationToken);
@@ -157,7 +160,8 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         };
     }
 
-    private async Task<ListResult<T>> ListAsync<T>(
+    /// <summary>Lists a resource, and records a failure in the result.</summary>
+    public async Task<ListResult<T>> ListAsync<T>(
         ObjectKind<T> kind, ListQuery query, CancellationToken cancellationToken)
         where T : class, IObject
     {

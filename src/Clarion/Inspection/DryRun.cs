@@ -114,7 +114,7 @@ internal sealed class DryRun
     /// <summary>Returns one of <see cref="Services"/> by its name.</summary>
     public ServiceView GetService(ServiceName name) => servicesByName[name];
 
-    /// <summary>Returns the host or subnet that an address belongs to, or null if it may be assigned.</summary>
+    /// <summary>Returns the host or subnet that an address belongs to, or null if there is none.</summary>
     public HostAddress? FindHost(IpAddress address) => Configuration.FindHost(address) ?? Allocator.FindHost(address);
 
     /// <summary>Returns the address counts of an active pool, or null if they cannot be computed.</summary>

@@ -61,7 +61,7 @@ internal sealed class ControllerInformers
 
     /// <summary>
     /// Gets the informer for the speakers' reports. It never syncs if the CRD or the permission is missing, so nothing
-    /// may wait for it.
+    /// may wait for it without a timeout.
     /// </summary>
     public Informer<SpeakerReport> SpeakerReports { get; }
 

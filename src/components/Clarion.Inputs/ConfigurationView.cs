@@ -29,8 +29,8 @@ public sealed class ConfigurationView : IDisposable
         changes.Watch(informers.BfdProfiles);
         changes.Watch(informers.LegacyConfig);
         // Nodes are updated constantly, but their addresses rarely change.
-        changes.Watch(informers.Hosts.Nodes, change => !HostAddressReader.GetAddresses(change.Before)
-            .SequenceEqual(HostAddressReader.GetAddresses(change.After)));
+        changes.Watch(informers.Hosts.Nodes, change => !HostAddressReader.Read(change.Before)
+            .SequenceEqual(HostAddressReader.Read(change.After)));
         changes.Watch(informers.Hosts.EndpointSlices, change => change.Key == EndpointSlice.ApiServerSliceKey);
     }
 

@@ -11,17 +11,9 @@ public static class NodeNetworkReader
     public static NodeNetworkChanged Read(SpeakerReport report)
     {
         var node = new NodeName(report.Metadata.Name);
-        var addresses = SubnetAddresses.Read(report.Host).ToLookup(address => address.IsSingle);
-        var ownAddresses = addresses[false].Select(
-            entry => new HostAddress(entry.Address, $"interface {entry.Interface} of node \"{node}\""));
-        var gateways = IpAddress.ParseDistinct(report.Host.Gateways)
-            .Select(address => new HostAddress(address, $"the gateway of node \"{node}\""));
         return new NodeNetworkChanged(node, new NodeNetwork
         {
-            Gateways = [.. gateways],
-            SubnetAddresses =
-                [.. ownAddresses, .. addresses[false].SelectMany(entry => SubnetAddresses.GetReserved(entry.Subnet))],
-            SingleAddresses = [.. addresses[true].Select(entry => entry.Address)],
+            Hosts = [.. HostAddressReader.ReadReport(report)],
             Announced =
             [
                 .. ReadAddresses(report.Layer2, IsAnnounced).Select(address => new IpRange(address, address)),

@@ -35,7 +35,7 @@ namespace Clarion.Ipam;
 /// Offer each released or newly shareable address to the waiting Services: explicit requests first, then records, then
 /// the rest. Within each group, the oldest Service comes first.
 /// </item>
-/// <item>Withdraw addresses that the speakers report to be unusable (<see cref="AddressWithdrawer"/>).</item>
+/// <item>Replace new addresses that the speakers report to be in use (<see cref="AddressWithdrawer"/>).</item>
 /// </list>
 /// <para>Invariants:</para>
 /// <list type="bullet">
@@ -44,13 +44,15 @@ namespace Clarion.Ipam;
 /// <item>Existing addresses are adopted before new ones are assigned, so a record never overrides the status.</item>
 /// <item>A Service keeps its valid addresses until its new request can be satisfied.</item>
 /// <item>A request in an annotation of Cilium or kube-vip never replaces an address.</item>
-/// <item>An address of a node, a gateway or the API server is never assigned.</item>
+/// <item>A protected address (<see cref="HostAddress.IsProtectedIn"/>) is never newly assigned.</item>
+/// <item>No host address or report takes away an address that was adopted or announced.</item>
+/// <item>A conflict never leaves a Service without an address.</item>
 /// <item>No address is released for lack of a pool until the allocator has seen at least one pool.</item>
 /// </list>
 /// </remarks>
 public sealed class Allocator
 {
-    /// <summary>The number of withdrawals after which a Service gets no further address automatically.</summary>
+    /// <summary>The number of replacements after which a Service keeps its address despite a conflict.</summary>
     public const int MaxConflicts = 3;
 
     /// <summary>
@@ -92,7 +94,7 @@ public sealed class Allocator
         publisher = new OutcomePublisher(pools, missingPools);
         assigner = new Assigner(pools, addresses, waitIndex, assignments, selector, missingPools, publisher);
         network = new NetworkTracker(clock);
-        withdrawer = new AddressWithdrawer(network, addresses, assignments);
+        withdrawer = new AddressWithdrawer(network, pools, addresses, assignments);
     }
 
     /// <summary>
@@ -165,7 +167,15 @@ public sealed class Allocator
     /// <summary>
     /// Returns the node, gateway, API server or subnet that an address belongs to, or null if there is none.
     /// </summary>
-    public HostAddress? FindHost(IpAddress address) => pools.FindHost(address);
+    public HostAddress? FindHost(IpAddress address) =>
+        HostAddress.Find(HostAddress.Merge(pools.Configuration.HostAddresses.Concat(network.Hosts)), address);
+
+    /// <summary>
+    /// Returns why a pool address that no managed Service holds is unavailable, or null if it can be requested or is in
+    /// no active pool.
+    /// </summary>
+    public Diagnostic? ExplainUnavailable(IpAddress address) =>
+        pools.Find(address) is { } pool ? new UnavailableAddresses(addresses).Explain(pool, address) : null;
 
     /// <summary>
     /// Explains for each pool why it does or does not provide the Service's address. Returns an empty list for an
@@ -206,13 +216,13 @@ public sealed class Allocator
     }
 
     /// <summary>
-    /// Serves the waiting Services and withdraws conflicting addresses. The loop ends because each withdrawal counts
-    /// toward <see cref="MaxConflicts"/> or removes a gateway address, which is never assigned again.
+    /// Serves the waiting Services and replaces conflicting addresses. The loop ends because each replacement counts
+    /// toward <see cref="MaxConflicts"/>.
     /// </summary>
     private void Complete()
     {
         assigner.OfferChangedAddresses();
-        while (network.HasConflicts && withdrawer.WithdrawConflictingAddresses() is { Count: > 0 } affected)
+        while (network.HasConflicts && withdrawer.ReplaceConflictingAddresses() is { Count: > 0 } affected)
         {
             ReconcileInOrder(affected.Distinct());
             assigner.OfferChangedAddresses();
@@ -279,7 +289,7 @@ public sealed class Allocator
     /// <summary>Updates the pool table. Returns whether a pool was added or its usable addresses changed.</summary>
     private bool UpdatePools(Configuration configuration)
     {
-        var newPools = pools.Update(configuration, network.ExcludedAddresses);
+        var newPools = pools.Update(configuration, network.Hosts);
         foreach (var pool in newPools)
         {
             addresses.MarkExistingAddressesUsed(pool);
@@ -297,13 +307,14 @@ public sealed class Allocator
 
     private void OnNodeNetworkChanged(NodeName node, NodeNetwork facts)
     {
+        var previous = network.Get(node);
         // The previous report may have listed an address before it was assigned to its current Service.
-        withdrawer.OnAnnounced(network.Get(node).Announced);
+        withdrawer.OnAnnounced(previous.Announced);
         if (network.Update(node, facts))
         {
-            assignments.SetOtherUse(new OtherUse(OtherUseKind.NodeInterface, default), network.SingleAddresses);
-            var hasPoolChanged = UpdatePools(pools.Configuration);
-            var affected = withdrawer.WithdrawExcludedAddresses();
+            var concernsPool = previous.Hosts.Concat(facts.Hosts).Any(host => pools.Find(host.Address) is not null);
+            var hasPoolChanged = isSynced && concernsPool && UpdatePools(pools.Configuration);
+            var affected = previous.Hosts.IsEmpty ? withdrawer.OnFirstReport(facts.Hosts) : [];
             ReconcileInOrder(hasPoolChanged ? services.Values : affected.Distinct());
         }
 
@@ -313,6 +324,7 @@ public sealed class Allocator
     private void OnSynced()
     {
         isSynced = true;
+        UpdatePools(pools.Configuration);
         foreach (var service in services.Values.Order())
             AdoptService(service);
         ReconcileInOrder(services.Values);

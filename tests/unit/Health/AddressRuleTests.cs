@@ -2,6 +2,7 @@ using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
+using Clarion.Api.Reports;
 using Clarion.Api.Vocabulary;
 using Clarion.Health;
 using Clarion.Model.Services;
@@ -74,7 +75,21 @@ public sealed class AddressRuleTests
     public void Assigned_IP_that_a_node_uses_as_a_gateway_is_reported(string ip, DiagnosticEffect? expected)
     {
         cluster.AddService("web", ip, "n1");
-        Assert.Equal(expected, Find("AddressIsGateway")?.Effect);
+        Assert.Equal(expected, Find("SharedAddress")?.Effect);
+    }
+
+    [Fact]
+    public void Floating_IP_that_a_pool_names_individually_has_a_notice_with_the_risk()
+    {
+        var pool = TestCluster.Parse(Kinds.IPAddressPool, "floating", """{"addresses": ["198.51.100.7/32"]}""");
+        var link = new HostInterface { Name = "eth0", Addresses = ["198.51.100.7/32"] };
+        cluster.Configuration = cluster.Configuration with { Pools = [pool] };
+        cluster.AddService("web", "198.51.100.7", "n1")
+            .ChangeReport("n1", report => report with { Host = report.Host with { Interfaces = [link] } });
+
+        var finding = Find("SharedAddress");
+        Assert.Equal(DiagnosticEffect.None, finding?.Effect);
+        Assert.Contains("can intercept traffic", finding?.Diagnostic.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Clarion.Ipam;
 using Clarion.Ipam.Reasons;
+using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 using Clarion.Primitives;
@@ -13,6 +14,7 @@ internal sealed class AllocationOracle(Cluster cluster)
 {
     private readonly Dictionary<string, Instant> orphanedSince = [];
     private readonly Dictionary<string, Instant> waitingSince = [];
+    private HashSet<(string Uid, IpAddress Address)>? previousAssignments;
 
     /// <summary>Restarts the grace period for addresses that belong to no pool, as a controller restart does.</summary>
     public void ResetGracePeriods()
@@ -37,6 +39,23 @@ internal sealed class AllocationOracle(Cluster cluster)
         foreach (var deletedName in orphanedSince.Keys.Where(name => !cluster.Requests.ContainsKey(name)).ToList())
             orphanedSince.Remove(deletedName);
         CheckCounters();
+        CheckNewAssignments();
+    }
+
+    /// <summary>Returns whether the address is a protected host's and is inside a range of several addresses.</summary>
+    public bool IsProtected(IpAddress address) =>
+        FindPool(address)?.Ranges.Single(range => range.Contains(address)).Count > 1
+        && cluster.Reports.Values.SelectMany(node => node.Hosts).Concat(cluster.Configuration.HostAddresses)
+            .Any(host => host.Address == address && host.Kind == HostAddressKind.Protected);
+
+    private void CheckNewAssignments()
+    {
+        var assignments = cluster.Requests.Values
+            .SelectMany(request => request.AssignedAddresses, (request, address) => (request.Uid, Address: address))
+            .ToHashSet();
+        if (previousAssignments is not null)
+            Assert.DoesNotContain(assignments.Except(previousAssignments), entry => IsProtected(entry.Address));
+        previousAssignments = assignments;
     }
 
     private void CheckConflicts(string name)
@@ -51,7 +70,6 @@ internal sealed class AllocationOracle(Cluster cluster)
     {
         var request = cluster.Requests[name];
         var assignedAddresses = cluster.GetAddresses(name);
-        Assert.DoesNotContain(assignedAddresses, IsHostAddress);
         if (!cluster.HasSeenPool || cluster.GetReason(name) == AllocationReason.PoolMissing)
         {
             orphanedSince[name] = cluster.Now;
@@ -186,16 +204,13 @@ internal sealed class AllocationOracle(Cluster cluster)
         || request.SharingNamespaces.Append(request.Name.Namespace).Intersect(["*", other.Name.Namespace]).Any();
 
     private bool IsAvailable(AddressPool pool, IpAddress address, ServiceRequest request) =>
-        !IsAvoided(pool, address) && !IsHostAddress(address) && HasNoConflict(address, request)
+        !IsAvoided(pool, address) && HasNoConflict(address, request)
         && (cluster.GetAddresses(request.Name.Name).Contains(address)
-            || !(IsUsedByUnmanagedService(address) || IsSubnetAddress(address)));
+            || !(IsUsedByUnmanagedService(address) || IsProtected(address)));
 
     private bool IsUsedByUnmanagedService(IpAddress address) =>
         cluster.UnmanagedServices.Values.Any(addresses => addresses.Contains(address))
         || cluster.Requests.Values.Any(request => request.ExternalAddresses.Contains(address));
-
-    private bool IsSubnetAddress(IpAddress address) => cluster.Reports.Values
-        .SelectMany(node => node.SubnetAddresses.Concat(node.Gateways)).Any(host => host.Address == address);
 
     private bool HasNoConflict(IpAddress address, ServiceRequest request) => cluster.Requests.Values
         .Where(otherRequest =>
@@ -223,9 +238,6 @@ internal sealed class AllocationOracle(Cluster cluster)
     private bool IsFrozen(IpAddress address, ServiceRequest request) =>
         cluster.Configuration.FindPool(address, request.RecordedPool) is { IsFrozen: true };
 
-    private bool IsHostAddress(IpAddress address) =>
-        cluster.Configuration.HostAddresses.Any(host => host.Address == address);
-
     private static bool IsAvoided(AddressPool pool, IpAddress address) =>
         pool.AvoidBuggyIps && address.Family == IpFamily.IPv4 && (address.Value & 255) is var lastOctet
         && (lastOctet == 0 || lastOctet == 255);
@@ -240,7 +252,7 @@ internal sealed class AllocationOracle(Cluster cluster)
         {
             var usage = cluster.GetUsage(pool.Name.Value);
             var assignable = EnumerateAddresses(pool)
-                .Where(address => !IsHostAddress(address) && !IsSubnetAddress(address)).ToList();
+                .Where(address => !IsProtected(address)).ToList();
             var used =
                 assignable.Where(address => assignedAddresses.Contains(address) || IsUsedByUnmanagedService(address))
                 .ToList();

@@ -1,4 +1,5 @@
 using Clarion.Ipam;
+using Clarion.Ipam.Network;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
@@ -41,6 +42,45 @@ public sealed class AllocatorPropertyTests
             }
 
             cluster.Restart(random);
+            AssertAddressesKept(cluster, expected);
+        });
+
+    [Fact]
+    public void Conflicts_on_every_assigned_address_never_leave_a_Service_with_fewer_addresses() =>
+        ForAllFinalStates((cluster, _) =>
+        {
+            var expected = GetSatisfiedServices(cluster);
+            var oracle = new AllocationOracle(cluster);
+            for (var round = 0; round <= Allocator.MaxConflicts; round++)
+            {
+                var assigned = cluster.Requests.Values.SelectMany(request => request.AssignedAddresses);
+                cluster.Report("proxied", new NodeNetwork { Conflicts = [.. assigned] });
+                cluster.Advance(Allocator.ConflictConfirmationTime);
+                oracle.Check();
+                Assert.All(expected, request =>
+                    Assert.Equal(request.AssignedAddresses.Length, cluster.GetAddresses(request.Name.Name).Length));
+            }
+        });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_host_or_conflict_changes_an_adopted_or_announced_address(bool isAdopted) =>
+        ForAllFinalStates((cluster, random) =>
+        {
+            var expected = GetSatisfiedServices(cluster);
+            var assigned = expected.SelectMany(request => request.AssignedAddresses).Distinct().Order().ToList();
+            var names = assigned.Select(address => $"{address}").ToArray();
+            if (isAdopted)
+                cluster.Restart(random);
+            else
+                cluster.Report("owner", new NodeNetwork { Announced = [.. names.Select(Cluster.ParseRange)] });
+
+            var hosts = Cluster.CreateHostAddresses(names);
+            cluster.Report("first", new NodeNetwork { Hosts = Cluster.CreateAdditionalAddresses(names) });
+            cluster.Report("second", new NodeNetwork { Hosts = hosts, Conflicts = [.. assigned] });
+            cluster.Configure(cluster.Configuration with { HostAddresses = hosts });
+            cluster.Advance(TimeSpan.FromHours(1));
             AssertAddressesKept(cluster, expected);
         });
 
@@ -215,6 +255,7 @@ public sealed class AllocatorPropertyTests
     /// <summary>Returns whether the Service could get an address from its pool without a record.</summary>
     private static bool MayRegain(ServiceRequest request, Configuration configuration) =>
         !HasUnappliedForeignRequest(request)
+        && request.AssignedAddresses.All(address => configuration.FindHost(address) is null)
         && (request.RequestedPool is not null || !request.RequestedAddresses.IsEmpty
             || request.ForeignRequest is not null
             || configuration.Pools.Single(pool => pool.Name == request.RecordedPool).AutoAssign);
@@ -225,7 +266,7 @@ public sealed class AllocatorPropertyTests
 
     /// <param name="canBeRequestedByAnother">
     /// Whether the addresses were released for a while, in which case they can be lost to an explicit request, to
-    /// another load balancer or to a node's subnet.
+    /// another load balancer or to a protected host.
     /// </param>
     private static void AssertAddressesKept(
         Cluster cluster, List<ServiceRequest> expected, bool canBeRequestedByAnother = false)
@@ -235,7 +276,7 @@ public sealed class AllocatorPropertyTests
             var contested = cluster.Requests.Values.Where(other => other.Name != request.Name)
                 .SelectMany(other => other.RequestedAddresses.Concat(other.ForeignRequest?.Addresses ?? []))
                 .Concat(cluster.UnmanagedServices.Values.SelectMany(addresses => addresses))
-                .Concat(cluster.Reports.Values.SelectMany(node => node.SubnetAddresses, (_, host) => host.Address));
+                .Concat(request.AssignedAddresses.Where(new AllocationOracle(cluster).IsProtected));
             if (!canBeRequestedByAnother || !contested.Intersect(request.AssignedAddresses).Any())
                 Assert.Equal(request.AssignedAddresses.Order(), cluster.GetAddresses(request.Name.Name).Order());
         }

@@ -75,9 +75,16 @@ internal sealed class Cluster
         return new IpRange(IpAddress.ParseOrThrow(bounds[0]), IpAddress.ParseOrThrow(bounds[^1]));
     }
 
-    /// <summary>Creates host addresses that belong to node <c>n1</c>, in the given order.</summary>
+    /// <summary>Creates protected addresses that belong to node <c>n1</c>, in the given order.</summary>
     public static ImmutableArray<HostAddress> CreateHostAddresses(params string[] addresses) =>
-        [.. addresses.Select(address => new HostAddress(IpAddress.ParseOrThrow(address), "node \"n1\""))];
+    [
+        .. addresses.Select(IpAddress.ParseOrThrow)
+            .Select(address => new HostAddress(address, "node \"n1\"", HostAddressKind.Protected)),
+    ];
+
+    /// <summary>Creates addresses of node <c>n1</c> that are assigned last.</summary>
+    public static ImmutableArray<HostAddress> CreateAdditionalAddresses(params string[] addresses) =>
+        [.. CreateHostAddresses(addresses).Select(host => host with { Kind = HostAddressKind.Additional })];
 
     public static LabelSet CreateLabels(string key, string value) => LabelSet.From([KeyValuePair.Create(key, value)]);
 

@@ -16,13 +16,9 @@ public sealed class NetworkAddressTests
     private readonly Cluster cluster = Cluster.Create(Pool);
 
     [Fact]
-    public void Subnet_and_gateway_addresses_are_not_assigned_by_choice_request_or_record()
+    public void Gateway_addresses_are_not_assigned_by_choice_request_or_record()
     {
-        cluster.Report("n1", new NodeNetwork
-        {
-            SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0"),
-            Gateways = Cluster.CreateHostAddresses("10.0.0.1"),
-        });
+        cluster.Report("n1", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0", "10.0.0.1") });
         Assert.Equal("10.0.0.2", cluster.Put("automatic"));
         Assert.Equal(
             "AddressReserved", cluster.Put("explicit", request => request with { RequestedAddresses = [First] }));
@@ -42,21 +38,8 @@ public sealed class NetworkAddressTests
     {
         cluster.Put("a");
         cluster.Report("n1", new NodeNetwork { Announced = wasAnnounced ? [new IpRange(First, First)] : [] });
-        cluster.Report("n2", new NodeNetwork { SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0") });
+        cluster.Report("n2", new NodeNetwork { Hosts = Cluster.CreateAdditionalAddresses("10.0.0.0") });
         Assert.Equal(expected, cluster["a"]);
-    }
-
-    [Fact]
-    public void Adopted_gateway_address_is_withdrawn_when_another_host_replies_for_it()
-    {
-        var network = new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") };
-        cluster.Report("n1", network);
-        Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { AssignedAddresses = [First] }));
-
-        cluster.Report("n1", network with { Conflicts = [First] });
-        cluster.Advance(Allocator.ConflictConfirmationTime);
-        Assert.Equal("10.0.0.1", cluster["a"]);
-        Assert.Equal(LossReason.AddressReserved, cluster.Outcomes["a"].LastLoss?.Reason);
     }
 
     [Fact]
@@ -64,7 +47,7 @@ public sealed class NetworkAddressTests
     {
         cluster.Put("vpn");
         cluster.Report("n1", new NodeNetwork { Announced = [new IpRange(First, First)] });
-        cluster.Report("n2", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        cluster.Report("n2", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0") });
         Assert.Equal("10.0.0.0", cluster["vpn"]);
 
         cluster.Restart(new Random(1));
@@ -76,7 +59,7 @@ public sealed class NetworkAddressTests
     public void Gateway_address_that_was_requested_before_the_first_report_is_withdrawn()
     {
         cluster.Put("a", request => request with { RequestedAddresses = [First] });
-        cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        cluster.Report("n1", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0") });
         Assert.Equal("AddressReserved", cluster["a"]);
     }
 
@@ -84,7 +67,7 @@ public sealed class NetworkAddressTests
     public void Held_gateway_address_does_not_hide_that_the_second_requested_address_is_in_use()
     {
         var second = IpAddress.ParseOrThrow("fd00::1");
-        cluster.Report("n1", new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.0") });
+        cluster.Report("n1", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0") });
         cluster.Put("holder", request => request with { Families = [IpFamily.IPv6], RequestedAddresses = [second] });
         Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { AssignedAddresses = [First] }));
 
@@ -96,14 +79,6 @@ public sealed class NetworkAddressTests
         });
 
         Assert.Equal(AllocationReason.AddressInUse, cluster.Outcomes["a"].Reason);
-    }
-
-    [Fact]
-    public void Single_address_on_a_node_is_not_chosen_but_can_be_requested()
-    {
-        cluster.Report("n1", new NodeNetwork { SingleAddresses = [First] });
-        Assert.Equal("10.0.0.1", cluster.Put("automatic"));
-        Assert.Equal("10.0.0.0", cluster.Put("explicit", request => request with { RequestedAddresses = [First] }));
     }
 
     [Fact]
@@ -142,29 +117,24 @@ public sealed class NetworkAddressTests
         cluster.Put("a", request => request with { ExternalAddresses = [First], RequestedAddresses = [First] }));
 
     [Fact]
-    public void Service_regains_its_recorded_external_IP_when_the_hold_for_another_Service_expires()
+    public void Pending_Service_gets_its_own_external_IP_when_the_holder_releases_it()
     {
         cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"));
         cluster.Put("holder");
-        cluster.Put("waiting", request => request with
-        {
-            ExternalAddresses = [First],
-            Record = cluster.Requests["holder"].Record,
-        });
-        cluster.Delete("holder");
+        cluster.Put("waiting", request => request with { ExternalAddresses = [First] });
         Assert.Empty(cluster.GetAddresses("waiting"));
 
-        cluster.Advance(Allocator.HoldTime);
+        cluster.Delete("holder");
         Assert.Equal("10.0.0.0", cluster["waiting"]);
     }
 
     [Fact]
-    public void Service_that_keeps_a_subnet_address_can_request_a_second_IP_family()
+    public void Service_that_keeps_a_gateway_address_can_request_a_second_IP_family()
     {
         cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/30", "fd00::/126"));
         cluster.Put("a", request => request with { RequestedAddresses = [First] });
         cluster.Restart(new Random(1));
-        cluster.Report("n1", new NodeNetwork { SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0") });
+        cluster.Report("n1", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0") });
 
         cluster.Put("a", request => request with
         {
@@ -245,42 +215,33 @@ public sealed class NetworkAddressTests
     }
 
     [Fact]
-    public void Service_stays_pending_after_three_conflicts_until_its_record_is_removed()
+    public void Service_keeps_its_fourth_address_when_every_candidate_has_a_conflict()
     {
-        FailThreeTimes();
-        Assert.StartsWith("Clarion withdrew 10.0.0.0, 10.0.0.1, 10.0.0.2 ", cluster.Outcomes["a"].Detail);
-        cluster.Restart(new Random(1));
-        cluster.Advance(TimeSpan.FromDays(1));
-        Assert.Equal("AllocationConflict", cluster["a"]);
-
-        Assert.Equal("10.0.0.0", cluster.Put("a", request => request with { Record = default }));
-    }
-
-    [Fact]
-    public void Service_gets_an_address_when_the_conflicting_ones_are_removed_from_the_pool()
-    {
-        FailThreeTimes();
-        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.3-10.0.0.9"));
+        cluster.Put("a");
+        for (var i = 0; i < 10; i++)
+            ReportConflict(cluster["a"]);
         Assert.Equal("10.0.0.3", cluster["a"]);
     }
 
-    [Fact]
-    public void Service_does_not_return_to_a_conflicting_address_when_the_pool_has_no_other()
+    [Theory]
+    [InlineData(null, "10.0.1.0")]
+    [InlineData("p", "10.0.0.0")]
+    public void Conflict_moves_a_Service_only_to_a_pool_that_it_may_use(string? pool, string expected)
     {
-        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"));
-        cluster.Put("a");
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"), Cluster.CreatePool("q", "10.0.1.0/32"));
+        cluster.Put("a", request => request with { RequestedPool = pool is null ? null : new PoolName(pool) });
         ReportConflict("10.0.0.0");
-        cluster.Restart(new Random(1));
-        Assert.Equal("AllocationConflict", cluster["a"]);
+        Assert.Equal(expected, cluster["a"]);
     }
 
-    private void FailThreeTimes()
+    [Fact]
+    public void Service_returns_to_an_address_that_had_a_conflict_when_the_pool_has_no_other()
     {
         cluster.Put("a");
-        for (var i = 0; i < 3; i++)
-            ReportConflict($"10.0.0.{i}");
-        cluster.Report("n1", new NodeNetwork());
-        Assert.Equal("AllocationConflict", cluster["a"]);
+        ReportConflict("10.0.0.0");
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"));
+        cluster.Advance(Cluster.GracePeriod);
+        Assert.Equal("10.0.0.0", cluster["a"]);
     }
 
     private void ReportConflict(string address)

@@ -76,8 +76,10 @@ internal static class RandomSteps
     private static readonly NodeNetwork[] Reports =
     [
         NodeNetwork.Unknown,
-        new NodeNetwork { Gateways = Cluster.CreateHostAddresses("10.0.0.1") },
-        new NodeNetwork { SubnetAddresses = Cluster.CreateHostAddresses("10.0.0.0", "fd00::") },
+        new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.1") },
+        new NodeNetwork { Hosts = Cluster.CreateAdditionalAddresses("10.0.0.0", "fd00::") },
+        new NodeNetwork { Hosts = Cluster.CreateAdditionalAddresses("10.0.0.1", "10.0.0.2", "10.0.3.1") },
+        new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0", "fd03::") },
     ];
 
     public static void Apply(Cluster cluster, int step)

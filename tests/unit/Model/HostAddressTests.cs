@@ -1,5 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
+using Clarion.Model.Admission;
 using Clarion.Model.Hosts;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
@@ -44,8 +45,23 @@ public sealed class HostAddressTests
         Assert.Equal(
             ValidationReason.ContainsHostAddress.ToWarning(
                 new ObjectId("IPAddressPool", "first"), "spec.addresses",
-                "10.0.0.5 belongs to node \"n\", so Clarion never assigns it", "Remove it from pool \"first\"."),
+                "10.0.0.5 belongs to node \"n\", so Clarion never assigns it",
+                $"Remove it from pool \"first\". {HostAddress.HowToAllow}"),
             Assert.Single(configuration.Warnings));
+    }
+
+    [Theory]
+    [InlineData("InternalIP", "10.0.0.5/32", "SharedAddress")]
+    [InlineData("ExternalIP", "10.0.0.0/24", "SharedAddress")]
+    [InlineData("InternalIP", "10.0.0.0/24", "ContainsHostAddress")]
+    public void Webhook_admits_a_pool_with_a_node_address_and_warns_once(string type, string entry, string code)
+    {
+        var write = new ProposedWrite("IPAddressPool", null, Objects.CreatePool("first", 0, 1, entry));
+        var hosts = HostAddressReader.Read([CreateNode("n", (type, "10.0.0.5"))], null, null);
+        var result = AdmissionValidator.Validate(
+            write, "metallb-system", new ConfigurationInput { HostAddresses = hosts }, []);
+        Assert.Empty(result.Errors);
+        Assert.Equal(code, Assert.Single(result.Warnings).Code);
     }
 
     [Fact]
@@ -54,7 +70,7 @@ public sealed class HostAddressTests
         var configuration = Update("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5");
         Assert.EndsWith(
             "10.0.0.3 belongs to node \"n\", and 2 more, so Clarion never assigns them. "
-                + "Remove them from pool \"first\".",
+                + $"Remove them from pool \"first\". {HostAddress.HowToAllow}",
             DiagnosticText.Format(Assert.Single(configuration.Warnings)), StringComparison.Ordinal);
     }
 

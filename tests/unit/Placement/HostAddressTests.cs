@@ -1,5 +1,4 @@
 using Clarion.Model.Hosts;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
@@ -9,49 +8,28 @@ using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
 namespace Clarion.Tests.Unit.Placement;
 
-/// <summary>Tests that no speaker announces an address that belongs to a node.</summary>
+/// <summary>Tests the placement of an IP that is also the address of a node.</summary>
 public sealed class HostAddressTests
 {
-    private static readonly Configuration ConfigurationWithHostAddress = DefaultConfiguration with
-    {
-        HostAddresses = [new HostAddress(IpAddress.ParseOrThrow("10.0.0.1"), "node \"a\"")],
-    };
-
     private readonly Planner planner = new(Planner.DefaultOrphanGrace);
     private readonly Outbox<ServicePlacement> outbox = new();
 
-    [Fact]
-    public void Announcement_stops_immediately_when_a_node_has_the_address()
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("b", "a")]
+    public void Node_announces_its_own_address_whenever_it_is_eligible(string host, string other)
     {
-        Start(DefaultConfiguration);
-        Assert.Equal(PlacementReason.Ranked, GetReason("s"));
+        var address = new HostAddress(IpAddress.ParseOrThrow("10.0.0.1"), host, HostAddressKind.Protected);
+        Start(DefaultConfiguration with { HostAddresses = [address with { Node = new NodeName(host) }] });
+        Assert.Equal(host, GetOwner());
+        var explanation = PlacementExplanation.Create(planner.ClusterState, Name("s"), new NodeName(host));
+        Assert.Equal(NodeReason.AddressOfOtherNode, explanation.Nodes[1].Reason);
 
-        Handle(Observed(ConfigurationWithHostAddress));
-        Assert.Equal(
-            new ServicePlacement(Name("s"), null, PlacementReason.IpUsedByHost), planner.Placements[Name("s")]);
-        Assert.Equal(PlacementReason.LeastLoaded, GetReason("other"));
+        Handle(Observed(Node(host) with { IsExcluded = true }));
+        Assert.Equal(other, GetOwner());
 
-        Handle(Observed(DefaultConfiguration));
-        Assert.Equal(PlacementReason.LeastLoaded, GetReason("s"));
-    }
-
-    [Fact]
-    public void Grace_period_of_a_deleted_pool_does_not_announce_a_node_address()
-    {
-        Start(ConfigurationWithHostAddress);
-        Handle(Observed(Configuration.Empty));
-        Assert.Equal((PlacementReason.IpNotAllowed, PlacementReason.Ranked), (GetReason("s"), GetReason("other")));
-    }
-
-    [Fact]
-    public void Frozen_pool_does_not_announce_a_node_address()
-    {
-        Start(ConfigurationWithHostAddress with
-        {
-            Pools = [],
-            FrozenPools = [new(new("first"), [], LabelSet.Empty, MatchesAnyAddress: true)],
-        });
-        Assert.Equal((PlacementReason.IpUsedByHost, PlacementReason.Ranked), (GetReason("s"), GetReason("other")));
+        Handle(Observed(Node(host)));
+        Assert.Equal(host, GetOwner());
     }
 
     private void Start(Configuration configuration) => Handle(
@@ -61,5 +39,5 @@ public sealed class HostAddressTests
 
     private void Handle(params PlacementInput[] inputs) => planner.Handle(inputs, Instant.Zero, outbox);
 
-    private PlacementReason GetReason(string name) => planner.Placements[Name(name)].Reason;
+    private string? GetOwner() => planner.Placements[Name("s")].Owner?.Value;
 }

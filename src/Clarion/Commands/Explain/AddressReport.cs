@@ -42,7 +42,7 @@ internal static class AddressReport
         }
 
         if (dryRun.FindHost(address) is { } host)
-            facts.Add(new Fact("Belongs to", "belongsTo", new Cell(host.Host, host.Host) { Tone = Tone.Bad }));
+            facts.Add(new Fact("Belongs to", "belongsTo", new Cell(host.Host, host.Host) { Tone = Tone.Warning }));
         if (unmanagedServiceNames.Count > 0)
             facts.Add(new Fact("Used by others", "otherServices", Cell.FromList(unmanagedServiceNames)));
         Cell[] advice =
@@ -92,14 +92,16 @@ internal static class AddressReport
     {
         if (!dryRun.Snapshot.CanComputeAllocation)
             return "Cannot determine whether the address is free, because some resources could not be read.";
-        if (dryRun.FindHost(address) is { } host)
-            return $"{host}, so it is never assigned.";
+        if (dryRun.Allocator.ExplainUnavailable(address) is { } cause)
+            return DiagnosticText.Format(cause);
         if (pool is not null)
         {
             return $"The address is free. To request it, annotate a Service with metallb.io/loadBalancerIPs: {address} "
                 + $"(and, optionally, metallb.io/address-pool: {pool.Name}).";
         }
 
+        if (frozenPool is null && dryRun.FindHost(address) is { } host)
+            return $"{host}, and Clarion does not manage it.";
         return frozenPool is not null
             ? $"Pool \"{frozenPool.Name}\" is invalid and assigns no new addresses. Run clarion warnings for details."
             : "Clarion does not manage this address. To assign it to Services, add it to an IPAddressPool.";

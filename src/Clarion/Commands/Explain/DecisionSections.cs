@@ -14,7 +14,8 @@ internal static class DecisionSections
         [new Column("POOL", "pool"), new Column("REASON", "reason"), new Column("EXPLANATION", "explanation")],
         [
             .. from verdict in dryRun.Allocator.Explain(service.Name)
-               let text = PoolReasons.Catalog[verdict.Reason]
+               let catalogText = PoolReasons.Catalog[verdict.Reason]
+               let text = catalogText with { Remedy = verdict.Fix ?? catalogText.Remedy }
                let tone = verdict.Reason switch
                {
                    PoolReason.Selected => Tone.Good,

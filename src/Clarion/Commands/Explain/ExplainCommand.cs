@@ -57,14 +57,14 @@ internal static class ExplainCommand
     {
         Task<CommandOutcome> CreateReportAsync(DryRun dryRun)
         {
-            if (IpAddress.TryParse(subject, out var address))
-                return Task.FromResult(AddressReport.Create(dryRun, address));
             if (RoutingObjectArgument.Resolve(subject, ns, dryRun) is { } routingObject)
                 return ExplainRoutingAsync(session, dryRun, routingObject, cancellationToken);
             return ExplainServiceAsync(session, dryRun, ServiceArgument.Parse(subject, ns)!, cancellationToken);
         }
 
-        return Inspector.InspectAsync(session, CreateReportAsync, cancellationToken);
+        return IpAddress.TryParse(subject, out var address)
+            ? ExplainAddressAsync(session, address, cancellationToken)
+            : Inspector.InspectAsync(session, CreateReportAsync, cancellationToken);
     }
 
     /// <returns>The object, or the outcome if it does not exist, is ambiguous or cannot be read.</returns>
@@ -94,6 +94,15 @@ internal static class ExplainCommand
         return match is null
             ? (null, ambiguityError ?? CommandOutcome.Failed($"{subject} not found.", ExitCode.ProblemFound))
             : (match, null);
+    }
+
+    private static async Task<CommandOutcome> ExplainAddressAsync(
+        ClusterSession session, IpAddress address, CancellationToken cancellationToken)
+    {
+        var result = await new ClusterSnapshotReader(session) { ListsAllServices = true }.ReadAsync(cancellationToken);
+        return result.TryGet(out var snapshot, out var error)
+            ? AddressReport.Create(new DryRun(snapshot), address)
+            : CommandOutcome.Failed(error);
     }
 
     private static async Task<CommandOutcome> ExplainServiceAsync(

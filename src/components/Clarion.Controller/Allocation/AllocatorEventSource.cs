@@ -9,8 +9,7 @@ namespace Clarion.Controller.Allocation;
 
 /// <summary>
 /// Converts configuration, Namespace, SpeakerReport and Service changes into allocator events: first the existing
-/// objects, then <see cref="Synced"/>, then later changes. It does not wait for the reports, which may never sync. It
-/// is not thread-safe: one loop owns it.
+/// objects, then <see cref="Synced"/>, then later changes. It is not thread-safe: one loop owns it.
 /// </summary>
 internal sealed class AllocatorEventSource : IDisposable
 {
@@ -68,7 +67,8 @@ internal sealed class AllocatorEventSource : IDisposable
             input = AllocatorEvents.FromChange(change, loadBalancerClass);
             service = change.After;
         }
-        else if (!isSynced && configuration is not null && services.IsSynced && namespaces.IsSynced)
+        else if (!isSynced && configuration is not null && services.IsSynced && namespaces.IsSynced
+            && networks.TryCompleteSync(now))
         {
             isSynced = true;
             input = new Synced();

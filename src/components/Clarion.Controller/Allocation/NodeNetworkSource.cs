@@ -16,13 +16,34 @@ internal sealed class NodeNetworkSource(Informer<SpeakerReport> informer, Action
     /// </summary>
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(2);
 
+    /// <summary>How long the first allocation waits for a slow list of the reports.</summary>
+    private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(5);
+
     private readonly Subscription<SpeakerReport> reports = informer.Subscribe(notify);
 
     /// <summary>The expiry times in the order of insertion, which is also their chronological order.</summary>
     private readonly OrderedDictionary<NodeName, Instant> expiries = [];
 
-    /// <summary>Gets the time at which the facts of a deleted report expire next, or null if there are none.</summary>
-    public Instant? NextDeadline => expiries.Count > 0 ? expiries.GetAt(0).Value : null;
+    private Instant? syncDeadline;
+
+    /// <summary>Gets the time at which the initial wait or the facts of a deleted report expire, or null.</summary>
+    public Instant? NextDeadline => Instant.Earliest(syncDeadline, NextExpiry);
+
+    private Instant? NextExpiry => expiries.Count > 0 ? expiries.GetAt(0).Value : null;
+
+    /// <summary>
+    /// Returns whether allocation may start: the existing reports have been taken, or they are unavailable. Without
+    /// them, a restart would assign a gateway's address to a Service that requests it. The first call starts the
+    /// timeout.
+    /// </summary>
+    public bool TryCompleteSync(Instant now)
+    {
+        syncDeadline ??= now + SyncTimeout;
+        if (!reports.IsSynced && !informer.IsCrdMissing && informer.Error is null && now < syncDeadline)
+            return false;
+        syncDeadline = null;
+        return true;
+    }
 
     /// <summary>Returns the next event, or null if there is none.</summary>
     public NodeNetworkChanged? Take(Instant now)
@@ -43,7 +64,7 @@ internal sealed class NodeNetworkSource(Informer<SpeakerReport> informer, Action
             }
         }
 
-        if (!(NextDeadline <= now))
+        if (!(NextExpiry <= now))
             return null;
         var expired = expiries.GetAt(0).Key;
         expiries.Remove(expired);

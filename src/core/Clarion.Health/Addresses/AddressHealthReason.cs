@@ -6,7 +6,6 @@ public enum AddressHealthReason
     FamilyMissing,
     StatusWriterConflict,
     AddressReservedInSubnet,
-    AddressIsGateway,
     DuplicateAllocation,
 }
 
@@ -35,10 +34,6 @@ public static class AddressHealthReasons
             "The Service's IP is the network, broadcast or subnet-router anycast address of a node's subnet, so some "
             + "clients cannot reach it.",
             "Request another IP with the metallb.io/loadBalancerIPs annotation."),
-        AddressHealthReason.AddressIsGateway => (
-            "A node has a route whose gateway is the Service's IP.",
-            "If a router has this IP, request another IP with the metallb.io/loadBalancerIPs annotation. Otherwise, "
-            + "remove the route, because the Service cannot regain the IP while the route exists."),
         AddressHealthReason.DuplicateAllocation => (
             "Two Services have the same address but are not allowed to share it.",
             "Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation."),

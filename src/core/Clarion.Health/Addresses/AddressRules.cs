@@ -1,6 +1,8 @@
 using Clarion.Api.Vocabulary;
 using Clarion.Health.Facts;
+using Clarion.Model.Hosts;
 using Clarion.Model.Services;
+using Clarion.Model.Validation;
 
 namespace Clarion.Health.Addresses;
 
@@ -15,8 +17,11 @@ internal sealed class AddressRules : HealthRules
             yield return writerFinding;
     }
 
-    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster) =>
-        CheckSharing(address).Concat(CheckSubnets(address, cluster)).Concat(CheckGateways(address, cluster));
+    public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
+    {
+        var findings = CheckSharing(address);
+        return CheckHost(address, cluster) is { } finding ? findings.Append(finding) : findings;
+    }
 
     /// <summary>
     /// Returns whether another controller has replaced the IPs that Clarion assigned. Findings about its IPs would
@@ -58,25 +63,26 @@ internal sealed class AddressRules : HealthRules
         }
     }
 
-    /// <summary>Reports an IP that a node's subnet reserves. It stays assigned, because clients may use it.</summary>
-    private static IEnumerable<HealthFinding> CheckSubnets(AddressFacts address, ObservedCluster cluster) =>
-        from host in cluster.ReservedAddresses[address.Address].Take(1)
-        from service in address.Services
-        select AddressHealthReason.AddressReservedInSubnet.ToFinding(
-            GetReservedEffect(address.Address), CauseRank.Allocation, $"Load balancer IP {host}") with
+    /// <summary>Reports an IP that also belongs to a node, a gateway, the API server or a subnet.</summary>
+    private static HealthFinding? CheckHost(AddressFacts address, ObservedCluster cluster)
+    {
+        if (!cluster.HostsByAddress.TryGetValue(address.Address, out var host)
+            || address.Services.All(IsOverwrittenByOtherController))
+            return null;
+        if (host.Kind == HostAddressKind.Subnet)
         {
-            Service = service.Name,
-        };
+            return AddressHealthReason.AddressReservedInSubnet.ToFinding(
+                GetReservedEffect(host.Address), CauseRank.Allocation, $"Load balancer IP {host}");
+        }
 
-    private static IEnumerable<HealthFinding> CheckGateways(AddressFacts address, ObservedCluster cluster) =>
-        from node in cluster.NodesByGateway[address.Address].Take(1)
-        from service in address.Services
-        where !IsOverwrittenByOtherController(service)
-        select AddressHealthReason.AddressIsGateway.ToFinding(DiagnosticEffect.None, CauseRank.Allocation,
-            $"Load balancer IP {address.Address} is the gateway of a route on node \"{node}\"") with
-        {
-            Service = service.Name,
-        };
+        // An IP that is only on an interface may have been left there, which the layer 2 rules report.
+        if (host is { Kind: HostAddressKind.Additional, Node: null }
+            && !cluster.Configuration.NamesIndividually(host.Address))
+            return null;
+        return HealthFinding.Create(
+            DiagnosticEffect.None, CauseRank.Allocation, ValidationReasons.Catalog[ValidationReason.SharedAddress],
+            host.DescribeRisk());
+    }
 
     /// <summary>
     /// Returns only a notice for an IPv4 network address, which most clients can reach. A network address is always

@@ -58,18 +58,6 @@ internal sealed class ObservedCluster
     /// <summary>The sessions that have problems or whose reports omit routes, sorted by node.</summary>
     public IReadOnlyList<(ObservedNode Node, BgpSessionReport Session)> ImpairedSessions { get; }
 
-    /// <summary>The addresses that the subnets in the current reports reserve, such as broadcast addresses.</summary>
-    public ILookup<IpAddress, HostAddress> ReservedAddresses => field ??= Reporting
-        .SelectMany(entry => SubnetAddresses.Read(entry.Report.Host))
-        .Select(address => address.Subnet).Distinct().SelectMany(SubnetAddresses.GetReserved)
-        .ToLookup(host => host.Address);
-
-    /// <summary>The nodes whose current reports list each gateway.</summary>
-    public ILookup<IpAddress, NodeName> NodesByGateway => field ??= (
-        from entry in Reporting
-        from gateway in IpAddress.ParseDistinct(entry.Report.Host.Gateways)
-        select (Gateway: gateway, entry.Node.Name)).ToLookup(route => route.Gateway, route => route.Name);
-
     /// <summary>The nodes that have each subnet on an interface, even if the node or the interface is down.</summary>
     public ILookup<Prefix, NodeName> NodesBySubnet => field ??= (
         from node in Nodes
@@ -80,6 +68,12 @@ internal sealed class ObservedCluster
 
     /// <summary>The gateways of the nodes' routes, except for nodes, which are the gateways of pod networks.</summary>
     public IReadOnlyList<IpAddress> Routers => field ??= FindRouters();
+
+    /// <summary>The addresses of nodes, gateways and the API server, and those that subnets reserve.</summary>
+    public IReadOnlyDictionary<IpAddress, HostAddress> HostsByAddress => field ??= HostAddress
+        .Merge(Configuration.HostAddresses.Concat(
+            Reporting.SelectMany(entry => HostAddressReader.ReadReport(entry.Report))))
+        .ToDictionary(host => host.Address);
 
     /// <summary>The reports that may not show a recent takeover yet.</summary>
     public ReportLag Lag => field ??= new ReportLag(Nodes);

@@ -20,6 +20,11 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     /// <summary>Gets the number of distinct addresses that managed Services hold.</summary>
     public int Count => uses.Count;
 
+    /// <summary>
+    /// Gets the pools in which <see cref="PoolState.OtherUses"/> or their Services changed. The reader clears the set.
+    /// </summary>
+    public HashSet<PoolState> PoolsWithChangedOtherUses { get; } = [];
+
     /// <summary>Returns whether a Service holds the address or it has an <see cref="OtherUse"/>.</summary>
     public bool IsUsed(IpAddress address) => uses.ContainsKey(address) || otherUses.ContainsKey(address);
 
@@ -62,12 +67,19 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     {
         if (FindConflictingHolder(address, service) is { } holder)
             return SharingRules.DescribeConflict(address, holder.Request, service.Request);
-        if (FindBlockingUse(address, service) is not { } use)
-            return null;
-        return use.Kind == OtherUseKind.ExternalIP
-            ? $"{address} is in spec.externalIPs of Service {use.Service}"
-            : $"{address} is in use by Service {use.Service}, which this controller does not manage";
+        return FindBlockingUse(address, service)?.Describe(address);
     }
+
+    /// <summary>Returns the fix for the conflict that <see cref="DescribeConflict"/> describes first.</summary>
+    /// <returns>The fix for an <see cref="OtherUse"/>, or null if a managed Service holds the address.</returns>
+    public string? FindConflictFix(ServiceState service)
+    {
+        var address = service.Request.RequestedAddresses.First(requested => !IsAvailableTo(requested, service));
+        return FindConflictingHolder(address, service) is null ? FindBlockingUse(address, service)?.Fix : null;
+    }
+
+    /// <summary>Returns the other use of an address whose Service has the lowest name, or null.</summary>
+    public OtherUse? FindOtherUse(IpAddress address) => otherUses.GetValueOrDefault(address)?.MinBy(use => use.Service);
 
     public void Add(IpAddress address, ServiceState service)
     {
@@ -78,6 +90,7 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
         if (!wasUsed)
             pools.Find(address)?.MarkUsed(address);
         use!.Holders.Add(service);
+        UpdateOtherUses(address);
         if (use.Holders.Count == 1 && service.Request.SharingKey is { } key)
             AddToSharingIndex(key, address);
     }
@@ -94,6 +107,7 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
         uses.Remove(address);
         spareEntries.Push(use);
         MarkFreeIfUnused(address);
+        UpdateOtherUses(address);
     }
 
     public void AddOtherUse(IpAddress address, OtherUse use)
@@ -104,6 +118,7 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
             existing.Add(use);
         else
             otherUses.Add(address, [use]);
+        UpdateOtherUses(address);
     }
 
     public void RemoveOtherUse(IpAddress address, OtherUse use)
@@ -113,6 +128,7 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
         if (existing.Count == 0)
             otherUses.Remove(address);
         MarkFreeIfUnused(address);
+        UpdateOtherUses(address);
     }
 
     /// <summary>Initializes a newly created pool by marking the addresses that Services already hold.</summary>
@@ -120,9 +136,22 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     {
         foreach (var address in uses.Keys.Union(otherUses.Keys))
         {
-            if (ReferenceEquals(pools.Find(address), pool))
-                pool.MarkUsed(address);
+            if (!ReferenceEquals(pools.Find(address), pool))
+                continue;
+            pool.MarkUsed(address);
+            UpdateOtherUses(address);
         }
+    }
+
+    private void UpdateOtherUses(IpAddress address)
+    {
+        if (pools.Find(address) is not { } pool)
+            return;
+        if (otherUses.ContainsKey(address) && !uses.ContainsKey(address))
+            pool.OtherUses.Add(address);
+        else if (!pool.OtherUses.Remove(address))
+            return;
+        PoolsWithChangedOtherUses.Add(pool);
     }
 
     private void MarkFreeIfUnused(IpAddress address)

@@ -6,8 +6,20 @@ namespace Clarion.Ipam.Addresses;
 /// Identifies a use of an address that the allocator did not assign. Such an address is not free, but a Service that
 /// already holds it keeps it.
 /// </summary>
-/// <param name="Service">The Service that uses the address. It is unset for a node interface.</param>
-internal readonly record struct OtherUse(OtherUseKind Kind, ServiceName Service);
+/// <param name="Service">The Service that uses the address.</param>
+internal readonly record struct OtherUse(OtherUseKind Kind, ServiceName Service)
+{
+    /// <summary>Gets the sentence that states how to make the address available.</summary>
+    public string Fix => Kind == OtherUseKind.ExternalIP
+        ? "Remove the address from spec.externalIPs of that Service, or share it by listing it in spec.externalIPs of "
+            + "both Services."
+        : "Give each load balancer its own addresses.";
+
+    /// <summary>Describes this use of an address for a message.</summary>
+    public string Describe(IpAddress address) => Kind == OtherUseKind.ExternalIP
+        ? $"{address} is in spec.externalIPs of Service {Service}"
+        : $"{address} is in use by Service {Service}, which this controller does not manage";
+}
 
 /// <summary>Identifies where an <see cref="OtherUse"/> was found.</summary>
 internal enum OtherUseKind
@@ -17,9 +29,4 @@ internal enum OtherUseKind
 
     /// <summary>The address is in <c>spec.externalIPs</c> of a Service of any type.</summary>
     ExternalIP,
-
-    /// <summary>
-    /// The address is on a node's interface without a subnet. See <see cref="Network.NodeNetwork.SingleAddresses"/>.
-    /// </summary>
-    NodeInterface,
 }

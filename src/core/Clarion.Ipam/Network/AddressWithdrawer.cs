@@ -1,36 +1,49 @@
 using Clarion.Ipam.Addresses;
+using Clarion.Ipam.Pools;
 using Clarion.Ipam.Reasons;
 using Clarion.Ipam.Services;
+using Clarion.Model.Hosts;
 
 namespace Clarion.Ipam.Network;
 
 /// <summary>
-/// Withdraws assigned addresses that the speakers' reports show to be unusable. ARP and NDP can be forged, so a
-/// conflict alone withdraws only a provisional address (<see cref="Assignments.ProvisionalAddresses"/>). A route can
-/// point at a load balancer IP, so a route alone withdraws only an address that was never announced.
+/// Corrects new assignments with the speakers' reports. Reports are guesses about the network, so they only replace a
+/// provisional address (<see cref="Assignments.ProvisionalAddresses"/>) with another one. The exception is a gateway
+/// address, which the Service was never allowed to get.
 /// </summary>
-internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable addresses, Assignments assignments)
+internal sealed class AddressWithdrawer(
+    NetworkTracker network, PoolTable pools, AddressTable addresses, Assignments assignments)
 {
+    private bool hasSeenReport;
+
     /// <summary>
-    /// Withdraws the addresses that were assigned before a report excluded them: provisional addresses, and gateway
-    /// addresses that were never announced. Returns the affected Services, which must be reconciled.
+    /// Corrects the unannounced assignments that were made without a node's report, as after an installation. Returns
+    /// the affected Services, which must be reconciled.
     /// </summary>
-    public List<ServiceState> WithdrawExcludedAddresses()
+    /// <param name="hosts">The host addresses in the node's first report.</param>
+    public List<ServiceState> OnFirstReport(ImmutableArray<HostAddress> hosts)
     {
-        var provisional = network.ExcludedAddresses.Select(host => host.Address).Where(IsProvisional);
-        var gateways = network.Gateways.Where(assignments.UnannouncedAddresses.Contains);
-        return Withdraw(provisional.Union(gateways), LossReason.AddressReserved);
+        var affected = new List<ServiceState>();
+        foreach (var host in hosts.Where(host => assignments.UnannouncedAddresses.Contains(host.Address)))
+        {
+            if (pools.Find(host.Address) is not { } pool || pool.Definition.NamesIndividually(host.Address))
+                continue;
+            if (host.Kind == HostAddressKind.Protected)
+                affected.AddRange(Withdraw(host.Address, LossReason.AddressReserved));
+            else if (!hasSeenReport)
+                affected.AddRange(Replace(host.Address, LossReason.AddressReserved));
+        }
+
+        hasSeenReport = true;
+        return affected;
     }
 
     /// <summary>
-    /// Withdraws the gateway addresses and provisional addresses that another host uses. Returns the affected Services,
-    /// which must be reconciled.
+    /// Replaces the provisional addresses that another host uses. Returns the affected Services, which must be
+    /// reconciled.
     /// </summary>
-    public List<ServiceState> WithdrawConflictingAddresses() =>
-    [
-        .. Withdraw(network.ConfirmedConflicts.Where(network.Gateways.Contains), LossReason.AddressReserved),
-        .. Withdraw(network.ConfirmedConflicts.Where(IsProvisional), LossReason.AllocationConflict),
-    ];
+    public List<ServiceState> ReplaceConflictingAddresses() =>
+        [.. network.ConfirmedConflicts.SelectMany(address => Replace(address, LossReason.AllocationConflict))];
 
     /// <summary>Records that a node has announced these addresses, so they are no longer provisional.</summary>
     public void OnAnnounced(ImmutableArray<IpRange> ranges)
@@ -54,18 +67,45 @@ internal sealed class AddressWithdrawer(NetworkTracker network, AddressTable add
     private bool IsProvisional(IpAddress address) => assignments.ProvisionalAddresses.Contains(address)
         && !addresses.GetHolders(address).Any(holder => holder.Request.RequestedAddresses.Contains(address));
 
-    private List<ServiceState> Withdraw(IEnumerable<IpAddress> unusableAddresses, LossReason reason)
+    private List<ServiceState> Withdraw(IpAddress address, LossReason reason)
     {
-        var affected = new List<ServiceState>();
-        foreach (var address in unusableAddresses.ToList())
+        var holders = addresses.GetHolders(address).ToList();
+        foreach (var holder in holders)
+            assignments.ReleaseAddress(holder, address, reason);
+        return holders;
+    }
+
+    /// <summary>Moves all holders of a provisional address to a free one, if there is one, and returns them.</summary>
+    private List<ServiceState> Replace(IpAddress address, LossReason reason)
+    {
+        if (!IsProvisional(address) || FindReplacement(address) is not { } replacement)
+            return [];
+        var holders = addresses.GetHolders(address).ToList();
+        foreach (var holder in holders)
         {
-            foreach (var holder in addresses.GetHolders(address).ToList())
-            {
-                assignments.ReleaseAddress(holder, address, reason);
-                affected.Add(holder);
-            }
+            var pair = holder.Addresses.Replace(address, replacement);
+            assignments.ReleaseAddress(holder, address, reason);
+            assignments.Assign(holder, new AddressSelection(pair, pools.Find(replacement)!.Name));
         }
 
-        return affected;
+        return holders;
     }
+
+    private IpAddress? FindReplacement(IpAddress address)
+    {
+        var holders = addresses.GetHolders(address);
+        if (pools.Find(address) is not { } current
+            || holders.Any(holder => holder.Conflicts.Length >= Allocator.MaxConflicts))
+            return null;
+        ImmutableArray<IpAddress> conflicts = [.. holders.SelectMany(holder => holder.Conflicts)];
+        var usablePools = pools.GetCandidates(holders[0].Request)
+            .Where(pool => holders.All(holder => CanMoveTo(pool, holder))).Prepend(current).ToList();
+        return usablePools.Select(pool => pool.FindFirstUnreserved(address.Family))
+            .Concat(usablePools.Select(pool => pool.FindFree(address.Family, conflicts)))
+            .FirstOrDefault(candidate => candidate is not null);
+    }
+
+    /// <summary>A dual-stack Service stays in its pool, because its other address may already be in use.</summary>
+    private bool CanMoveTo(PoolState pool, ServiceState service) => service.Addresses.Count == 1
+        && pools.GetCandidates(service.Request).Contains(pool) && pool.MatchesServiceSelectors(service.Request);
 }

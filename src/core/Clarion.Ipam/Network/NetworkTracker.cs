@@ -10,14 +10,14 @@ internal sealed class NetworkTracker(EventClock clock)
     /// <summary>The time at which each reported conflict counts as confirmed.</summary>
     private Dictionary<IpAddress, Instant> confirmationTimes = [];
 
-    /// <summary>Gets the gateways and subnet addresses of all nodes, sorted by address.</summary>
-    public ImmutableArray<HostAddress> ExcludedAddresses { get; private set; } = [];
+    private ImmutableArray<HostAddress>? hosts;
 
-    /// <summary>Gets the /32 and /128 addresses of all nodes.</summary>
-    public ImmutableArray<IpAddress> SingleAddresses { get; private set; } = [];
-
-    /// <summary>Gets the gateways of the routes of all nodes.</summary>
-    public IReadOnlySet<IpAddress> Gateways { get; private set; } = ImmutableHashSet<IpAddress>.Empty;
+    /// <summary>
+    /// Gets the host addresses of all nodes, sorted by address. They are merged on demand, because most reports do not
+    /// concern any pool.
+    /// </summary>
+    public ImmutableArray<HostAddress> Hosts =>
+        hosts ??= HostAddress.Merge(nodes.Values.SelectMany(facts => facts.Hosts));
 
     public bool HasConflicts => confirmationTimes.Count > 0;
 
@@ -33,7 +33,7 @@ internal sealed class NetworkTracker(EventClock clock)
     /// <summary>Returns the facts of a node, or <see cref="NodeNetwork.Unknown"/> if it has no report.</summary>
     public NodeNetwork Get(NodeName node) => nodes.GetValueOrDefault(node.Value, NodeNetwork.Unknown);
 
-    /// <summary>Replaces the facts of a node. Returns whether its gateways or addresses changed.</summary>
+    /// <summary>Replaces the facts of a node. Returns whether its host addresses changed.</summary>
     public bool Update(NodeName node, NodeNetwork network)
     {
         var previous = Get(node);
@@ -48,15 +48,9 @@ internal sealed class NetworkTracker(EventClock clock)
                 address => address, address => confirmationTimes.GetValueOrDefault(address, timeForNewConflicts));
         }
 
-        if (previous.Gateways.SequenceEqual(network.Gateways)
-            && previous.SubnetAddresses.SequenceEqual(network.SubnetAddresses)
-            && previous.SingleAddresses.SequenceEqual(network.SingleAddresses))
+        if (previous.Hosts.SequenceEqual(network.Hosts))
             return false;
-        var hosts = nodes.Values.SelectMany(facts => facts.SubnetAddresses)
-            .Concat(nodes.Values.SelectMany(facts => facts.Gateways));
-        ExcludedAddresses = [.. hosts.DistinctBy(host => host.Address).OrderBy(host => host.Address)];
-        Gateways = nodes.Values.SelectMany(facts => facts.Gateways, (_, host) => host.Address).ToHashSet();
-        SingleAddresses = [.. nodes.Values.SelectMany(facts => facts.SingleAddresses).Distinct()];
+        hosts = null;
         return true;
     }
 }

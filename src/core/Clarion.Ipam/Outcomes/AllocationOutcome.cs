@@ -36,6 +36,9 @@ public readonly record struct AllocationOutcome(
     /// <summary>Gets the error in the request if the reason is <see cref="AllocationReason.InvalidRequest"/>.</summary>
     public Diagnostic? RequestError { get; init; }
 
+    /// <summary>Gets the fix that replaces the reason's catalog remedy, or null to use the catalog remedy.</summary>
+    public string? Fix { get; init; }
+
     /// <summary>Returns why the request is not satisfied, or null if it is.</summary>
     public Diagnostic? GetFailure() => Reason == AllocationReason.Allocated
         ? null
@@ -43,7 +46,7 @@ public readonly record struct AllocationOutcome(
         {
             Subject = Service.ToObjectId(),
             Field = RequestError?.Field ?? "",
-            Fix = RequestError?.Fix,
+            Fix = RequestError?.Fix ?? Fix,
             Effect = Addresses.Count == 0 ? DiagnosticEffect.Down : DiagnosticEffect.Rejected,
         };
 }
@@ -91,6 +94,10 @@ public readonly record struct AddressPair
         return None.With(First == address ? Second : First);
     }
 
+    /// <summary>Returns a copy in which another address takes the position of one that the pair contains.</summary>
+    public AddressPair Replace(IpAddress address, IpAddress replacement) =>
+        First == address ? new AddressPair(replacement, Second, Count) : new AddressPair(First, replacement, Count);
+
     public bool Contains(IpAddress address) =>
         (Count > 0 && First == address) || (Count > 1 && Second == address);
 
@@ -132,4 +139,5 @@ public readonly record struct PoolUsage(
 /// <param name="Detail">
 /// A self-contained sentence that replaces the reason's catalog sentence, or null to use the catalog sentence.
 /// </param>
-public readonly record struct PoolVerdict(PoolName Pool, PoolReason Reason, string? Detail);
+/// <param name="Fix">The fix that replaces the reason's catalog remedy, or null to use the catalog remedy.</param>
+public readonly record struct PoolVerdict(PoolName Pool, PoolReason Reason, string? Detail, string? Fix = null);

@@ -11,9 +11,10 @@ namespace Clarion.Ipam.Pools;
 internal sealed class PoolState
 {
     private readonly PoolRange[] ranges;
+    private readonly ImmutableArray<HostAddress> hosts;
     private readonly long[] usedCounts = new long[2];
     private readonly long[] capacity = new long[2];
-    private readonly long[] hostAddressCounts = new long[2];
+    private readonly long[] protectedCounts = new long[2];
 
     /// <summary>
     /// The number of addresses in use that <c>avoidBuggyIPs</c> excludes. They are not part of the capacity, so they do
@@ -27,12 +28,13 @@ internal sealed class PoolState
     private readonly int[] searchStart = new int[2];
 
     /// <param name="hosts">
-    /// The addresses in the pool that belong to hosts or to the network, sorted by address. They are never free.
+    /// The host addresses inside the pool's larger ranges, sorted by address. Searches for a free address skip them.
     /// </param>
     public PoolState(AddressPool definition, ImmutableArray<HostAddress> hosts)
     {
         Definition = definition;
-        Hosts = hosts;
+        this.hosts = hosts;
+        ProtectedHosts = hosts.RemoveAll(host => host.Kind != HostAddressKind.Protected);
         ranges = [.. definition.Ranges.Select(range => new PoolRange(range, definition.AvoidBuggyIps))];
         foreach (var range in ranges)
         {
@@ -40,30 +42,40 @@ internal sealed class PoolState
             sum = long.MaxValue - sum < range.Capacity ? long.MaxValue : sum + range.Capacity;
         }
 
-        foreach (var (address, _) in hosts)
+        foreach (var (address, _, kind) in hosts)
         {
-            if (!IsAvoided(address))
-                hostAddressCounts[GetFamilyIndex(address.Family)]++;
+            if (kind == HostAddressKind.Protected && !IsAvoided(address))
+                protectedCounts[GetFamilyIndex(address.Family)]++;
             ranges[GetRangeIndex(address)].MarkUsed(address);
         }
+
+        LastResorts = [.. hosts.OrderBy(host => host.Kind).Select(host => host.Address).Where(IsAssignable)];
     }
 
     public AddressPool Definition { get; }
 
-    /// <summary>
-    /// Gets the addresses in the pool that belong to hosts or to the network and are therefore never assigned.
-    /// </summary>
-    public ImmutableArray<HostAddress> Hosts { get; }
+    /// <summary>Gets the host addresses that the pool never assigns, sorted by address.</summary>
+    public ImmutableArray<HostAddress> ProtectedHosts { get; }
+
+    /// <summary>Gets the other host addresses, in the order to assign them if the pool is otherwise full.</summary>
+    public ImmutableArray<IpAddress> LastResorts { get; }
+
+    /// <summary>Gets the addresses that are in use although no managed Service holds them.</summary>
+    public SortedSet<IpAddress> OtherUses { get; } = [];
+
+    /// <summary>Gets whether <c>avoidBuggyIPs</c> excludes any address of the pool.</summary>
+    public bool HasAvoidedAddresses =>
+        ranges.Any(range => range.Range.Family == IpFamily.IPv4 && range.Capacity < (long)range.Range.Count);
 
     public PoolName Name => Definition.Name;
 
     /// <summary>
     /// Returns whether this state was created from the same definition instance and the same host addresses.
     /// </summary>
-    public bool IsCreatedFrom(AddressPool definition, ImmutableArray<HostAddress> hosts) =>
-        ReferenceEquals(Definition, definition) && Hosts.AsSpan().SequenceEqual(hosts.AsSpan());
+    public bool IsCreatedFrom(AddressPool definition, ImmutableArray<HostAddress> otherHosts) =>
+        ReferenceEquals(Definition, definition) && hosts.AsSpan().SequenceEqual(otherHosts.AsSpan());
 
-    public bool HasFamily(IpFamily family) => capacity[GetFamilyIndex(family)] > 0;
+    public bool HasFamily(IpFamily family) => Definition.Ranges.Any(range => range.Family == family);
 
     /// <summary>
     /// Finds an IP family that the Service needs and the pool does not contain. Returns null if the pool contains all
@@ -85,7 +97,7 @@ internal sealed class PoolState
     {
         var index = GetFamilyIndex(family);
         var usedAssignable = usedCounts[index] - usedAvoidedCounts[index];
-        return Math.Max(0, capacity[index] - hostAddressCounts[index] - usedAssignable);
+        return Math.Max(0, capacity[index] - protectedCounts[index] - usedAssignable);
     }
 
     /// <summary>
@@ -152,15 +164,17 @@ internal sealed class PoolState
     /// <summary>
     /// Returns whether an address in this pool may be assigned to Services, regardless of whether it is free.
     /// </summary>
-    public bool IsAssignable(IpAddress address) => !IsAvoided(address) && HostAddress.Find(Hosts, address) is null;
+    public bool IsAssignable(IpAddress address) => !IsAvoided(address) && FindProtectedHost(address) is null;
+
+    /// <summary>Returns the entry of <see cref="ProtectedHosts"/> for an address, or null.</summary>
+    public HostAddress? FindProtectedHost(IpAddress address) => HostAddress.Find(ProtectedHosts, address);
 
     /// <summary>
-    /// Marks an address as in use. A host address counts as neither used nor free, even if a Service's status contains
-    /// it.
+    /// Marks an address as in use. A protected address counts as neither used nor free, even if a Service has it.
     /// </summary>
     public void MarkUsed(IpAddress address)
     {
-        if (HostAddress.Find(Hosts, address) is not null)
+        if (FindProtectedHost(address) is not null)
             return;
         ranges[GetRangeIndex(address)].MarkUsed(address);
         usedCounts[GetFamilyIndex(address.Family)]++;
@@ -170,10 +184,11 @@ internal sealed class PoolState
 
     public void MarkFree(IpAddress address)
     {
-        if (HostAddress.Find(Hosts, address) is not null)
+        if (FindProtectedHost(address) is not null)
             return;
         var index = GetRangeIndex(address);
-        ranges[index].MarkFree(address);
+        if (HostAddress.Find(hosts, address) is null)
+            ranges[index].MarkFree(address);
         usedCounts[GetFamilyIndex(address.Family)]--;
         if (IsAvoided(address))
             usedAvoidedCounts[GetFamilyIndex(address.Family)]--;

@@ -21,7 +21,6 @@ internal sealed class PoolTable
     /// </summary>
     private readonly Dictionary<string, List<PoolState>> candidatesByNamespace = new(StringComparer.Ordinal);
 
-    private ImmutableArray<HostAddress> networkAddresses = [];
     private bool hasNamespaceSelectors;
 
     public Configuration Configuration { get; private set; } = Configuration.Empty;
@@ -30,12 +29,11 @@ internal sealed class PoolTable
 
     /// <summary>Applies a new configuration. Unchanged pools keep their usage state.</summary>
     /// <param name="reportedAddresses">
-    /// The sorted addresses that the speakers' reports exclude, in addition to those of the configuration's hosts.
+    /// The host addresses in the speakers' reports, which apply in addition to those of the configuration.
     /// </param>
     /// <returns>The new and changed pools, in which no address is marked as used yet.</returns>
     public List<PoolState> Update(Configuration configuration, ImmutableArray<HostAddress> reportedAddresses)
     {
-        networkAddresses = reportedAddresses;
         var newPools = new List<PoolState>();
         var previous = new Dictionary<PoolName, PoolState>(byName);
         Configuration = configuration;
@@ -44,7 +42,7 @@ internal sealed class PoolTable
         candidatesByNamespace.Clear();
         foreach (var definition in configuration.Pools)
         {
-            var hosts = GetExcludedAddresses(definition);
+            var hosts = GetHostsInRanges(definition, reportedAddresses);
             if (!previous.TryGetValue(definition.Name, out var pool) || !pool.IsCreatedFrom(definition, hosts))
             {
                 pool = new PoolState(definition, hosts);
@@ -81,12 +79,6 @@ internal sealed class PoolTable
             isChanged |= pool.AllowsNamespace(name, previous) != pool.AllowsNamespace(name, labels);
         return isChanged;
     }
-
-    /// <summary>
-    /// Returns the host or subnet that an address belongs to, or null if the address may be assigned to Services.
-    /// </summary>
-    public HostAddress? FindHost(IpAddress address) =>
-        Configuration.FindHost(address) ?? HostAddress.Find(networkAddresses, address);
 
     public PoolState? Find(PoolName name) => byName.GetValueOrDefault(name);
 
@@ -149,11 +141,10 @@ internal sealed class PoolTable
     public bool IsWaitingForNamespaceLabels(string namespaceName) =>
         hasNamespaceSelectors && !namespaces.ContainsKey(namespaceName);
 
-    private ImmutableArray<HostAddress> GetExcludedAddresses(AddressPool pool) =>
-    [
-        .. Configuration.GetHostAddresses(pool).Concat(networkAddresses.Where(host => pool.Contains(host.Address)))
-            .DistinctBy(host => host.Address).OrderBy(host => host.Address),
-    ];
+    /// <summary>Returns the host addresses in a pool, except for those that the pool names individually.</summary>
+    private ImmutableArray<HostAddress> GetHostsInRanges(AddressPool pool, ImmutableArray<HostAddress> reported) =>
+        HostAddress.Merge(Configuration.HostAddresses.Concat(reported)
+            .Where(host => pool.Contains(host.Address) && !pool.NamesIndividually(host.Address)));
 
     private List<PoolState> FindCandidates(string namespaceName)
     {

@@ -1,3 +1,5 @@
+using Clarion.Model.Hosts;
+
 namespace Clarion.Ipam.Reasons;
 
 /// <summary>
@@ -26,7 +28,6 @@ public enum AllocationReason
     AddressAvoided,
     AddressReserved,
     AddressInUse,
-    AllocationConflict,
 }
 
 /// <summary>Provides the message and the fix for each <see cref="AllocationReason"/>.</summary>
@@ -89,14 +90,9 @@ public static class AllocationReasons
         AllocationReason.PoolOnStandby => (
             "The requested pool is on standby, because an older pool has the same addresses.",
             "Delete the older pool to complete the rename."),
-        AllocationReason.AllocationConflict => (
-            "Other hosts on the network use the IPs that were chosen for the Service.",
-            "Remove the addresses of other hosts from the pool, or remove the Service's clarion-lb.dev/address-record "
-            + "annotation to try again."),
         AllocationReason.AddressReserved => (
-            "The requested address belongs to a node, a gateway or the API server, or is reserved in a node's "
-            + "subnet.",
-            "Request another address. To reach a Service on a node's address, use a NodePort."),
+            "The requested address is a node's InternalIP, a gateway or an address of the API server.",
+            $"Request another address. {HostAddress.HowToAllow}"),
         AllocationReason.AddressNotInPool => (
             "The requested address is not in any pool.",
             "Request an address from an existing pool, or add the address to a pool."),

@@ -12,7 +12,6 @@ public enum LossReason
     PoolNotAllowed,
     AddressAvoided,
     AddressInOtherPool,
-    HostAddress,
     AddressReserved,
     AllocationConflict,
     AddressInUse,
@@ -45,14 +44,11 @@ public static class LossReasons
         LossReason.AddressInOtherPool => (
             "The Service's two addresses are now in different pools.",
             "To use both addresses again, put them in the same pool."),
-        LossReason.HostAddress => (
-            "The address belongs to a node or the API server.",
-            "No action needed for the Service. Keep node and API server addresses out of the pools."),
         LossReason.AddressReserved => (
-            "The address belongs to a node's gateway or interface, or is reserved in a node's subnet.",
-            "No action needed for the Service. Keep such addresses out of the pools."),
+            "The address was assigned before a speaker reported that a gateway, a node or a subnet uses it.",
+            "Remove the address from the pool, or list it individually as a /32 or /128 to allow it."),
         LossReason.AllocationConflict => (
-            "Another host on the network uses the address, so the address was withdrawn before it was announced.",
+            "Another host on the network uses the address, so the address was replaced before it was announced.",
             "Remove the address from the pool."),
         LossReason.AddressInUse => (
             "The address is in use by another Service that cannot share it with this Service.",

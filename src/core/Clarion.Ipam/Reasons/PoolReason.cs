@@ -1,3 +1,5 @@
+using Clarion.Model.Hosts;
+
 namespace Clarion.Ipam.Reasons;
 
 /// <summary>
@@ -61,8 +63,8 @@ public static class PoolReasons
             "The requested address ends in .0 or .255, and the pool sets avoidBuggyIPs.",
             "Request another address, or set the pool's avoidBuggyIPs to false."),
         PoolReason.AddressReserved => (
-            "The requested address belongs to a node, a gateway or the API server, or is reserved in a node's subnet.",
-            "Request another address. Such addresses are never assigned."),
+            "The requested address is a node's InternalIP, a gateway or an address of the API server.",
+            $"Request another address. {HostAddress.HowToAllow}"),
         PoolReason.AddressInUse => (
             "The requested address is in use by another Service.",
             "Request another address, or share it with the metallb.io/allow-shared-ip annotation."),

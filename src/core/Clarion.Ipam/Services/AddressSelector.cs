@@ -17,10 +17,21 @@ internal sealed class AddressSelector(
 {
     private static readonly IpFamily[] FamilyOrder = [IpFamily.IPv4, IpFamily.IPv6];
 
-    /// <summary>The values of <c>canTakeReserved</c> to try: reserved addresses are the last resort.</summary>
-    private static readonly bool[] ReservedLast = [false, true];
+    private static readonly Fallback[] FallbackOrder = [Fallback.None, Fallback.Reserved, Fallback.Any];
 
     private Instant? restoreEndsAt;
+
+    /// <summary>Determines which addresses may be selected if a pool has no ordinary free address.</summary>
+    private enum Fallback
+    {
+        None,
+
+        /// <summary>The addresses in <see cref="Reservations"/>.</summary>
+        Reserved,
+
+        /// <summary>Also the addresses that a node, a subnet or another host seems to use.</summary>
+        Any,
+    }
 
     public PreviousAddresses Previous { get; } = new(pools, addresses, reservations);
 
@@ -69,14 +80,11 @@ internal sealed class AddressSelector(
         if (pools.Find(heldAddresses.First) is not { } pool)
             return false;
         var missingFamily = heldAddresses.First.Family == IpFamily.IPv4 ? IpFamily.IPv6 : IpFamily.IPv4;
-        if (SelectAddress(service, pool, missingFamily, canTakeReserved: true) is not { } address)
+        if (SelectAddress(service, pool, missingFamily, Fallback.Any) is not { } address)
             return false;
         selection = new AddressSelection(heldAddresses.With(address), pool.Name);
         return true;
     }
-
-    /// <summary>Returns whether the Service gets no more new addresses, because too many had a conflict.</summary>
-    public static bool HasTooManyConflicts(ServiceState service) => service.Conflicts.Length >= Allocator.MaxConflicts;
 
     /// <summary>
     /// Returns whether the Service requests exactly one address for each IP family of its ClusterIPs. A partial request
@@ -88,7 +96,7 @@ internal sealed class AddressSelector(
 
     /// <summary>
     /// Returns whether the Service may request an address of a pool, regardless of whether it is in use. An address
-    /// that is not assignable, such as a subnet or gateway address, qualifies only if the Service already holds it.
+    /// that is not assignable, such as a gateway address, qualifies only if the Service already holds it.
     /// </summary>
     public static bool CanRequest(ServiceState service, PoolState pool, IpAddress address) =>
         pool.IsAssignable(address) || service.Addresses.Contains(address);
@@ -105,7 +113,7 @@ internal sealed class AddressSelector(
             if (Previous.Find(service, family, requiredPool: null) is not { } address)
                 continue;
             var pool = pools.Find(address)!;
-            if (TrySelectAllFamilies(service, pool, canTakeReserved: true, out selection))
+            if (TrySelectAllFamilies(service, pool, Fallback.Any, out selection))
                 return true;
             singleAddress ??= new AddressSelection(AddressPair.None.With(address), pool.Name);
         }
@@ -162,7 +170,7 @@ internal sealed class AddressSelector(
             var hasSharedAddress = service.Request.Families.Any(
                 family => PreferEarlierSharedAddress(service, pool, family, freeAddress: null) is not null);
             if (hasSharedAddress && pool.MatchesServiceSelectors(service.Request)
-                && TrySelectAllFamilies(service, pool, canTakeReserved: true, out selection))
+                && TrySelectAllFamilies(service, pool, Fallback.Any, out selection))
                 return true;
         }
 
@@ -177,12 +185,12 @@ internal sealed class AddressSelector(
     private bool TrySelectFromPools(
         ServiceState service, ReadOnlySpan<PoolState> candidates, out AddressSelection selection)
     {
-        foreach (var canTakeReserved in ReservedLast)
+        foreach (var fallback in FallbackOrder)
         {
             foreach (var pool in candidates)
             {
                 if (pool.MatchesServiceSelectors(service.Request)
-                    && TrySelectAllFamilies(service, pool, canTakeReserved, out selection))
+                    && TrySelectAllFamilies(service, pool, fallback, out selection))
                     return true;
             }
         }
@@ -190,19 +198,24 @@ internal sealed class AddressSelector(
         selection = default;
         if (service.Request.FamilyPolicy != FamilyPolicy.PreferDualStack || service.Request.Families.Length < 2)
             return false;
-        return TrySelectOneFamily(service, candidates, canTakeReserved: false, out selection)
-            || TrySelectOneFamily(service, candidates, canTakeReserved: true, out selection);
+        foreach (var fallback in FallbackOrder)
+        {
+            if (TrySelectOneFamily(service, candidates, fallback, out selection))
+                return true;
+        }
+
+        return false;
     }
 
     private bool TrySelectOneFamily(
-        ServiceState service, ReadOnlySpan<PoolState> candidates, bool canTakeReserved, out AddressSelection selection)
+        ServiceState service, ReadOnlySpan<PoolState> candidates, Fallback fallback, out AddressSelection selection)
     {
         foreach (var family in service.Request.Families)
         {
             foreach (var pool in candidates)
             {
                 if (!pool.MatchesServiceSelectors(service.Request)
-                    || SelectAddress(service, pool, family, canTakeReserved) is not { } address)
+                    || SelectAddress(service, pool, family, fallback) is not { } address)
                     continue;
                 selection = new AddressSelection(AddressPair.None.With(address), pool.Name);
                 return true;
@@ -215,7 +228,7 @@ internal sealed class AddressSelector(
 
     /// <summary>Selects one address for each ClusterIP family from the pool. IPv4 comes first, as in MetalLB.</summary>
     private bool TrySelectAllFamilies(
-        ServiceState service, PoolState pool, bool canTakeReserved, out AddressSelection selection)
+        ServiceState service, PoolState pool, Fallback fallback, out AddressSelection selection)
     {
         selection = default;
         var pair = AddressPair.None;
@@ -223,7 +236,7 @@ internal sealed class AddressSelector(
         {
             if (!service.Request.Families.Contains(family))
                 continue;
-            if (SelectAddress(service, pool, family, canTakeReserved) is not { } address)
+            if (SelectAddress(service, pool, family, fallback) is not { } address)
                 return false;
             pair = pair.With(address);
         }
@@ -236,16 +249,39 @@ internal sealed class AddressSelector(
     /// Selects the Service's current or previous address if it is in the pool, otherwise the first free or shareable
     /// address in the order of the pool's ranges. Returns null if there is none.
     /// </summary>
-    /// <param name="canTakeReserved">Whether a reserved address may be selected if the pool is otherwise full.</param>
-    private IpAddress? SelectAddress(ServiceState service, PoolState pool, IpFamily family, bool canTakeReserved)
+    private IpAddress? SelectAddress(ServiceState service, PoolState pool, IpFamily family, Fallback fallback)
     {
         if (Previous.Find(service, family, pool) is { } previousAddress)
             return previousAddress;
-        if (HasTooManyConflicts(service))
-            return null;
         var unreserved = clock.Now < restoreEndsAt ? pool.FindLastUnreserved(family) : pool.FindFirstUnreserved(family);
         var selected = PreferEarlierSharedAddress(service, pool, family, unreserved);
-        return selected is null && canTakeReserved ? pool.FindFree(family, service.Conflicts) : selected;
+        if (fallback >= Fallback.Reserved)
+            selected ??= pool.FindFree(family, service.Conflicts);
+        if (fallback == Fallback.Any)
+            selected ??= FindLastResort(service, pool, family);
+        return selected;
+    }
+
+    /// <summary>
+    /// Returns one of the Service's own <c>spec.externalIPs</c>, else an address of a node or a subnet, and else an
+    /// address that had a conflict. Returns null if the pool is full.
+    /// </summary>
+    private IpAddress? FindLastResort(ServiceState service, PoolState pool, IpFamily family)
+    {
+        foreach (var address in service.Request.ExternalAddresses)
+        {
+            if (address.Family == family && pool.OtherUses.Contains(address) && pool.IsAssignable(address)
+                && addresses.IsAvailableTo(address, service))
+                return address;
+        }
+
+        foreach (var address in pool.LastResorts)
+        {
+            if (address.Family == family && !addresses.IsUsed(address))
+                return address;
+        }
+
+        return pool.FindFree(family, skipped: []);
     }
 
     /// <summary>
@@ -261,7 +297,7 @@ internal sealed class AddressSelector(
         foreach (var shared in addresses.GetSharedAddresses(key))
         {
             var isAssignable = shared.Family == family && ReferenceEquals(pools.Find(shared), pool)
-                && pool.IsAssignable(shared) && !service.Conflicts.Contains(shared);
+                && pool.IsAssignable(shared);
             var isEarlier = isAssignable && (selected is not { } other || IsEarlier(pool, shared, other));
             if (isEarlier && addresses.IsAvailableTo(shared, service))
                 selected = shared;

@@ -1,7 +1,6 @@
 using Clarion.Ipam.Addresses;
 using Clarion.Ipam.Pools;
 using Clarion.Ipam.Reasons;
-using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 
@@ -16,6 +15,8 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
     /// <summary>The maximum number of pools in a message. A longer list would be truncated in an Event.</summary>
     private const int MaxListedPools = 5;
 
+    private readonly UnavailableAddresses unavailable = new(addresses);
+
     public (AllocationReason Reason, string? Detail) Explain(ServiceState service)
     {
         var request = service.Request;
@@ -23,13 +24,6 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
             return (AllocationReason.NoPools, null);
         if (!request.RequestedAddresses.IsEmpty)
             return ExplainRequestedAddresses(service);
-        if (IsBlockedByConflicts(service))
-        {
-            return (AllocationReason.AllocationConflict,
-                $"Clarion withdrew {string.Join(", ", service.Conflicts)} because another host on the network replied "
-                + "for each address");
-        }
-
         return request.RequestedPool is { } name ? ExplainRequestedPool(request, name) : ExplainAutoAssignment(request);
     }
 
@@ -37,11 +31,18 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
     public static string DescribeFamilyMismatch(ServiceRequest request) =>
         $"The Service requests {Join(request.RequestedAddresses)}, but its ClusterIPs are {Join(request.Families)}";
 
-    /// <summary>Returns whether the Service has reached the conflict limit or would get a withdrawn address.</summary>
-    private bool IsBlockedByConflicts(ServiceState service) => AddressSelector.HasTooManyConflicts(service)
-        || service.Conflicts.Any(address =>
-            pools.Find(address) is { } pool && pool.IsAssignable(address) && !addresses.IsUsed(address)
-            && pools.GetCandidates(service.Request).Contains(pool));
+    /// <summary>Returns the fix for a result of <see cref="Explain"/>, or null if the catalog's remedy fits.</summary>
+    public string? FindFix(ServiceState service, AllocationReason reason)
+    {
+        if (reason == AllocationReason.AddressInUse)
+            return addresses.FindConflictFix(service);
+        if (reason != AllocationReason.PoolExhausted)
+            return null;
+        var request = service.Request;
+        return pools.GetCandidates(request)
+            .Where(pool => pool.MatchesServiceSelectors(request) && pool.FindMissingFamily(request) is null)
+            .Select(pool => unavailable.FindFix(pool, request.Families)).FirstOrDefault(fix => fix is not null);
+    }
 
     private (AllocationReason Reason, string? Detail) ExplainRequestedAddresses(ServiceState service)
     {
@@ -70,9 +71,6 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
     {
         var request = service.Request;
         var pool = pools.Find(address);
-        var canRequest = pool is not null && AddressSelector.CanRequest(service, pool, address);
-        if (!canRequest && pools.Configuration.FindHost(address) is { } host)
-            return (AllocationReason.AddressReserved, $"Requested address {host}");
         if (pool is null)
         {
             return pools.IsFrozen(address, request.RequestedPool)
@@ -80,7 +78,8 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
                 : (AllocationReason.AddressNotInPool, $"Requested address {address} is not in any pool");
         }
 
-        if (!canRequest && pools.FindHost(address) is { } owner)
+        var canRequest = AddressSelector.CanRequest(service, pool, address);
+        if (!canRequest && pool.FindProtectedHost(address) is { } owner)
             return (AllocationReason.AddressReserved, $"Requested address {owner}");
         if (request.RequestedPool is { } name && name != pool.Name)
         {
@@ -129,7 +128,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         if (pool.FindMissingFamily(request) is { } missing)
             return (AllocationReason.PoolLacksFamily, $"Requested pool \"{name}\" has no {missing} addresses");
         return (AllocationReason.PoolExhausted,
-            $"Requested pool \"{name}\" has no free {Join(request.Families)} address{DescribeHostAddresses(pool)}");
+            $"Requested pool \"{name}\" has no free {Join(request.Families)} address{DescribeCauses(pool, request)}");
     }
 
     private (AllocationReason Reason, string? Detail)? ExplainStandby(PoolName name)
@@ -158,7 +157,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         foreach (var pool in listedPools)
         {
             var cause = fullPools.Contains(pool)
-                ? $"is full{DescribeHostAddresses(pool)}"
+                ? $"is full{DescribeCauses(pool, request)}"
                 : DescribeUnusablePool(pool, request);
             parts.Add($"pool \"{pool.Name}\" {cause}");
         }
@@ -186,8 +185,8 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
             : "is reserved for other Services";
     }
 
-    private static string DescribeHostAddresses(PoolState pool) =>
-        pool.Hosts.IsEmpty ? "" : $" ({HostAddress.Describe(pool.Hosts)})";
+    private string DescribeCauses(PoolState pool, ServiceRequest request) =>
+        unavailable.Describe(pool, request.Families) is { } causes ? $" ({causes})" : "";
 
     private static string Join<T>(IEnumerable<T> items) => string.Join(" and ", items);
 }

@@ -63,7 +63,7 @@ internal sealed class Assigner(
             return AssignmentState.None;
         }
 
-        ReleaseUnusableAddresses(service);
+        ReleaseRemovedFamilies(service);
         var state = checker.GetState(service, out var pool);
         if (state == AssignmentState.Orphaned)
         {
@@ -110,6 +110,10 @@ internal sealed class Assigner(
             else if (pools.Find(address) is { } pool)
                 OfferFreeAddress(address, pool);
         }
+
+        foreach (var pool in addresses.PoolsWithChangedOtherUses)
+            UpdateExhaustionMessages(pool);
+        addresses.PoolsWithChangedOtherUses.Clear();
     }
 
     /// <summary>Returns the reason why the Service cannot have any address, or null if it is eligible.</summary>
@@ -244,19 +248,14 @@ internal sealed class Assigner(
         }
     }
 
-    /// <summary>
-    /// Releases the addresses that a Service must not keep even for a grace period: those of an IP family that it no
-    /// longer has, and those of a node or the API server.
-    /// </summary>
-    private void ReleaseUnusableAddresses(ServiceState service)
+    /// <summary>Releases the address of an IP family that the Service no longer has, without a grace period.</summary>
+    private void ReleaseRemovedFamilies(ServiceState service)
     {
         var heldAddresses = service.Addresses;
         for (var i = 0; i < heldAddresses.Count; i++)
         {
             if (!service.Request.Families.Contains(heldAddresses[i].Family))
                 assignments.ReleaseAddress(service, heldAddresses[i], LossReason.FamilyRemoved);
-            else if (pools.Configuration.FindHost(heldAddresses[i]) is not null)
-                assignments.ReleaseAddress(service, heldAddresses[i], LossReason.HostAddress);
         }
 
         if (service.Addresses.Count == 0)
@@ -277,9 +276,17 @@ internal sealed class Assigner(
         }
     }
 
+    private void UpdateExhaustionMessages(PoolState pool)
+    {
+        var waiting = waitIndex.GetWaiting(WaitKey.FromPool(pool.Name, IpFamily.IPv4))
+            .Union(waitIndex.GetWaiting(WaitKey.FromPool(pool.Name, IpFamily.IPv6)));
+        foreach (var service in waiting.Where(service => service.Outcome.Reason == AllocationReason.PoolExhausted))
+            PublishFailure(service);
+    }
+
     private void PublishFailure(ServiceState service)
     {
         var (reason, detail) = explainer.Explain(service);
-        publisher.Publish(service, reason, detail);
+        publisher.Publish(service, reason, detail, explainer.FindFix(service, reason));
     }
 }

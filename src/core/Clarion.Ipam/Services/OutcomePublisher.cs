@@ -11,11 +11,12 @@ internal sealed class OutcomePublisher(PoolTable pools, MissingPoolTracker missi
     /// <summary>Gets or sets the outbox that receives outcomes. The allocator sets it for each event.</summary>
     public Outbox<AllocationOutcome> Outbox { get; set; } = new();
 
-    public void Publish(ServiceState service, AllocationReason reason, string? detail = null)
+    public void Publish(ServiceState service, AllocationReason reason, string? detail = null, string? fix = null)
     {
         var pool = service.Addresses.Count > 0 ? service.Pool : null;
         var outcome = new AllocationOutcome(service.Name, service.Addresses, pool, reason, detail)
         {
+            Fix = fix,
             LastLoss = service.LastLoss,
             RequestError = reason == AllocationReason.InvalidRequest ? service.Request.Error : null,
             ForeignRequestMismatch = DescribeMismatch(service),

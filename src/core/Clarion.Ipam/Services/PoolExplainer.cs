@@ -2,7 +2,6 @@ using Clarion.Ipam.Addresses;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Pools;
 using Clarion.Ipam.Reasons;
-using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 
@@ -14,6 +13,8 @@ namespace Clarion.Ipam.Services;
 /// </summary>
 internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
 {
+    private readonly UnavailableAddresses unavailable = new(addresses);
+
     /// <summary>
     /// Returns a verdict for each active pool, sorted by name, followed by one for each standby or frozen pool.
     /// </summary>
@@ -32,7 +33,13 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
         if (IsServedBy(service, pool))
             return new PoolVerdict(pool.Name, PoolReason.Selected, null);
         var (reason, detail) = FindExclusionReason(service, pool) ?? (PoolReason.LowerPriority, null);
-        return new PoolVerdict(pool.Name, reason, detail);
+        var fix = reason switch
+        {
+            PoolReason.PoolExhausted => unavailable.FindFix(pool, service.Request.Families),
+            PoolReason.AddressInUse => addresses.FindConflictFix(service),
+            _ => null,
+        };
+        return new PoolVerdict(pool.Name, reason, detail, fix);
     }
 
     private bool IsServedBy(ServiceState service, PoolState pool) =>
@@ -90,7 +97,7 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
     {
         foreach (var address in service.Request.RequestedAddresses)
         {
-            if (pools.FindHost(address) is { } host)
+            if (pool.FindProtectedHost(address) is { } host)
                 return (PoolReason.AddressReserved, $"Requested address {host}");
             if (pool.IsAvoided(address))
                 return (PoolReason.AddressAvoided, $"Requested address {address} is excluded by avoidBuggyIPs");
@@ -101,7 +108,7 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
         return null;
     }
 
-    private static (PoolReason Reason, string? Detail)? CheckAvailability(ServiceRequest request, PoolState pool)
+    private (PoolReason Reason, string? Detail)? CheckAvailability(ServiceRequest request, PoolState pool)
     {
         if (request.RequestedPool is null && !pool.Definition.AutoAssign)
             return (PoolReason.AutoAssignDisabled, null);
@@ -115,10 +122,10 @@ internal sealed class PoolExplainer(PoolTable pools, AddressTable addresses)
         if (exhaustedFamilies.IsEmpty || canUseOtherFamily)
             return null;
 
-        var hostsSuffix = pool.Hosts.IsEmpty ? "" : $"; {HostAddress.Describe(pool.Hosts)}";
+        var suffix = unavailable.Describe(pool, request.Families) is { } causes ? $"; {causes}" : "";
         return (PoolReason.PoolExhausted,
             $"The pool has no free {exhaustedFamilies[0]} address ({pool.GetUsedCount(exhaustedFamilies[0])} in "
-                + $"use{hostsSuffix})");
+                + $"use{suffix})");
     }
 
     private static string DescribeAllowedNamespaces(AddressPool pool)

@@ -56,6 +56,8 @@ internal sealed class WaitRegistrar(PoolTable pools, PreviousAddresses previous,
             waits.Add(service, WaitKey.FromPool(pool.Name, family));
             if (service.Record.Find(family) is { } recorded)
                 waits.Add(service, WaitKey.FromRecord(recorded));
+            foreach (var external in service.Request.ExternalAddresses)
+                waits.Add(service, WaitKey.FromRecord(external));
         }
     }
 }

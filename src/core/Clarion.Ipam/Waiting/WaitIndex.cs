@@ -20,6 +20,9 @@ internal sealed class WaitIndex
             : firstWaiters.Count;
     }
 
+    /// <summary>Returns the Services that wait for a key, oldest first.</summary>
+    public IEnumerable<ServiceState> GetWaiting(WaitKey key) => byKey.GetValueOrDefault(key) ?? [];
+
     public void Add(ServiceState service, WaitKey key)
     {
         if (!byKey.TryGetValue(key, out var waiting))
@@ -87,7 +90,7 @@ internal readonly record struct WaitKey(
     /// <summary>Creates a key for an explicitly requested address.</summary>
     public static WaitKey FromAddress(IpAddress address) => new(default, default, address, null);
 
-    /// <summary>Creates a key for an address in a Service's record.</summary>
+    /// <summary>Creates a key for an address in a Service's record or <c>spec.externalIPs</c>.</summary>
     public static WaitKey FromRecord(IpAddress address) => new(default, default, address, null, IsRecorded: true);
 
     /// <summary>Creates a key for any address that is shared under a sharing key.</summary>

@@ -39,6 +39,7 @@ public static class AdmissionValidator
         var existingErrors = before.Errors.Concat(before.Warnings).ToHashSet();
         var errorsByIsRejecting = after.Errors
             .Concat(after.Warnings)
+            .Concat(FindSharedAddresses(write, after))
             .Concat(FindInUseErrors(write, before, after, services))
             .Where(error => error.Subject == write.Source || !existingErrors.Contains(error))
             .OrderBy(existingErrors.Contains)
@@ -86,6 +87,14 @@ public static class AdmissionValidator
             { Before: BfdProfile, After: null } => Dependents.CheckBfdProfile(write.Source, after),
             _ => [],
         };
+
+    /// <summary>Warns about the host addresses that the written pool allows, before any Service has them.</summary>
+    private static IEnumerable<Diagnostic> FindSharedAddresses(ProposedWrite write, Configuration after) =>
+        from pool in after.Pools
+        where write.After is IPAddressPool && pool.Name.Value == write.Metadata.Name
+        from host in after.GetHostAddresses(pool)
+        where !host.IsProtectedIn(pool)
+        select ValidationReason.SharedAddress.ToWarning(write.Source, "spec.addresses", host.DescribeRisk());
 
     private static Diagnostic CreateWrongNamespaceError(ProposedWrite write, string ownNamespace) =>
         ValidationReason.NamespaceNotWatched.ToError(write.Source, "metadata.namespace",

@@ -29,19 +29,14 @@ public static class SubnetAddresses
     {
         if (subnet.Length >= subnet.Network.BitCount - 1)
             return [];
-        if (subnet.Network.Family == IpFamily.IPv6)
-            return [new HostAddress(subnet.Network, $"subnet {subnet} as its subnet-router anycast address")];
-        return
-        [
-            new HostAddress(subnet.Network, $"subnet {subnet} as its network address"),
-            new HostAddress(subnet.Last, $"subnet {subnet} as its broadcast address"),
-        ];
+        return subnet.Network.Family == IpFamily.IPv6
+            ? [Create(subnet.Network, "subnet-router anycast")]
+            : [Create(subnet.Network, "network"), Create(subnet.Last, "broadcast")];
+
+        HostAddress Create(IpAddress address, string role) =>
+            new(address, $"subnet {subnet} as its {role} address", HostAddressKind.Subnet);
     }
 }
 
 /// <summary>An address on a node's interface.</summary>
-public readonly record struct ReportedAddress(string Interface, IpAddress Address, Prefix Subnet)
-{
-    /// <summary>Gets whether the address is a /32 or /128, which has no subnet.</summary>
-    public bool IsSingle => Subnet.Length == Address.BitCount;
-}
+public readonly record struct ReportedAddress(string Interface, IpAddress Address, Prefix Subnet);

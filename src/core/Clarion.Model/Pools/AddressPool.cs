@@ -30,7 +30,7 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     public bool Contains(IpAddress address) => Ranges.Any(range => range.Contains(address));
 
     /// <summary>
-    /// Returns whether the address is an entry of its own: a /32, a /128 or a range of one. That is how an operator
+    /// Returns whether the address is a separate entry: a /32, a /128 or a range of one. That is how an operator
     /// allows an address that also belongs to a node, a gateway or the API server.
     /// </summary>
     public bool NamesIndividually(IpAddress address) => Ranges.Contains(new IpRange(address, address));

@@ -45,9 +45,7 @@ public sealed record Configuration
     /// <summary>Gets the problems that should be fixed but do not make an object invalid.</summary>
     public ImmutableArray<Diagnostic> Warnings { get; init; } = [];
 
-    /// <summary>
-    /// Gets the sorted pool addresses that belong to a node or the API server. They are never assigned or announced.
-    /// </summary>
+    /// <summary>Gets the sorted pool addresses that belong to a node or the API server.</summary>
     public ImmutableArray<HostAddress> HostAddresses { get; init; } = [];
 
     /// <summary>Returns the node or API server that uses an address, or null if there is none.</summary>

@@ -6,7 +6,7 @@ using Clarion.Model.Validation;
 namespace Clarion.Model.Tracking;
 
 /// <summary>
-/// Excludes the addresses of nodes and the API server from pools. The pools stay active and get a warning.
+/// Finds the addresses of nodes and the API server in pools. A pool that must exclude one gets a warning.
 /// </summary>
 internal static class HostAddressExclusion
 {
@@ -36,7 +36,7 @@ internal static class HostAddressExclusion
 
         var warnings =
             from pool in configuration.Pools
-            let poolHosts = result.GetHostAddresses(pool)
+            let poolHosts = result.GetHostAddresses(pool).RemoveAll(host => !host.IsProtectedIn(pool))
             where !poolHosts.IsEmpty
             select CreateWarning(pool, poolHosts, legacyName);
         return result with { Warnings = [.. configuration.Warnings, .. warnings] };
@@ -52,6 +52,6 @@ internal static class HostAddressExclusion
                 : new ObjectId("ConfigMap", legacyName),
             legacyName is null ? "spec.addresses" : $"data.{LegacyDocument.DataKey}",
             $"{HostAddress.Describe(hosts)}, so Clarion never assigns {pronoun}",
-            $"Remove {pronoun} from pool \"{pool.Name}\".");
+            $"Remove {pronoun} from pool \"{pool.Name}\". {HostAddress.HowToAllow}");
     }
 }

@@ -1,3 +1,5 @@
+using Clarion.Model.Hosts;
+
 namespace Clarion.Model.Validation;
 
 /// <summary>
@@ -22,6 +24,7 @@ public enum ValidationReason
     UnknownReference,
     UnannouncedPool,
     ContainsHostAddress,
+    SharedAddress,
     NamespaceNotWatched,
     InvalidRequestedAddress,
     UnknownAnnotation,
@@ -120,8 +123,12 @@ public static class ValidationReasons
             "The pool has the same addresses as an older pool, which applies until it is deleted.",
             "Delete the older pool to complete the rename. No Service changes its IP."),
         ValidationReason.ContainsHostAddress => (
-            "The pool contains an address of a node or the API server. Assigning it would make that host unreachable.",
-            "Remove the address from the pool. Until then, Clarion skips it and assigns the other addresses normally."),
+            "A range of the pool contains a node's InternalIP or an address of the API server, which Clarion skips.",
+            $"Remove the address from the pool. {HostAddress.HowToAllow}"),
+        ValidationReason.SharedAddress => (
+            "The address also belongs to a node, a gateway or the API server, so a Service with this IP can intercept "
+            + "traffic to that host.",
+            "Reserve the pool for trusted Services with serviceAllocation, and avoid the ports that the host uses."),
         ValidationReason.NamespaceNotWatched => (
             "The object is in a namespace that Clarion does not watch.",
             "Create it in the namespace where Clarion is installed."),

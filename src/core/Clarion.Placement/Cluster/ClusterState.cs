@@ -125,12 +125,6 @@ public sealed record ClusterState
     }
 
     /// <summary>
-    /// Returns whether one of the Service's addresses is also the address of a node or an API server.
-    /// </summary>
-    internal bool HasHostAddress(ServiceFacts service) =>
-        service.Addresses.Any(address => Configuration.FindHost(address) is not null);
-
-    /// <summary>
     /// Returns the sorted group of Services that must be announced from the same node as the given Service. The group
     /// contains the Service and all Services that share an address with it, directly or transitively. It is empty for a
     /// Service without an address.

@@ -49,9 +49,7 @@ internal sealed class NodeEligibility<TRule>
         var pool = cluster.FindPool(service);
         var rules = effectiveRules.GetRules(service, pool);
         // Ranked is used here to mean that nothing prevents the Service from being announced.
-        if (cluster.HasHostAddress(service))
-            reason = PlacementReason.IpUsedByHost;
-        else if (rules.IsEmpty && pool is null)
+        if (rules.IsEmpty && pool is null)
             reason = PlacementReason.IpNotAllowed;
         else if (!slices.Any(slice => slice.HasUsableEndpoint))
             reason = PlacementReason.NoEndpoints;

@@ -38,7 +38,7 @@ internal sealed class OrphanTracker<TRule>(TimeSpan gracePeriod, Func<ClusterSta
         var previous = getRules(before);
         var next = getRules(after);
         var previouslyAnnounced = before.Services.Values
-            .Where(service => after.Services.ContainsKey(service.Name) && !before.HasHostAddress(service))
+            .Where(service => after.Services.ContainsKey(service.Name))
             .Select(service => (Service: service, Rules: previous.GetRules(service, before.FindPool(service))))
             .Where(entry => !entry.Rules.IsEmpty)
             .ToList();

@@ -32,6 +32,12 @@ internal sealed class GroupEligibility
     /// <summary>The nodes that are eligible for all included Services if their subnets are disregarded.</summary>
     public ImmutableArray<NodeFacts> CommonNodes { get; private set; } = [];
 
+    /// <summary>
+    /// The eligible node that has an address of the group as its InternalIP or ExternalIP, or null. It takes
+    /// precedence, because any other owner would attract the node's own traffic.
+    /// </summary>
+    public NodeFacts? HostNode { get; private set; }
+
     /// <summary>The excluded Services, each with the reason.</summary>
     public IReadOnlyDictionary<ServiceName, PlacementReason> Excluded => excluded;
 
@@ -69,9 +75,11 @@ internal sealed class GroupEligibility
         if (result.included.Count > 0)
         {
             result.CommonNodes = commonNodes;
-            var nodesOnSubnet = InterfaceEligibility.KeepNodesOnSubnet(
-                result.included, commonNodes, cluster.Candidates);
-            result.Group = result.Group with { Eligible = result.ApplyPreferenceWeights(nodesOnSubnet) };
+            result.HostNode = FindHostNode(cluster, facts, commonNodes);
+            var bestNodes = result.HostNode is { } hostNode
+                ? [hostNode]
+                : InterfaceEligibility.KeepNodesOnSubnet(result.included, commonNodes, cluster.Candidates);
+            result.Group = result.Group with { Eligible = result.ApplyPreferenceWeights(bestNodes) };
         }
 
         result.Owner = result.FindOwner(cluster);
@@ -80,6 +88,18 @@ internal sealed class GroupEligibility
         result.IsOwnerDraining = result.Owner is { } owner
             && cluster.Nodes.GetValueOrDefault(owner) is { IsExcluded: true } or { IsCordoned: true };
         return result;
+    }
+
+    private static NodeFacts? FindHostNode(
+        ClusterState cluster, ImmutableArray<ServiceFacts> services, ImmutableArray<NodeFacts> nodes)
+    {
+        foreach (var address in services.SelectMany(service => service.Addresses))
+        {
+            if (cluster.Configuration.FindHost(address)?.Node is { } name && cluster.Candidates.Contains(name))
+                return nodes.FirstOrDefault(node => node.Name == name);
+        }
+
+        return null;
     }
 
     private NodeName? FindOwner(ClusterState cluster)

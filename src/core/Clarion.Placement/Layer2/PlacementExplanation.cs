@@ -51,7 +51,7 @@ public sealed record PlacementExplanation(
             var isEligibleForGroup = isIncluded && eligibleNodes.Contains(node.Name);
             var reason = isEligibleForGroup ? NodeReason.SpeakerNotReady : NodeReason.SharedIpIneligible;
             if (isIncluded && !isEligibleForGroup && commonNodes.Contains(node.Name))
-                reason = NodeReason.NotOnSubnet;
+                reason = group.HostNode is null ? NodeReason.NotOnSubnet : NodeReason.AddressOfOtherNode;
             if (eligibility.FindIneligibilityReason(node) is { } ineligibilityReason)
                 reason = NodeReasons.FromPlacementReason(ineligibilityReason);
             verdicts.Add(new NodeVerdict(node.Name, reason, 0));

@@ -41,6 +41,9 @@ public enum NodeReason
 
     /// <summary>The node has no usable interface in the IP's subnet, and another eligible node has one.</summary>
     NotOnSubnet,
+
+    /// <summary>The IP is the InternalIP or ExternalIP of another eligible node.</summary>
+    AddressOfOtherNode,
 }
 
 /// <summary>The messages for <see cref="NodeReason"/>.</summary>
@@ -102,6 +105,9 @@ public static class NodeReasons
         NodeReason.NoListedInterface => (
             "None of the interfaces that the L2Advertisement lists is usable on the node.",
             "To use this node, bring the interface up or add the node's interface name to spec.interfaces."),
+        NodeReason.AddressOfOtherNode => (
+            "The IP is an address of another node, so that node takes precedence.",
+            "No action needed."),
         NodeReason.NotOnSubnet => (
             "The node has no usable interface in the IP's subnet, so nodes that have one take precedence.",
             "To use this node, connect it to that network and give the interface an address in the subnet."),

@@ -33,9 +33,6 @@ public enum PlacementReason
     /// <summary>No single pool contains the Service's addresses.</summary>
     IpNotAllowed,
 
-    /// <summary>One of the Service's addresses belongs to a node or the API server.</summary>
-    IpUsedByHost,
-
     /// <summary>The Service allows IP sharing, but one of its advertisements has serviceSelectors.</summary>
     SharedIpWithServiceSelector,
 
@@ -106,9 +103,6 @@ public static class PlacementReasons
         PlacementReason.IpNotAllowed => (
             "The Service has an IP outside all pools, or its IPs belong to different pools.",
             "Add the IPs to a single IPAddressPool, or let the controller assign a new IP."),
-        PlacementReason.IpUsedByHost => (
-            "The Service's IP belongs to a node or the API server, so announcing it would make that host unreachable.",
-            "Wait for the controller to remove the IP. If this persists, check that the controller is running."),
         PlacementReason.SharedIpWithServiceSelector => (
             "The Service allows IP sharing, but an L2Advertisement that applies to it has serviceSelectors.",
             "Remove serviceSelectors from the L2Advertisement, or the allow-shared-ip annotation from the Service."),

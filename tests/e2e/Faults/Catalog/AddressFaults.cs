@@ -33,13 +33,20 @@ internal static class AddressFaults
             Setup = OutsideSubnet with { Client = "far" },
             Prepare = "add router route $IP4 dev eth0; add router route $IP6 dev eth0",
         },
-        new Fault("pool has only the gateway's IP", Outage.IPv4, "Down (PoolExhausted|NoMatchingPool|NoAddress)")
+        new Fault("requested IP is the gateway's", Outage.IPv4, "Down AddressReserved")
         {
-            Setup = SingleStack with { IPv4 = "10.89.0.1" },
+            Setup = SingleStack with
+            {
+                IPv4 = "10.89.0.1",
+                Pool = "10.89.0.1-10.89.0.2",
+                Annotations = "metallb.io/loadBalancerIPs: 10.89.0.1",
+            },
         },
         new Fault("pool starts with the network address", Outage.None, null)
         {
-            Setup = SingleStack with { Pool = "10.89.0.0/32, $IP4/32" },
+            Setup = SingleStack with { Pool = "10.89.0.0/31, $IP4/32" },
+            // The pool overlaps that of the previous fault.
+            Scope = FaultScope.ClusterAlone,
         },
         new Fault("pool starts with another host's IP", Outage.None, null)
         {

@@ -46,9 +46,29 @@ public sealed class DecisionTests
             reasons.UnionWith(expected.Values.OfType<AllocationOutcome>().Select(outcome => outcome.Reason));
         });
         // The random clusters must cover nearly every reason, or the comparison proves too little.
-        AllocationReason[] uncoveredReasons =
-            [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided, AllocationReason.AllocationConflict];
+        AllocationReason[] uncoveredReasons = [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided];
         Assert.Empty(Enum.GetValues<AllocationReason>().Except([.. reasons, .. uncoveredReasons]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Allocation_starts_when_the_reports_are_listed_or_after_a_timeout(bool areReportsListed)
+    {
+        using var server = new ScriptedServer();
+        await using var client = server.CreateClient(time);
+        var informers = new ControllerInformers(client, RandomCluster.ClarionNamespace, time, NullLogger.Instance);
+        using var source = new NodeNetworkSource(informers.SpeakerReports, () => { });
+        Assert.False(source.TryCompleteSync(Instant.Zero));
+
+        var script = new InformerScript(new Random(1));
+        script.Add(informers.SpeakerReports, []);
+        if (areReportsListed)
+            script.CompleteInitialSync();
+        var now = areReportsListed ? Instant.Zero : source.NextDeadline!.Value;
+        Assert.Null(source.Take(now));
+        Assert.True(source.TryCompleteSync(now));
+        Assert.Null(source.NextDeadline);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public abstract class HostAddressTests(ServerFixture api)
     }
 
     [Fact]
-    public async Task IP_is_revoked_from_a_Service_when_a_node_joins_with_that_IP()
+    public async Task Service_keeps_its_IP_when_a_node_joins_with_that_IP()
     {
         await using var harness = await ControllerHarness.CreateAsync(api);
         await harness.CreatePoolAsync("first", "10.88.1.1-10.88.1.4");
@@ -78,9 +78,10 @@ public abstract class HostAddressTests(ServerFixture api)
         await harness.WaitForIpsAsync("by-annotation", "10.88.1.2");
 
         await harness.AddNodeAsync("10.88.1.1", "10.88.1.2");
-        await harness.WaitForIpsAsync("web", "10.88.1.3");
-        await harness.WaitForReasonAsync("by-annotation", "AddressReserved");
-        await harness.WaitForIpsAsync("by-annotation");
-        await harness.WaitForEventAsync("by-annotation", "ClearAssignment", "10.88.1.2");
+        await harness.WaitForEventAsync("first", "ConfigurationWarning", "10.88.1.2 belongs to node");
+        await harness.CreateServiceAsync("next");
+        await harness.WaitForIpsAsync("next", "10.88.1.3");
+        await harness.WaitForIpsAsync("web", "10.88.1.1");
+        await harness.WaitForIpsAsync("by-annotation", "10.88.1.2");
     }
 }

@@ -8,24 +8,23 @@ namespace Clarion.Tests.Integration.Controller;
 public sealed class NodeNetworkReaderTests
 {
     [Theory]
-    [InlineData("eth0", "10.0.0.11/24", "10.0.0.11 10.0.0.0 10.0.0.255", "")]
-    [InlineData("eth0", "10.0.0.11/23", "10.0.0.11 10.0.0.0 10.0.1.255", "")]
-    [InlineData("eth0", "10.0.0.11/31", "10.0.0.11", "")]
-    [InlineData("eth0", "10.0.0.11/32", "", "10.0.0.11")]
-    [InlineData("eth0", "fd00::11/64", "fd00::11 fd00::", "")]
-    [InlineData("eth0", "fd00::11/127", "fd00::11", "")]
-    [InlineData("eth0", "fd00::11/128", "", "fd00::11")]
-    [InlineData("kube-ipvs0", "10.0.0.11/32", "", "")]
-    [InlineData("eth0", "10.0.0.11/33", "", "")]
-    public void Interface_address_excludes_itself_and_the_addresses_that_its_subnet_reserves(
-        string name, string address, string expectedSubnetAddresses, string expectedSingleAddresses)
+    [InlineData("eth0", "10.0.0.11/24", "10.0.0.11 10.0.0.0 10.0.0.255")]
+    [InlineData("eth0", "10.0.0.11/23", "10.0.0.11 10.0.0.0 10.0.1.255")]
+    [InlineData("eth0", "10.0.0.11/31", "10.0.0.11")]
+    [InlineData("eth0", "10.0.0.11/32", "10.0.0.11")]
+    [InlineData("eth0", "fd00::11/64", "fd00::11 fd00::")]
+    [InlineData("eth0", "fd00::11/127", "fd00::11")]
+    [InlineData("eth0", "fd00::11/128", "fd00::11")]
+    [InlineData("kube-ipvs0", "10.0.0.11/32", "")]
+    [InlineData("eth0", "10.0.0.11/33", "")]
+    public void Interface_address_yields_itself_and_the_addresses_that_its_subnet_reserves(
+        string name, string address, string expected)
     {
         var network = Read(new SpeakerReport
         {
             Host = new HostSection { Interfaces = [new HostInterface { Name = name, Addresses = [address] }] },
         });
-        Assert.Equal(expectedSubnetAddresses, string.Join(' ', network.SubnetAddresses.Select(host => host.Address)));
-        Assert.Equal(expectedSingleAddresses, string.Join(' ', network.SingleAddresses));
+        Assert.Equal(expected, string.Join(' ', network.Hosts.Select(host => host.Address)));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
+using Clarion.Model.Hosts;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Controller;
@@ -40,7 +41,7 @@ public abstract class UnusableAddressTests(ServerFixture api)
         await harness.CreateServiceAsync("router", null, ("metallb.io/loadBalancerIPs", "10.89.0.1"));
         Assert.Equal(
             "Requested address 10.89.0.1 belongs to the gateway of node \"n1\". Request another address. "
-                + "To reach a Service on a node's address, use a NodePort.",
+                + HostAddress.HowToAllow,
             await harness.WaitForReasonAsync("router", "AddressReserved"));
     }
 }

@@ -286,26 +286,35 @@ public sealed class DiagnosisTests
         Assert.DoesNotContain("The address is free", run.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("192.0.2.7", "192.0.2.7 is in spec.externalIPs of Service shop/internal.")]
+    [InlineData("192.0.2.0", "192.0.2.0 is excluded by avoidBuggyIPs")]
+    [InlineData("192.0.2.8", "The address is free")]
+    public async Task Explain_command_reports_whether_an_unassigned_IP_is_available(string ip, string expected)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Modify("IPAddressPool", "first", pool => pool["spec"]!["avoidBuggyIPs"] = true)
+            .SetReport("n1", "host", "{interfaces: [{name: eth0, addresses: [192.0.2.8/32]}]}")
+            .Add("{kind: Service, metadata: {name: internal, namespace: shop}, spec: {externalIPs: [192.0.2.7]}}");
+        Assert.Contains(expected, (await RecordedCli.RunAsync(api, $"explain {ip}")).Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Node_IP_inside_a_pool_is_reported_by_pools_warnings_and_explain()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Modify("Node", "n1", node => node["status"]!["addresses"] = JsonNode.Parse(
             """[{"type": "InternalIP", "address": "192.0.2.1"}]"""));
-        api.SetReport("n1", "layer2", "{}");
         const string OwnerMessage = "192.0.2.1 belongs to node \"n1\"";
         foreach (var command in (string[])["pools", "warnings"])
             Assert.Contains(OwnerMessage, (await RecordedCli.RunAsync(api, command)).Output, StringComparison.Ordinal);
         var addressResult = await RecordedCli.RunAsync(api, "explain 192.0.2.1");
         Assert.Contains("Belongs to:     node \"n1\"\n", addressResult.Output, StringComparison.Ordinal);
         Assert.Equal(
-            [
-                "StatusOutdated Service/shop/web", "IpUsedByHost Service/shop/web",
-                "ContainsHostAddress IPAddressPool/first",
-            ],
-            await GetWarningsAsync(api));
+            ["ContainsHostAddress IPAddressPool/first", "SharedAddress Service/shop/web"],
+            (await GetWarningsAsync(api)).Order(StringComparer.Ordinal));
 
-        api.Modify("Service", "web", service =>
+        api.Modify("Service", "web", service => service.Remove("status")).Modify("Service", "web", service =>
             service["metadata"]!["annotations"]!["metallb.io/loadBalancerIPs"] = "192.0.2.1");
         var result = JsonNode.Parse((await RecordedCli.RunAsync(api, "explain shop/web -o json")).Output)!;
         Assert.Equal("AddressReserved", (string?)result["service"]!["allocation"]);

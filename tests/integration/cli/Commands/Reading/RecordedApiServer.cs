@@ -202,9 +202,9 @@ internal sealed class RecordedApiServer : IAsyncDisposable
             var path = term.Split('=')[0] == "source" ? "source.component" : term.Split('=')[0];
             var value = term.Split('=')[1];
             JsonNode? node = item;
-            foreach (var part in path.Split('.'))
+            foreach (var part in path.TrimEnd('!').Split('.'))
                 node = node?[part];
-            return (string?)node == value;
+            return path.EndsWith('!') ? (string?)node != value : (string?)node == value;
         });
 
     /// <summary>

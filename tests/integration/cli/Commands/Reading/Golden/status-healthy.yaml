@@ -35,7 +35,7 @@ pools:
   used:
     ipv4:
       used: 1
-      free: 14
+      free: 15
   waiting: 0
   state: active
   addresses:
