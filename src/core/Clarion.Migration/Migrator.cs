@@ -141,7 +141,7 @@ public static class Migrator
 /// <param name="NotChecked">The input objects that no source recognized.</param>
 public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadOnlyList<InputObject> NotChecked)
 {
-    /// <summary>Whether an access control or a fixed IP would be lost, or a setting is invalid.</summary>
+    /// <summary>Whether an access control, an IP or an announcement would be lost, or a setting is invalid.</summary>
     public bool HasProblem =>
         Objects.SelectMany(report => report.Lost).Any(setting => setting.Diagnostic.IsError);
 }

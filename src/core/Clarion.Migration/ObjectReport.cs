@@ -51,7 +51,8 @@ public sealed class ObjectReport(InputObject input)
         Lose(diagnostic with { Field = field, Fix = fix, Effect = effect }, impact);
     }
 
-    internal void Lose(Diagnostic diagnostic, LossImpact impact = LossImpact.Setting)
+    /// <summary>Records a loss. The impact determines the severity of the diagnostic.</summary>
+    public void Lose(Diagnostic diagnostic, LossImpact impact = LossImpact.Setting)
     {
         var severity = impact == LossImpact.Setting ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
         var subject = new ObjectId(input.Kind, input.Namespace, input.Name);
@@ -83,6 +84,9 @@ public enum LossImpact
 
     /// <summary>A Service would lose the IP that it has or requests.</summary>
     FixedIP,
+
+    /// <summary>A Service would keep its IP, but no node would announce it with a protocol that it uses.</summary>
+    Announcement,
 
     /// <summary>A restriction on clients would no longer be enforced.</summary>
     AccessControl,

@@ -36,8 +36,8 @@ internal sealed class MigrateCommand : DocumentedCommand
             + "every setting that would be lost. The command changes nothing.",
             "The converted objects go to standard output, and the report goes to standard error. With --output json "
             + "or yaml, standard output has the report, which includes the objects.",
-            "The exit code is 1 if an access control or a fixed IP would be lost, or if the input is invalid. It is 3 "
-            + "if a resource that could contain either cannot be listed.",
+            "The exit code is 1 if an access control, an IP or an announcement would be lost, or if the input is "
+            + "invalid. It is 3 if a resource that these checks need cannot be listed.",
         ];
         Add(paths);
         Add(output);
@@ -57,7 +57,8 @@ internal sealed class MigrateCommand : DocumentedCommand
         var reader = new MigrationReader();
         if (await reader.ReadPathsAsync(names, invocation.Terminal, cancellationToken) is { } error)
             return invocation.Fail(error, ExitCode.UsageError);
-        return Migrate(reader, parsed.GetRequiredValue(cluster.Namespace), isCluster: false, format);
+        var report = Migrate(reader, parsed.GetRequiredValue(cluster.Namespace), isCluster: false);
+        return Print(report, reader.Gaps, format);
     }
 
     private async Task<int> MigrateClusterAsync(
@@ -67,20 +68,20 @@ internal sealed class MigrateCommand : DocumentedCommand
             return invocation.Print(CommandOutcome.Failed(error), format);
         var reader = new MigrationReader();
         await reader.ReadClusterAsync(session, cancellationToken);
+        var report = Migrate(reader, session.Namespace, isCluster: true);
+        reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, report, cancellationToken));
         session.Progress.Dispose();
-        return Migrate(reader, session.Namespace, isCluster: true, format);
+        return Print(report, reader.Gaps, format);
     }
 
-    private int Migrate(MigrationReader reader, string ns, bool isCluster, OutputFormat format)
+    private static MigrationReport Migrate(MigrationReader reader, string ns, bool isCluster) => Migrator.Run(
+        new MigrationInput(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns)) { IsCluster = isCluster });
+
+    private int Print(MigrationReport report, List<InputGap> gaps, OutputFormat format)
     {
-        var report = Migrator.Run(
-            new MigrationInput(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns))
-            {
-                IsCluster = isCluster,
-            });
-        new MigrationPrinter(report, reader.Gaps).Print(invocation.Terminal, format);
+        new MigrationPrinter(report, gaps).Print(invocation.Terminal, format);
         var exitCode = report.HasProblem ? ExitCode.ProblemFound : ExitCode.Success;
-        return reader.Gaps.Select(gap => gap.ExitCode).Append(exitCode).Max();
+        return gaps.Select(gap => gap.ExitCode).Append(exitCode).Max();
     }
 
     private static (JsonNode? Root, string? Error) ParseYaml(string text) =>

@@ -138,6 +138,7 @@ internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<Inp
     {
         LossImpact.AccessControl => "Access control",
         LossImpact.FixedIP => "Fixed IP",
+        LossImpact.Announcement => "Announcement",
         LossImpact.Invalid => "Invalid",
         _ => "Lost",
     };
