@@ -117,7 +117,10 @@ speaker:
   extraContainers: []
   # Resource requests and limits of the speaker container. Do not set a CPU limit, because a throttled speaker replies
   # to ARP requests too late.
-  resources: *resources
+  resources:
+    requests:
+      cpu: 100m
+      memory: 48Mi
   # Pod security context of the speaker pods. The speaker container always runs as UID 0.
   securityContext: {}
   # Priority class of the speaker pods. If empty, `system-node-critical` is used.

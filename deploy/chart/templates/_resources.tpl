@@ -4,11 +4,11 @@ to the user's limit. Helm merges the defaults into the values, so a default is r
 */}}
 {{- define "clarion.resources" -}}
 {{- $resources := deepCopy (. | default dict) }}
-{{- range $name, $default := dict "cpu" "100m" "memory" "64Mi" }}
+{{- range $name, $defaults := dict "cpu" (list "100m") "memory" (list "48Mi" "64Mi") }}
 {{- $request := index ($resources.requests | default dict) $name }}
 {{- $limit := index ($resources.limits | default dict) $name }}
-{{- if and (eq (toString $request) $default) (not (kindIs "invalid" $limit)) }}
-{{- if lt (include "clarion.parseQuantity" $limit | float64) (include "clarion.parseQuantity" $default | float64) }}
+{{- if and (has (toString $request) $defaults) (not (kindIs "invalid" $limit)) }}
+{{- if lt (include "clarion.parseQuantity" $limit | float64) (include "clarion.parseQuantity" $request | float64) }}
 {{- $_ := set $resources.requests $name $limit }}
 {{- end }}
 {{- end }}

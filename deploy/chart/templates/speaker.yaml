@@ -197,9 +197,6 @@ spec:
             {{- end }}
             {{- include "clarion.options" (list . .Values.speaker) | nindent 12 }}
           env:
-            # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
-            - name: DOTNET_GCgen0size
-              value: "1000000"
             # A fixed threshold (glibc's initial value) keeps snapshot compression from fragmenting the heap.
             - name: MALLOC_MMAP_THRESHOLD_
               value: "131072"

@@ -49,18 +49,21 @@ public sealed class MetalLbValuesTests
 
     [Theory]
     [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "50m 32Mi")]
-    [InlineData("""{"limits": {"cpu": 0.05, "memory": "65M"}}""", "0.05 65M")]
-    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "100m 64Mi")]
-    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "100m 64Mi")]
+    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0.05 50M")]
+    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "100m 64Mi", "100m 48Mi")]
+    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "100m 64Mi", "100m 48Mi")]
     [InlineData("""{"limits": {"cpu": "50m", "memory": 50000000}, "requests": {"cpu": "10m"}}""", "10m 50000000")]
-    public void Low_limit_lowers_the_default_request_of_every_component(string resources, string expected)
+    public void Low_limit_lowers_the_default_request_of_every_component(
+        string resources, string expected, string? expectedForSpeaker = null)
     {
         string[] components = ["controller", "speaker", "gateway.controller", "gateway.proxy"];
         var objects = Render(
             ["--set=gateway.enabled=true", .. components.Select(name => $"--set-json={name}.resources={resources}")]);
 
         var requests = objects.SelectMany(GetContainers).Select(container => container["resources"]!["requests"]!);
-        Assert.Equal(Enumerable.Repeat(expected, 4), requests.Select(item => $"{item["cpu"]} {item["memory"]}"));
+        Assert.Equal(
+            [expectedForSpeaker ?? expected, expected, expected, expected],
+            requests.Select(item => $"{item["cpu"]} {item["memory"]}").Order(StringComparer.Ordinal));
     }
 
     [Fact]

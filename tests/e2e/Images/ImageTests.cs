@@ -24,6 +24,19 @@ public sealed class ImageTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("set", "default")]
+    public async Task Speaker_command_runs_an_executable_with_much_less_type_data()
+    {
+        var clarion = $"{await UnpackRootFileSystemAsync()}/usr/bin/clarion";
+        var sizes = await RunAsync($"size -A {clarion} {clarion}-speaker | awk '/^.hydrated/ {{ print $2 }}'");
+        var bytes = sizes.Split('\n').Select(double.Parse).ToList();
+        Assert.InRange(bytes[1] / bytes[0], 0, 0.55);
+
+        var output = await RunAsync($"ln -sf /bin/echo {clarion}-speaker; {clarion} speaker --port=1");
+        Assert.Equal("speaker --port=1", output);
+    }
+
+    [Fact]
     public async Task Image_SBOM_lists_Clarion_the_runtime_and_the_installed_Debian_packages()
     {
         var sbom =
