@@ -7,7 +7,7 @@ uses_external_cluster() { [ -n "${CLARION_KUBECONFIG:-}" ]; }
 list_package_groups() {
     case $1 in
     docs | unit | architecture | simulation | bench) ;;
-    faults) echo faults cluster ;;
+    faults | comparison) echo "$1" cluster ;;
     e2e)
         if ! uses_external_cluster; then
             echo e2e cluster
@@ -62,13 +62,15 @@ can_run_guest() {
 
 has_docs_tools() { [ -x "$CLARION_TOOLS/mkdocs" ] && [ -x "$CLARION_TOOLS/vale" ]; }
 
+has_metallb() { ls -L "$CLARION_TOOLS"/metallb-{controller,speaker,native.yaml} >/dev/null 2>&1; }
+
 # Prints why a suite cannot run on this machine, whatever is installed. Prints nothing if it can.
 find_obstacle() {
     if [ "$1" = faults ] && uses_external_cluster; then
         echo "The fault matrix does not run on an external cluster. Unset CLARION_KUBECONFIG."
     elif [ "$1" = e2e ] && uses_external_cluster; then
         return
-    elif [[ $1 =~ ^(network|browser|e2e|faults)$ ]] && [ "$EUID" != 0 ]; then
+    elif [[ $1 =~ ^(network|browser|e2e|faults|comparison)$ ]] && [ "$EUID" != 0 ]; then
         echo "The suite needs root. Run it with sudo."
     elif [ "$1" = kernel ] && ! can_run_guest; then
         echo "The kernel suite needs an x86-64 machine that runs Debian."
@@ -85,8 +87,10 @@ find_missing_prerequisite() {
     read -ra groups <<<"$(list_package_groups "$1")"
     if [ -n "$(tests/tools/packages --list-missing "${groups[@]}")" ]; then
         echo "Packages are missing. On Debian or Ubuntu, run: sudo tests/tools/packages ${groups[*]}"
-    elif [[ $1 == e2e || $1 == faults ]] && [ ! -e "$CLARION_TOOLS/kubelet" ] && ! uses_external_cluster; then
+    elif [[ $1 =~ ^(e2e|faults|comparison)$ ]] && [ ! -e "$CLARION_TOOLS/kubelet" ] && ! uses_external_cluster; then
         echo "The Kubernetes binaries are missing. Put micromamba on the PATH and run tests/tools/install."
+    elif [ "$1" = comparison ] && ! has_metallb; then
+        echo "MetalLB is missing. Run tests/tools/install tests/comparison with access to quay.io and github.com."
     elif [ "$1" = docs ] && ! has_docs_tools; then
         echo "MkDocs or Vale is missing. Put micromamba on the PATH and run tests/tools/install."
     fi

@@ -33,6 +33,8 @@ public sealed partial class SuiteSelectionTests
     [InlineData("src/Clarion/A.cs", "cli browser e2e", "unit load-balancer proxy")]
     [InlineData("tests/unit/Bgp/SimulatedBgpLink.cs", "unit simulation", "e2e")]
     [InlineData("tests/integration/embedded-api-server/A.cs", "embedded-api-server", "proxy e2e")]
+    [InlineData("tests/comparison/scenarios/bgp.sh", "comparison e2e", "faults unit")]
+    [InlineData("tests/e2e/Faults/functions.sh", "comparison faults e2e", "unit")]
     [InlineData("deploy/chart/values.yaml", "load-balancer cli e2e", "unit")]
     [InlineData("docs/guides/bgp.md", "docs architecture network e2e", "unit load-balancer")]
     [InlineData("CHANGELOG.md", "docs architecture", "cli e2e")]

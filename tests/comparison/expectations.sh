@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# The client, and the expectations that the scenarios share.
+
+# ---- The client
+
+# Succeeds if a new client, which has to resolve the IP first, gets a response from each IP of the Service.
+can_connect() {
+    local address
+    forget_neighbors
+    for address in $IP4 ${IP6:+"[$IP6]"}; do
+        prints '^Hostname: web-' on "$CLIENT" curl -gs --connect-timeout 3 -m 20 "http://$address:${PORT:-80}" || return
+    done
+}
+
+cannot_connect() { ! can_connect; }
+expect_connection() { retry can_connect; }
+
+# stays_connected SECONDS
+stays_connected() {
+    local deadline=$((SECONDS + $1))
+    while [ "$SECONDS" -le "$deadline" ]; do
+        # A busy machine can delay one attempt.
+        can_connect || can_connect
+        sleep 1
+    done
+}
+
+# The connection must outlast the 3 s in which Clarion can withdraw a new IP.
+expect_stable_connection() {
+    expect_connection
+    stays_connected 4
+}
+
+# expect_working [REASON_CODES]: the usual end of a scenario. See expect_no_problems for the argument.
+expect_working() {
+    expect_stable_connection
+    expect_no_problems "$@"
+}
+
+is_announced_by() {
+    can_connect && prints "$(get_mac "$@")" on "$CLIENT" ip neighbor show to "$IP4"
+}
+
+has_ips() { prints "^$IP4${IP6:+ $IP6}\$" kubectl get service "$NAME" -o 'jsonpath={..ingress[*].ip}'; }
+
+# ---- Outages
+
+# Connects repeatedly in the background, and logs the time and the result of each attempt.
+start_client() {
+    echo "$EPOCHREALTIME start" >"$STATE/$NAME.attempts"
+    while sleep 0.25; do
+        if can_connect; then echo "$EPOCHREALTIME ok"; else echo "$EPOCHREALTIME failed"; fi
+    done >>"$STATE/$NAME.attempts" &
+    CLIENT_PID=$!
+    undo "kill $CLIENT_PID 2>/dev/null || true"
+}
+
+# Stops the client as soon as eight further attempts in a row have succeeded.
+stop_client() {
+    echo "$EPOCHREALTIME waiting" >>"$STATE/$NAME.attempts"
+    retry prints '^([0-9.]+ ok.?){8}$' tail -n 8 "$STATE/$NAME.attempts"
+    kill "$CLIENT_PID"
+}
+
+# Stops the client, and prints the longest time without a connection, which `run` compares between the products.
+measure_outage() {
+    stop_client
+    awk '$2 == "ok" && $1 - previous > longest { longest = $1 - previous }
+        $2 == "ok" || $2 == "start" { previous = $1 }
+        END { printf "outage: %.1f s\n", longest }' "$STATE/$NAME.attempts" >&2
+}
+
+# expect_at_most LIMIT COUNT DESCRIPTION
+expect_at_most() {
+    echo "$3: $2 (limit: $1)" >&2
+    [ "$2" -le "$1" ]
+}
+
+expect_failures_at_most() { expect_at_most "$1" "$(grep -c failed "$STATE/$NAME.attempts")" 'failed attempts'; }
+
+# ---- Clarion's status
+
+# Prints the findings of `clarion warnings`, except those that concern only other scenarios.
+list_findings() {
+    { clarion warnings -o json || true; } | jq --null-input --raw-output --arg name "$NAME" '
+        input.warnings[] | "\(.severity) \(.finding.code) \(.object.name): \(.finding.detail) \(.finding.fix)"
+        | select(contains($name) or (test("scenario-[0-9]") | not))'
+}
+
+has_finding() { list_findings | grep -E "$1"; }
+
+# lacks_finding PATTERN [REASON_CODES]: ignores the findings with these reason codes.
+lacks_finding() {
+    local findings
+    findings=$(list_findings) && ! grep -vE "^\w+ (${2:-}) " <<<"$findings" | grep -E "$1"
+}
+
+# Like `retry`, but with longer pauses, because `clarion warnings` reads the whole cluster.
+retry_slowly() { retry pause_after_failure "$@"; }
+pause_after_failure() { "$@" || { sleep 1; false; }; }
+
+# expect_finding PATTERN: the pattern applies to "SEVERITY CODE OBJECT: MESSAGE".
+expect_finding() { on_clarion retry_slowly has_finding "$1"; }
+
+# expect_no_problems [REASON_CODES]: the argument, such as 'A|B', allows the problems of a protection that is off.
+expect_no_problems() { on_clarion retry_slowly lacks_finding '^error ' "$@"; }
+
+# expect_no_notices_after_acknowledging REASON_CODES
+expect_no_notices_after_acknowledging() {
+    on_clarion annotate_pool "acknowledge=$1"
+    on_clarion retry_slowly lacks_finding "$NAME"
+}
