@@ -89,6 +89,9 @@ speaker:
     enabled: true
   # Also announce from nodes with the label `node.kubernetes.io/exclude-from-external-load-balancers`.
   ignoreExcludeLB: false
+  # Maximum number of gratuitous ARP and NDP frames and conflict probes per second on each node, for switches that limit
+  # the ARP rate. It slows the failover of many IPs. 0 disables pacing.
+  announceRate: 0
   # Stable flows, which keep connections open when nodes join or leave.
   stableFlows:
     # Run the speakers with `--stable-flows` and the `NET_ADMIN` capability. Each Service must also opt in with the

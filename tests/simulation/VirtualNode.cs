@@ -22,13 +22,12 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     private readonly double clockRate = 1 + (((number % 3) - 1) * 0.01);
 
     private readonly List<PlacementInput> pendingInputs = [];
-    private readonly Outbox<AddressProbe> conflictProbes = new();
     private readonly Outbox<Transmission> outbox = new();
     private readonly Outbox<ServicePlacement> placements = new();
     private readonly Queue<Action<Instant>> inbox = new();
     private MembershipProtocol? protocol;
     private IpOwnership? ownership;
-    private ConflictDetector conflictDetector = new(new Neighbors.Announcing.AnnouncementPace());
+    private ConflictDetector conflictDetector = new(new ConflictContext());
     private ImmutableArray<IpAddress> desiredAddresses = [];
     private ImmutableHashSet<IpAddress> previouslyAnnounced = [];
     private bool hasClusterFacts;
@@ -106,7 +105,11 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         protocol = new MembershipProtocol(Name, timing, (ulong)cluster.Random.NextInt64(), UnixMillis);
         hasClusterFacts = false;
         wakesAt = null;
-        conflictDetector = new ConflictDetector(new Neighbors.Announcing.AnnouncementPace());
+        conflictDetector = new ConflictDetector(new ConflictContext
+        {
+            GetOtherNodeIps = () => cluster.Nodes.Except([this]).Select(node => node.Address),
+            FindPoolRange = address => IpRange.FromPrefix(Prefix.Create(address, 16)),
+        });
         desiredAddresses = [];
         ownership = new IpOwnership(Name, timing, TimeSpan.FromSeconds(10), cluster.IsRebalancingEnabled);
         Post(now => protocol.Handle(new MembershipInput.MembersChanged(
@@ -186,8 +189,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
 
     /// <summary>Handles a reply to an ARP request that this node sent.</summary>
     public void OnArpReply(IpAddress address, MacAddress owner) =>
-        Post(now =>
-            conflictDetector.Handle(new ConflictInput.BindingObserved(Link, address, owner), now, conflictProbes));
+        Post(now => conflictDetector.OnBindingObserved(new NeighborBinding(Link, address, owner), now));
 
     private void PublishInterfaces()
     {
@@ -252,35 +254,30 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         {
             hasNewPlacements = false;
             isSilent = protocol!.State.MustNotAnnounce;
+            var previousAddresses = desiredAddresses;
             desiredAddresses = isSilent ? [] :
             [
                 .. ownership!.Placements.Values.Where(placement => placement.Owner == Name)
                     .SelectMany(placement => placement.Addresses)
                     .Order(),
             ];
-            conflictDetector.Handle(
-                new ConflictInput.AddressesDesired(Link, desiredAddresses, previouslyAnnounced), now, conflictProbes);
+            foreach (var address in previousAddresses.Except(desiredAddresses))
+                conflictDetector.RemoveAddress(Link, address);
+            foreach (var address in desiredAddresses)
+                conflictDetector.SetAddress(Link, address, isNew: !previouslyAnnounced.Contains(address));
             if (desiredAddresses.Length > 0)
                 previouslyAnnounced = [];
         }
 
-        conflictDetector.OnDeadline(now, conflictProbes);
-        if (conflictDetector.InterfacesWithUnclassifiedHosts.Any())
-        {
-            ImmutableArray<IpAddress> otherNodeAddresses =
-                [.. cluster.Nodes.Except([this]).Select(node => node.Address)];
-            conflictDetector.Handle(
-                new ConflictInput.NodeAddressesLoaded(Link, otherNodeAddresses, ImmutableHashSet<IpAddress>.Empty), now,
-                conflictProbes);
-        }
-
-        foreach (var probe in conflictProbes.Items)
+        conflictDetector.OnDeadline(now);
+        foreach (var probe in conflictDetector.Probes.Items)
             cluster.BroadcastArpRequest(this, probe.Address);
-        conflictProbes.Clear();
-        var hasConflictChanges = conflictDetector.ConsumeChanges();
+        conflictDetector.Probes.Clear();
+        var hasConflictChanges = conflictDetector.Changes.Count > 0;
+        conflictDetector.Changes.Clear();
         if (!hasConflictChanges && !hasNewPlan)
             return;
-        Announced = [.. desiredAddresses.Where(address => conflictDetector.GetVerdict(Link, address).IsAllowed)];
+        Announced = [.. desiredAddresses.Where(ip => conflictDetector.FindVerdict(Link, ip) is { IsAllowed: true })];
         cluster.RecordAnnouncements(this);
     }
 
@@ -305,7 +302,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         pendingInputs.Clear();
         placements.Clear();
         previouslyAnnounced = previouslyAnnounced.Union(
-            changes.Claimed.Where(claim => claim.IsTakeover).Select(claim => claim.Address));
+            changes.Claimed.Where(claim => claim.PreviousOwner is not null).Select(claim => claim.Address));
         foreach (var request in changes.GetRequests())
             protocol.Handle(request, now, outbox);
 

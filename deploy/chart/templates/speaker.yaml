@@ -184,6 +184,9 @@ spec:
             - speaker
             - --snapshot-file=/run/clarion/snapshot
             - --ml-bindport={{ .Values.speaker.memberlist.mlBindPort }}
+            {{- with .Values.speaker.announceRate }}
+            - --announce-rate={{ . }}
+            {{- end }}
             {{- if .Values.speaker.ignoreExcludeLB }}
             - --ignore-exclude-lb
             {{- end }}

@@ -70,9 +70,9 @@ internal sealed class SpeakerCommand : ComponentCommand
 
     private readonly Setting<int> announceRate = new(
         "--announce-rate", null,
-        "Maximum number of gratuitous ARP and NDP frames per second on each interface, from 1 to 100000. Default: "
-        + "5000.",
-        5_000, OptionParsers.CreateIntegerParser(1, 100_000))
+        "Maximum number of gratuitous ARP and NDP frames and conflict probes per second. Default: 0, which disables "
+        + "pacing.",
+        0, OptionParsers.CreateIntegerParser(0, 100_000))
     {
         HelpName = "NUMBER",
     };
@@ -239,7 +239,7 @@ internal sealed class SpeakerCommand : ComponentCommand
                 .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
             DrainDelay = parsed.GetValue(drainDelay),
             ExportsFrrK8sMetrics = parsed.GetValue(frrK8sMetrics),
-            AnnounceRate = parsed.GetValue(announceRate),
+            AnnounceRate = parsed.GetValue(announceRate) is > 0 and var rate ? rate : null,
             BgpPort = parsed.GetValue(bgpPort) is var port and > 0 ? port : null,
             SnapshotFile = parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null,
             RefreshInterval = refreshInterval == TimeSpan.Zero ? null : refreshInterval,

@@ -33,6 +33,7 @@ public static class FactsReader
         {
             TrafficPolicy = service.Spec.ExternalTrafficPolicy == nameof(ExternalTrafficPolicy.Local)
                 ? ExternalTrafficPolicy.Local : ExternalTrafficPolicy.Cluster,
+            NewAddresses = NewAddresses.Read(service, request.AssignedAddresses),
             Labels = request.Labels,
             RecordedPool = request.RecordedPool,
             AllowsSharedIp = request is { SharingKey: not null, SharingScope: SharingScope.MetalLb },

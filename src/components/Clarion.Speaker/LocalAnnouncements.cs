@@ -10,14 +10,10 @@ internal sealed record LocalAnnouncements(ImmutableDictionary<ServiceName, Servi
 {
     public static readonly LocalAnnouncements None = new(ImmutableDictionary<ServiceName, ServicePlacement>.Empty);
 
-    /// <summary>The addresses that this node took over from another node.</summary>
-    private ImmutableHashSet<IpAddress> TakenOver { get; init; } = [];
-
     /// <summary>
     /// Returns the snapshot with the changed placements applied, or this instance if none of them involves this node.
     /// </summary>
-    public LocalAnnouncements Apply(
-        ReadOnlySpan<ServicePlacement> changes, NodeName self, ImmutableHashSet<IpAddress> takenOver)
+    public LocalAnnouncements Apply(ReadOnlySpan<ServicePlacement> changes, NodeName self)
     {
         var builder = Placements.ToBuilder();
         foreach (var change in changes)
@@ -29,9 +25,7 @@ internal sealed record LocalAnnouncements(ImmutableDictionary<ServiceName, Servi
         }
 
         var placements = builder.ToImmutable();
-        return ReferenceEquals(placements, Placements)
-            ? this
-            : new LocalAnnouncements(placements) { TakenOver = takenOver };
+        return ReferenceEquals(placements, Placements) ? this : new LocalAnnouncements(placements);
     }
 
     /// <summary>
@@ -55,11 +49,13 @@ internal sealed record LocalAnnouncements(ImmutableDictionary<ServiceName, Servi
             }
         }
 
+        var inService = Placements.Values
+            .SelectMany(placement => placement.Addresses.Except(placement.NewAddresses)).ToHashSet();
         return
         [
             .. interfaces.Select(entry => new AnnouncedAddress(entry.Key, [.. entry.Value])
             {
-                IsTakenOver = TakenOver.Contains(entry.Key),
+                IsNew = !inService.Contains(entry.Key),
             }),
         ];
     }

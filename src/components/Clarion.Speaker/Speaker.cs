@@ -111,6 +111,9 @@ public sealed class Speaker : IDisposable
     /// <summary>Provides the interfaces from which probes are sent. It is null on a simulated network.</summary>
     internal LinkMonitor? Links { get; set; }
 
+    /// <summary>The observer of this node's addresses and routes.</summary>
+    internal Layer2.Reporting.HostMonitor? Host { get; set; }
+
     /// <summary>The meter for the speaker's metrics.</summary>
     public Meter Meter { get; } = new("Clarion.Speaker");
 

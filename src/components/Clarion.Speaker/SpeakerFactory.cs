@@ -5,11 +5,11 @@ using Clarion.Kubernetes.Events;
 using Clarion.Linux.Links;
 using Clarion.Membership;
 using Clarion.Neighbors.Announcing;
+using Clarion.Neighbors.Conflicts;
 using Clarion.Speaker.Bgp;
 using Clarion.Speaker.Flows;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
-using Clarion.Speaker.Layer2.Conflicts;
 using Clarion.Speaker.Layer2.Reporting;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
@@ -38,12 +38,21 @@ public static class SpeakerFactory
             FramesPerSecond = options.AnnounceRate,
             RefreshInterval = options.RefreshInterval,
         };
-        ClusterAddressReader? addressReader = null;
-        var speaker = Create(options, client, time, loggers,
+        Speaker? speaker = null;
+        speaker = Create(options, client, time, loggers,
             informers =>
             {
-                addressReader = new ClusterAddressReader(informers, options.Node, time);
-                var layer2Options = new Layer2Options { Pace = pace, Cluster = addressReader.Addresses };
+                // The announcer calls these functions only while the speaker runs.
+                var layer2Options = new Layer2Options
+                {
+                    Pace = pace,
+                    GetNetwork = () => speaker?.Host?.Network,
+                    Cluster = new ConflictContext
+                    {
+                        GetOtherNodeIps = () => GetOtherNodeIps(informers, options.Node),
+                        FindPoolRange = address => speaker?.Configuration?.FindPoolRange(address),
+                    },
+                };
                 return (exclusion, onOutcome) => new Layer2Announcer(
                     linkMonitor, layer2Options with { ExcludedInterfaces = exclusion }, time,
                     loggers.CreateLogger<Layer2Announcer>(), onOutcome);
@@ -57,7 +66,6 @@ public static class SpeakerFactory
             linkMonitor);
         speaker.Links = linkMonitor;
         speaker.AddLoop(new Hosting.Loops.HostedLoop("links", linkMonitor.RunAsync) { StopsLast = true });
-        speaker.AddLoop("withdrawn addresses", addressReader!.RunAsync);
         return speaker;
     }
 
@@ -119,6 +127,7 @@ public static class SpeakerFactory
         {
             OnStalenessChanged = isStale => gossip.Post(new MembershipInput.ReportStalenessChanged(isStale)),
         };
+        speaker.Host = layer2.Host;
         speaker.OnMembershipChanged = reportWriter.Signal;
         speaker.AddLoop("speaker report", reportWriter.RunAsync);
         if (options.SnapshotFile is { } file)
@@ -130,6 +139,14 @@ public static class SpeakerFactory
 
         return speaker;
     }
+
+    private static ImmutableArray<IpAddress> GetOtherNodeIps(ClusterInformers informers, NodeName self) =>
+        IpAddress.ParseDistinct(
+            from node in informers.Nodes.Store.Objects
+            where node.Metadata.Name != self.Value
+            from address in node.Status.Addresses ?? []
+            where address.Type == Api.Core.NodeAddress.InternalIP
+            select address.Address);
 
     /// <summary>Returns a function that builds the speaker's report, or returns null before the initial sync.</summary>
     private static Func<SpeakerReport?> CreateReportBuilder(

@@ -197,7 +197,7 @@ internal sealed class SpeakerLoop : IDisposable
 
     private void ApplyPlacementChanges()
     {
-        var nextOwned = owned.Apply(changes.Items, options.Node, claimPublisher.TakenOverAddresses);
+        var nextOwned = owned.Apply(changes.Items, options.Node);
         if (!HasInitialPlan)
         {
             var serviceCount = ownership.ClusterState.Services.Count;

@@ -37,10 +37,10 @@ public sealed record SpeakerOptions(NodeName Node, string Pod, string Namespace)
     public TimeSpan OrphanGrace { get; init; } = Planner.DefaultOrphanGrace;
 
     /// <summary>
-    /// The maximum number of gratuitous ARP and NDP frames per second on each interface, from 1 to 100,000
-    /// (<c>--announce-rate</c>).
+    /// The maximum number of gratuitous announcements and conflict probes per second, from 1 to 100,000, or null for
+    /// no pacing (<c>--announce-rate</c>).
     /// </summary>
-    public int AnnounceRate { get; init; } = 5_000;
+    public int? AnnounceRate { get; init; }
 
     /// <summary>
     /// Whether to drop packets that are sent to an unused port of a BGP-advertised address (<c>--drop-unserved</c>).

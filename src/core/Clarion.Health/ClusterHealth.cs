@@ -40,6 +40,9 @@ public sealed record AddressHealth(
     /// <summary>Whether any node reports announcing the IP with either protocol.</summary>
     public bool IsAnnounced => !Layer2Nodes.IsEmpty || !BgpNodes.IsEmpty;
 
+    /// <summary>Whether a node has taken the IP into service, and no host outside the cluster blocks it.</summary>
+    public bool IsInService { get; init; }
+
     /// <summary>
     /// Returns the finding to alert on, or null if the IP is Healthy. Alerts ignore a Service without endpoints, so on
     /// a shared IP that finding must not hide a problem of the other Services.

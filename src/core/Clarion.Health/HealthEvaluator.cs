@@ -40,6 +40,7 @@ public sealed class HealthEvaluator
         new ServiceRules(),
         new AddressRules(),
         new Layer2Rules(),
+        new NodeResponderRules(),
         new MembershipRules(),
         new BlockedTrafficRules(),
         new BgpRules(),
@@ -121,7 +122,10 @@ public sealed class HealthEvaluator
             ? HealthState.Healthy
             : Combine([.. services.Select(service => GetState(SelectForService(findings, service)))]);
         return new AddressHealth(
-            address.Address, state, findings, services, address.Layer2Nodes, address.BgpNodes);
+            address.Address, state, findings, services, address.Layer2Nodes, address.BgpNodes)
+        {
+            IsInService = Layer2Rules.IsInService(address, cluster),
+        };
     }
 
     private ImmutableArray<HealthFinding> FindAddressFindings(

@@ -26,8 +26,7 @@ public sealed class HostSettingTests
             ("echo 2 > ipv4/conf/eth1/rp_filter; echo 0 > ipv4/conf/eth0/forwarding", "Ipv4ForwardingDisabled eth0"),
             ("echo 1 > ipv4/conf/eth0/forwarding; echo 0 > ipv6/conf/all/forwarding; "
                 + "echo 1 > ipv6/conf/eth1/disable_ipv6", "Ipv6ForwardingDisabled eth0; Ipv6Disabled eth1"),
-            ("echo 1 > ipv6/conf/all/forwarding; echo 0 > ipv6/conf/eth1/disable_ipv6; "
-                + "ip address add 10.9.0.200/32 dev eth1", "AddressOnInterface "),
+            ("echo 1 > ipv6/conf/all/forwarding; echo 0 > ipv6/conf/eth1/disable_ipv6", ""),
         ];
         foreach (var (change, expected) in steps)
         {

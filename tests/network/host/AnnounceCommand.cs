@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Clarion.Api.Reports;
 using Clarion.Linux.Links;
+using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
 using Clarion.Speaker.Layer2;
-using Clarion.Speaker.Layer2.Conflicts;
 using Clarion.Speaker.Layer2.Reporting;
 using Microsoft.Extensions.Logging;
 
@@ -16,7 +16,7 @@ namespace Clarion.LabHost;
 /// Input                            Effect or response
 /// set 10.0.0.1 10.0.0.2@eth0,eth1  Replaces the announced addresses.
 /// nodes ADDRESS ...                Sets the addresses of the other cluster nodes.
-/// held ADDRESS ...                 Sets the addresses that this node announced previously.
+/// held ADDRESS ...                 Sets the addresses that are in service. All others are new.
 /// counters                         counter ADDRESS REQUESTS RESPONSES GRATUITOUS (one line per address)
 /// unanswered                       unanswered REASON=COUNT ...
 /// settings                         settings PROBLEM INTERFACE; ...
@@ -26,12 +26,13 @@ namespace Clarion.LabHost;
 /// </code>
 /// The process also prints <c>ready</c> after startup, <c>ended</c> after shutdown, <c>log MESSAGE</c> for each log
 /// entry, and <c>outcome ADDRESS@INTERFACES!INTERFACE:VERDICT~INTERFACE:HOST ...</c> for each outcome. <c>HOST</c> is a
-/// conflicting host, followed by <c>+</c> if the conflict began after the address was announced.
+/// conflicting host, followed by <c>+</c> if the address is announced despite that external host.
 /// </remarks>
 internal static class AnnounceCommand
 {
     private static ImmutableArray<IpAddress> otherNodeAddresses = [];
     private static ImmutableHashSet<IpAddress> previouslyAnnounced = [];
+    private static HostNetwork? network;
 
     public static async Task<int> RunAsync(string[] excludedInterfaces)
     {
@@ -47,11 +48,8 @@ internal static class AnnounceCommand
             new Layer2Options()
             {
                 ExcludedInterfaces = exclusion,
-                Cluster = ClusterAddresses.None with
-                {
-                    GetOtherNodeIps = () => otherNodeAddresses,
-                    GetAnnouncedByThisNode = () => previouslyAnnounced,
-                },
+                Cluster = new ConflictContext { GetOtherNodeIps = () => otherNodeAddresses },
+                GetNetwork = () => network,
             },
             TimeProvider.System,
             loggers.CreateLogger<Layer2Announcer>(),
@@ -72,6 +70,7 @@ internal static class AnnounceCommand
         switch (tokens[0])
         {
             case "set":
+                network = HostNetwork.Read(monitor.Current!, out _);
                 announcer.Announce([.. tokens.Skip(1).Select(Parse)]);
                 break;
             case "nodes":
@@ -123,8 +122,11 @@ internal static class AnnounceCommand
     private static AnnouncedAddress Parse(string token)
     {
         var parts = token.Split('@');
-        return new AnnouncedAddress(
-            IpAddress.ParseOrThrow(parts[0]), parts.Length == 1 ? [] : [.. parts[1].Split(',')]);
+        var address = IpAddress.ParseOrThrow(parts[0]);
+        return new AnnouncedAddress(address, parts.Length == 1 ? [] : [.. parts[1].Split(',')])
+        {
+            IsNew = !previouslyAnnounced.Contains(address),
+        };
     }
 
     private static string Format(AnnouncementOutcome outcome) =>

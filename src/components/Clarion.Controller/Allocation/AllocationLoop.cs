@@ -108,7 +108,7 @@ internal sealed class AllocationLoop : IDisposable
         if (isSynced && hasChanges)
             PublishStatistics();
         while (healthMonitor.TakeUpdate() is { } update)
-            writer.SetHealth(update);
+            writer.SetHealth(update, now);
         writer.ProcessQueue(now);
     }
 

@@ -46,7 +46,7 @@ internal sealed class HealthMonitor(
     /// <summary>Gets the latest verdict, or null before the first. Any thread may read it.</summary>
     public ClusterHealth? Health => Volatile.Read(ref health);
 
-    /// <summary>Returns the next change of the conditions, or null. Any thread may call it.</summary>
+    /// <summary>Returns the next change of the verdicts or conditions, or null. Any thread may call it.</summary>
     public HealthUpdate? TakeUpdate() => updates.TryDequeue(out var update) ? update : null;
 
     /// <summary>Runs until canceled. It restarts itself, so that a failing rule cannot interrupt allocation.</summary>
@@ -94,11 +94,12 @@ internal sealed class HealthMonitor(
     private void PublishConditions(HealthDebouncer debouncer, ClusterHealth verdicts, Instant now)
     {
         var changed = debouncer.Update(verdicts, changedServices, now);
+        var evaluated = changedServices;
         changedServices = [];
-        if (conditions is not null && changed.Count == 0)
+        if (conditions is not null && changed.Count == 0 && evaluated.Count == 0)
             return;
         conditions = debouncer.Conditions;
-        updates.Enqueue(new HealthUpdate(conditions, changed));
+        updates.Enqueue(new HealthUpdate(conditions, changed, verdicts, evaluated));
         onChanged();
     }
 
@@ -180,5 +181,9 @@ internal sealed class HealthMonitor(
 }
 
 /// <summary>The conditions of all unhealthy Services, and the Services that differ from the previous update.</summary>
+/// <param name="Evaluated">The Services whose verdicts may differ from the previous update.</param>
 internal sealed record HealthUpdate(
-    ImmutableDictionary<ServiceName, HealthConditions> Conditions, IReadOnlyCollection<ServiceName> Changed);
+    ImmutableDictionary<ServiceName, HealthConditions> Conditions,
+    IReadOnlyCollection<ServiceName> Changed,
+    ClusterHealth Verdicts,
+    IReadOnlyCollection<ServiceName> Evaluated);

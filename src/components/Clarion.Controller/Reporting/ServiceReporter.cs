@@ -47,7 +47,13 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
             Log.CompetingControllerDetected(logger, write.Outcome.Service, conflict);
         }
 
-        if (!(write.Desired with { Health = previousHealth, Conflict = previousConflict }).Matches(write.Service))
+        var allocation = write.Desired with
+        {
+            Health = previousHealth,
+            Conflict = previousConflict,
+            InService = DesiredServiceStatus.FindCondition(write.Service, ConditionTypes.AddressInService),
+        };
+        if (!allocation.Matches(write.Service))
             Log.AllocationChanged(logger, write.Outcome.Service, DesiredServiceStatus.Describe(write.Outcome));
     }
 

@@ -23,6 +23,9 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
     /// <summary>Gets the StatusConflict condition, or null to remove it.</summary>
     public Condition? Conflict { get; init; }
 
+    /// <summary>Gets the AddressInService condition, or null to remove it.</summary>
+    public Condition? InService { get; init; }
+
     /// <summary>Gets the value of the address record annotation, or null to remove it.</summary>
     public string? Record { get; init; }
 
@@ -76,6 +79,7 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
         && (Ingress is null || Ingress.SequenceEqual(GetIngressAddresses(service)))
         && AreEquivalent(FindAllocatedCondition(service), Condition)
         && AreEquivalent(FindCondition(service, ConditionTypes.StatusConflict), Conflict)
+        && AreEquivalent(FindCondition(service, ConditionTypes.AddressInService), InService)
         && HealthConditions.Read(service) == Health;
 
     /// <summary>Returns the Service's AddressAllocated condition, or null.</summary>

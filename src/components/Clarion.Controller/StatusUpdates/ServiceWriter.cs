@@ -2,8 +2,10 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Clarion.Api;
 using Clarion.Api.Core;
+using Clarion.Api.Meta;
 using Clarion.Controller.Conditions;
 using Clarion.Controller.Reporting;
+using Clarion.Health;
 using Clarion.Hosting.Loops;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
@@ -43,6 +45,7 @@ internal sealed class ServiceWriter(
     private readonly HashSet<ServiceName> inFlight = [];
     private readonly WorkQueue<ServiceName> queue = new(TrackedService.Backoff);
     private ImmutableDictionary<ServiceName, HealthConditions>? health;
+    private ClusterHealth? verdicts;
 
     /// <summary>Gets the time at which the next delayed write is due, or null if there is none.</summary>
     public Instant? NextDeadline => queue.NextDeadline;
@@ -75,7 +78,7 @@ internal sealed class ServiceWriter(
     /// <summary>
     /// Sets the conditions of the unhealthy Services. Until the first call, existing conditions are left unchanged.
     /// </summary>
-    public void SetHealth(HealthUpdate update)
+    public void SetHealth(HealthUpdate update, Instant now)
     {
         // Check every Service the first time, because any of them may have a stale condition.
         var affected = health is null ? services.Keys : update.Changed;
@@ -84,6 +87,14 @@ internal sealed class ServiceWriter(
         {
             services.GetValueOrDefault(name)?.ResetWriteHistory();
             queue.Add(name);
+        }
+
+        verdicts = update.Verdicts;
+        foreach (var name in update.Evaluated)
+        {
+            var verdict = verdicts.Services.GetValueOrDefault(name);
+            if (services.TryGetValue(name, out var service) && service.NewAddresses.Observe(verdict, now))
+                queue.Add(name);
         }
     }
 
@@ -132,11 +143,12 @@ internal sealed class ServiceWriter(
         {
             Health = GetDesiredHealth(name, service.Latest),
             Conflict = service.Conflicts.Update(service.Latest, desired.Ingress, now),
+            InService = UpdateNewAddresses(name, service, desired.Ingress, now),
         };
         if (desired.Matches(service.Latest))
         {
-            if (service.Conflicts.EndsAt is { } conflictEnd)
-                queue.AddAt(name, conflictEnd);
+            if (Instant.Earliest(service.Conflicts.EndsAt, service.NewAddresses.ConfirmsAt) is { } nextChange)
+                queue.AddAt(name, nextChange);
             return;
         }
 
@@ -150,6 +162,16 @@ internal sealed class ServiceWriter(
         inFlight.Add(name);
         var isQueued = pendingWrites.Writer.TryWrite(new ServiceStatusWrite(service.Latest, outcome, desired));
         Invariant.Check(isQueued, "the channel has capacity for every write in flight");
+    }
+
+    private Condition? UpdateNewAddresses(
+        ServiceName name, TrackedService service, IReadOnlyList<string>? ingress, Instant now)
+    {
+        if (service.NewAddresses.ConfirmsAt <= now)
+            service.ResetWriteHistory();
+        var condition = service.NewAddresses.Update(service.Latest, ingress, now);
+        service.NewAddresses.Observe(verdicts?.Services.GetValueOrDefault(name), now);
+        return condition;
     }
 
     private HealthConditions GetDesiredHealth(ServiceName name, Service service) =>

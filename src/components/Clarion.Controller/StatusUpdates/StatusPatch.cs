@@ -78,6 +78,9 @@ internal static class StatusPatch
             desired.Health.Healthy, resetTransitionTime: false);
         Add(ConditionTypes.StatusConflict, DesiredServiceStatus.FindCondition(service, ConditionTypes.StatusConflict),
             desired.Conflict, resetTransitionTime: false);
+        Add(ConditionTypes.AddressInService,
+            DesiredServiceStatus.FindCondition(service, ConditionTypes.AddressInService), desired.InService,
+            hasAddressChanged);
         return result;
 
         void Add(string type, Condition? current, Condition? desiredCondition, bool resetTransitionTime)

@@ -33,6 +33,8 @@ internal sealed class TrackedService(Service initial)
 
     public StatusConflictDetector Conflicts { get; } = new(initial);
 
+    public NewAddressTracker NewAddresses { get; } = new(initial);
+
     /// <summary>Gets the time before which the next write must not start, or null if there is no backoff.</summary>
     public Instant? BackoffUntil { get; private set; }
 

@@ -18,12 +18,6 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
     /// <summary>When the dead owner last replied, or null if no failover is in progress.</summary>
     private Instant? failoverStartedAt;
 
-    /// <summary>
-    /// The addresses that this node took over from another node with its latest claim. See
-    /// <see cref="ClaimedAddress.IsTakeover"/>.
-    /// </summary>
-    public ImmutableHashSet<IpAddress> TakenOverAddresses { get; private set; } = [];
-
     /// <summary>Publishes the changes without waiting for the gossip thread.</summary>
     /// <param name="changes">The result of an update.</param>
     /// <param name="membership">The state that the update was based on.</param>
@@ -65,13 +59,11 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
         var statistics = gossip.Statistics;
         if (claim.PreviousOwner is not { } previousOwner)
         {
-            TakenOverAddresses = TakenOverAddresses.Remove(claim.Address);
             statistics.Takeovers.Increment(TakeoverCause.New);
             return;
         }
 
         var status = membership.Members.GetValueOrDefault(previousOwner);
-        TakenOverAddresses = TakenOverAddresses.Add(claim.Address);
         statistics.Takeovers.Increment(Takeovers.GetCause(status));
         if (status == MemberStatus.Gone)
             failoverStartedAt ??= statistics.Pings.GetValueOrDefault(previousOwner)?.LastContactBeforeFailure;

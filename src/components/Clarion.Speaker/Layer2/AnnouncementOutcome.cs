@@ -26,11 +26,8 @@ public sealed record AnnouncementOutcome(
 /// <param name="Interfaces">The names of the interfaces to use. An empty list selects every usable interface.</param>
 public sealed record AnnouncedAddress(IpAddress Address, ImmutableArray<string> Interfaces)
 {
-    /// <summary>
-    /// Whether this node is taking the address over from another node. If that node was announcing the address, this
-    /// node may announce it without waiting for conflict detection.
-    /// </summary>
-    public bool IsTakenOver { get; init; }
+    /// <summary>Whether the address is withheld while a host outside the cluster replies for it.</summary>
+    public bool IsNew { get; init; }
 }
 
 /// <summary>An interface that cannot be used for announcements.</summary>

@@ -136,7 +136,7 @@ public sealed class Layer2Announcer(
             throw new IOException(failure.ToString());
         using var runningThread = thread!;
         var bindings = new NeighborBindingQueue(loopSignal.Set);
-        var conflicts = new ConflictMonitor(options.Pace, options.Cluster, bindings, logger);
+        var conflicts = new ConflictMonitor(options, schedule.SharedPacer, bindings, logger);
         using var interfaces = new ActiveInterfaceSet(runningThread, bindings, logger);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         appliedDesired = null;
@@ -198,7 +198,7 @@ public sealed class Layer2Announcer(
             || now >= retryAt;
         if (links is not null)
         {
-            needsReplan |= conflicts.Iterate(links, now);
+            needsReplan |= conflicts.RefreshSubnets();
             if (needsReplan && now >= nextPlanAllowedAt)
             {
                 ApplyDesiredState(links, desiredState, interfaces, conflicts);
@@ -213,10 +213,15 @@ public sealed class Layer2Announcer(
                 schedule.Handle(new AnnouncementInput.ConflictResolved(index, addresses), now, outbox);
         }
 
-        schedule.OnDeadline(Instant.Now(clock), outbox);
-        conflicts.EmitDefenses(outbox);
+        // With pacing, the order of these calls is the priority of their frames.
+        now = Instant.Now(clock);
+        schedule.EmitFirstFrames(now, outbox);
+        if (links is not null)
+            conflicts.Iterate(links, interfaces, outbox, now);
+        schedule.OnDeadline(now, outbox);
         SendAnnouncements(interfaces);
-        conflicts.SendProbes(interfaces, now);
+        needsReplan |= conflicts.Changes.Count > 0;
+        conflicts.Changes.Clear();
     }
 
     private void ApplyDesiredState(
@@ -226,16 +231,22 @@ public sealed class Layer2Announcer(
         appliedDesired = desiredState;
         needsReplan = false;
         var plan = Layer2Plan.Create(links, options.ExcludedInterfaces, desiredState.Addresses);
+        foreach (var removed in counters.Keys.Except(desiredState.Addresses.Select(item => item.Address)))
+            conflicts.RemoveAddress(removed);
         Volatile.Write(ref counters, desiredState.Addresses.ToDictionary(
             item => item.Address, item => counters.GetValueOrDefault(item.Address) ?? new AddressCounters()));
         var scheduleInputs = new List<AnnouncementInput>();
         var now = Instant.Now(clock);
         foreach (var broken in interfaces.BrokenInterfaces)
-            conflicts.RemoveInterface(broken, now);
-        var takenOver = desiredState.Addresses.Where(item => item.IsTakenOver).Select(item => item.Address);
-        interfaces.Apply(conflicts.FilterPlans(plan.Interfaces, takenOver, now), counters, scheduleInputs);
+            conflicts.RemoveInterface(broken);
+        conflicts.SetInterfaces(plan.Interfaces);
+        foreach (var address in desiredState.Addresses)
+            conflicts.SetAddress(address);
+        var allowed = plan.Interfaces.Select(item =>
+            item with { Addresses = item.Addresses.RemoveAll(address => !conflicts.IsAllowed(item.Index, address)) });
+        interfaces.Apply([.. allowed], counters, scheduleInputs);
         foreach (var closed in plan.Interfaces.Where(item => !interfaces.IsActive(item.Name)))
-            conflicts.RemoveInterface(closed.Index, now);
+            conflicts.RemoveInterface(closed.Index);
         foreach (var input in scheduleInputs)
             schedule.Handle(input, now, outbox);
         SendAnnouncements(interfaces);
@@ -244,7 +255,8 @@ public sealed class Layer2Announcer(
         Volatile.Write(ref notReadyReason, plan.NoInterfaceMessage ?? (areSocketsReady ? null : WaitingForSockets));
         var plannedOutcomes = plan.Outcomes.Select(
             outcome => interfaces.AreAllSocketsOpen ? outcome : RemoveInactiveInterfaces(outcome, interfaces));
-        var currentOutcomes = conflicts.ApplyVerdicts(plannedOutcomes);
+        ImmutableArray<AnnouncementOutcome> currentOutcomes =
+            [.. plannedOutcomes.Select(conflicts.ApplyVerdicts).OfType<AnnouncementOutcome>()];
         Volatile.Write(ref view, new AnnouncerView(
             [.. plan.Interfaces.Select(item => item.Name).Where(interfaces.IsActive)], plan.UnusableInterfaces,
             currentOutcomes, counters)

@@ -1,6 +1,7 @@
 using Clarion.Neighbors.Announcing;
+using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
-using Clarion.Speaker.Layer2.Conflicts;
+using Clarion.Speaker.Layer2.Reporting;
 
 namespace Clarion.Speaker.Layer2;
 
@@ -18,5 +19,8 @@ public sealed record Layer2Options
     /// <summary>
     /// The cluster state that is used to tell cluster nodes from external hosts in an address conflict.
     /// </summary>
-    public ClusterAddresses Cluster { get; init; } = ClusterAddresses.None;
+    public ConflictContext Cluster { get; init; } = new();
+
+    /// <summary>Returns the node's addresses and routes, or <c>null</c> if unknown. It must not block.</summary>
+    public Func<HostNetwork?> GetNetwork { get; init; } = () => null;
 }

@@ -22,13 +22,13 @@ internal static partial class Log
         ILogger logger, string @interface, IpAddress address, LinuxFailure failure);
 
     [LoggerMessage(1354, LogLevel.Warning,
-        "Not announcing {Address} on {Interface}: another host ({Mac}) is using it. Change that host's address, or "
-        + "remove the IP from its pool")]
+        "Not announcing {Address} on {Interface}: another host ({Mac}) is using it. Remove the IP from that host, or "
+        + "annotate the IPAddressPool with clarion-lb.dev/ignore-conflicts=true to announce it anyway")]
     public static partial void AddressInUseByExternalHost(
         ILogger logger, IpAddress address, MacAddress mac, string @interface);
 
     [LoggerMessage(1361, LogLevel.Warning,
-        "Another host ({Mac}) on {Interface} started using {Address}, which this node announces, so traffic may reach "
+        "Another host ({Mac}) on {Interface} also uses {Address}, which this node announces, so traffic may reach "
         + "either host. Change that host's address, or remove the IP from its pool")]
     public static partial void DefendingAddress(
         ILogger logger, IpAddress address, MacAddress mac, string @interface);
@@ -41,7 +41,7 @@ internal static partial class Log
         + "may open netlink sockets")]
     public static partial void RoutesUnreadable(ILogger logger, Errno errno);
 
-    [LoggerMessage(1355, LogLevel.Warning,
+    [LoggerMessage(1355, LogLevel.Information,
         "Announcing {Address} on {Interface}, but another node in the cluster ({Mac}) still responds for it")]
     public static partial void AddressInUseByNode(ILogger logger, IpAddress address, MacAddress mac, string @interface);
 

@@ -15,9 +15,6 @@ namespace Clarion.Speaker.Reporting;
 internal sealed record DesiredStatusObject(
     string Namespace, string Node, OwnerReference? Owner, ServiceName Service, ImmutableArray<string> Names)
 {
-    /// <summary>The value of <see cref="Annotations.IpsInService"/>, or null to omit the annotation.</summary>
-    public string? IpsInService { get; init; }
-
     /// <summary>
     /// Returns whether an object belongs to this node and this Service. The node and Service fields are immutable, so
     /// an object with other values must be replaced. The same applies to the annotation, which is set only on creation.
@@ -26,8 +23,6 @@ internal sealed record DesiredStatusObject(
     {
         var ownerUid = status.Metadata.OwnerReferences is [var owner, ..] ? owner.Uid : null;
         if (ownerUid != Owner?.Uid)
-            return false;
-        if (status.Metadata.Annotations?.GetValueOrDefault(Annotations.IpsInService) != IpsInService)
             return false;
         if (status.Announced is not { } reported)
             return true;
@@ -56,9 +51,6 @@ internal sealed record DesiredStatusObject(
             [Labels.AnnouncedServiceName] = Service.Name,
             [Labels.AnnouncedServiceNamespace] = Service.Namespace,
         },
-        Annotations = IpsInService is null
-            ? null
-            : new Dictionary<string, string> { [Annotations.IpsInService] = IpsInService },
         OwnerReferences = Owner is null ? null : [Owner],
     });
 

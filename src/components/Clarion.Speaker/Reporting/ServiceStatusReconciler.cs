@@ -89,10 +89,7 @@ internal sealed class ServiceStatusReconciler<TStatus>(
         ServiceName service, DesiredAnnouncement desired, Instant now, CancellationToken cancellationToken)
     {
         var desiredObject = new DesiredStatusObject(
-            options.Namespace, options.Node.Value, CreateNodeOwnerReference(), service, desired.Names)
-        {
-            IpsInService = desired.IpsInService,
-        };
+            options.Namespace, options.Node.Value, CreateNodeOwnerReference(), service, desired.Names);
         var existing = overlay.Merge(
             informer.Store.Find(ClusterInformers.ServiceIndex, service.ToString()), service, now);
         var changes = StatusChanges<TStatus>.Compute(existing, desired.IsAnnounced, desiredObject);
@@ -153,7 +150,4 @@ internal sealed class ServiceStatusReconciler<TStatus>(
 internal readonly record struct DesiredAnnouncement(bool? IsAnnounced, ImmutableArray<string> Names)
 {
     public static readonly DesiredAnnouncement None = new(false, []);
-
-    /// <inheritdoc cref="DesiredStatusObject.IpsInService"/>
-    public string? IpsInService { get; init; }
 }

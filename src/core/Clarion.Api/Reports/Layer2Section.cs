@@ -50,6 +50,6 @@ public sealed record Layer2Conflict
     /// <summary>Whether the other host is a cluster node. The IP is then announced despite the conflict.</summary>
     public bool IsNode { get; init; }
 
-    /// <summary>Whether the other host appeared after the IP was announced. The IP then stays announced.</summary>
+    /// <summary>Whether the IP is announced although the other host is outside the cluster.</summary>
     public bool IsDefended { get; init; }
 }

@@ -71,9 +71,6 @@ public sealed record AddressConflictView
     /// </summary>
     public bool IsNode { get; init; }
 
-    /// <summary>
-    /// Whether the other host is outside the cluster and appeared after the IP was announced. In that case, the speaker
-    /// keeps announcing the IP.
-    /// </summary>
+    /// <summary>Whether the IP is announced although the other host is outside the cluster.</summary>
     public bool IsDefended { get; init; }
 }

@@ -191,12 +191,12 @@ public static class Annotations
     public const string GatewayAnnotations = ClarionPrefix + "gateway-annotations";
 
     /// <summary>
-    /// Records the load balancer IPs that passed conflict detection. After a failover or restart, a speaker defends
-    /// these IPs instead of giving them up to another host. The speaker writes this annotation. Do not set it.
+    /// Announces the new IPs of the pool on layer 2 even if another host replies for them. Use it if a switch with ARP
+    /// suppression keeps replying for a host that no longer exists. The conflict is still reported while it lasts.
     /// </summary>
-    /// <value>A comma-separated list of IP addresses, which can be empty.</value>
-    /// <remarks>Applies to: ServiceL2Status.</remarks>
-    public const string IpsInService = ClarionPrefix + "ips-in-service";
+    /// <value><c>"true"</c> or <c>"false"</c>. The default is <c>"false"</c>.</value>
+    /// <remarks>Applies to: IPAddressPool.</remarks>
+    public const string IgnoreConflicts = ClarionPrefix + "ignore-conflicts";
 
     /// <summary>
     /// Serves an object without the listed settings of other products, which Clarion does not support and which could

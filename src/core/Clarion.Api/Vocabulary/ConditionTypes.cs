@@ -33,6 +33,12 @@ public static class ConditionTypes
     public const string StatusConflict = Annotations.ClarionPrefix + "StatusConflict";
 
     /// <summary>
+    /// The Service condition that the controller sets to False from the assignment of an IP until its first
+    /// announcement. Only such an IP waits while another host replies for it. The condition is absent otherwise.
+    /// </summary>
+    public const string AddressInService = Annotations.ClarionPrefix + "AddressInService";
+
+    /// <summary>
     /// On a Service that requests stable flows, this condition shows whether the feature is active. On a speaker's
     /// ConfigurationState, it shows whether the node supports the feature.
     /// </summary>

@@ -21,14 +21,24 @@ public static class NeighborEvaluator
         }
 
         var owners = repliers.FindAll(replier => target.Owners.Any(owner => owner.Node == replier.Node));
-        return new NeighborResult(Judge(target, origin, repliers, owners), origin, owners);
+        return new NeighborResult(Judge(target, planner, origin, repliers, owners), origin, owners);
     }
 
     private static StepResult Judge(
-        CheckTarget target, ProbeOrigin origin, List<Replier> repliers, List<Replier> owners)
+        CheckTarget target, ProbePlanner planner, ProbeOrigin origin, List<Replier> repliers, List<Replier> owners)
     {
         var request = target.Address.Family == IpFamily.IPv4 ? "ARP request" : "neighbor solicitation";
         var ownerNames = string.Join(" or ", target.Owners.Select(owner => owner.Node));
+
+        // A node does not reply to its own request.
+        if (target.LeftoverNodes.Contains(origin.Node.Name))
+        {
+            return new StepResult(
+                CheckStep.Neighbor, StepStatus.Failed,
+                $"Node {origin.Node.Name} has {target.Address} on an interface, so it replies to clients in addition "
+                + $"to the owner {ownerNames}.", CheckReason.NeighborOtherNode);
+        }
+
         if (repliers.Count == 0)
         {
             return new StepResult(
@@ -38,12 +48,15 @@ public static class NeighborEvaluator
 
         // An owner with two interfaces on one link replies with two MAC addresses. Step 3 probes both.
         var intruders = repliers.FindAll(replier => owners.Count == 0 || replier.Node != owners[0].Node);
+        if (owners.Count > 0)
+            intruders.RemoveAll(replier => replier.Node is { } node && planner.HasFloatingIp(node));
         if (intruders.Count == 0)
         {
+            var others = repliers.Count > owners.Count ? " and nodes that have the floating IP" : "";
             return new StepResult(
                 CheckStep.Neighbor, StepStatus.Passed,
-                $"Only the owner {owners[0].Node} ({string.Join(", ", owners.Select(owner => owner.Mac))}) replied "
-                + $"to the {request} from {origin}.");
+                $"Only the owner {owners[0].Node} ({string.Join(", ", owners.Select(owner => owner.Mac))}){others} "
+                + $"replied to the {request} from {origin}.");
         }
 
         var relation = owners.Count == 0

@@ -4,6 +4,7 @@ using Clarion.Api.Reports;
 using Clarion.Checks.Probes;
 using Clarion.Health;
 using Clarion.Health.Facts;
+using Clarion.Health.Layer2;
 using Clarion.Model.Peers;
 using Clarion.Model.Selectors;
 using Clarion.Model.Services;
@@ -50,6 +51,12 @@ public sealed class CheckInputReader(ClusterHealth health, IReadOnlySet<IpAddres
             HasSessionAffinity = service.Spec.SessionAffinity == "ClientIP",
             EndpointNodes = endpoints?.Select(endpoint => endpoint.NodeName ?? "").ToList(),
             Owners = [.. verdict.Layer2Nodes.Select(node => ReadOwner(health.Nodes[node], address))],
+            LeftoverNodes =
+            [
+                .. from finding in verdict.Findings
+                   where finding is { Code: nameof(Layer2HealthReason.AddressOnInterface), Diagnostic.IsError: true }
+                   select $"{finding.Node}",
+            ],
             BgpAnnouncements = ReadBestRoutes(verdict),
         };
     }

@@ -45,6 +45,9 @@ public sealed record CheckTarget(ServiceName Service, IpAddress Address)
     /// <summary>The nodes that report replying to ARP or NDP for the IP. Normally there is at most one.</summary>
     public ImmutableArray<ReplyingNode> Owners { get; init; } = [];
 
+    /// <summary>The nodes other than the owner that have the IP on an interface and should not.</summary>
+    public ImmutableArray<string> LeftoverNodes { get; init; } = [];
+
     /// <summary>The BGP sessions over which the most specific route to the IP was sent.</summary>
     public ImmutableArray<BgpAnnouncement> BgpAnnouncements { get; init; } = [];
 

@@ -128,6 +128,10 @@ public sealed class ProbePlanner(CheckTarget target, IReadOnlyList<CheckNode> no
     public string? FindNode(MacAddress mac) => nodes.FirstOrDefault(
         node => node.Interfaces.Any(link => link.Mac == mac) || node.MemberMacs.Contains(mac))?.Name;
 
+    /// <summary>Returns whether a node has the IP on an interface because it is a floating IP.</summary>
+    public bool HasFloatingIp(string node) =>
+        !target.LeftoverNodes.Contains(node) && GetInterfaces(node).Any(link => link.Has(target.Address));
+
     private static ProbePath CreateRouterPath(ProbeOrigin origin, IpAddress router) =>
         new ProbePath(origin, new NextHop.Router(router), $"router {router}");
 

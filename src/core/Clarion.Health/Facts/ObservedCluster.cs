@@ -66,6 +66,19 @@ internal sealed class ObservedCluster
         from subnet in item.Subnets
         select (Subnet: subnet, Node: node.Name)).ToLookup(entry => entry.Subnet, entry => entry.Node);
 
+    /// <summary>The nodes that have each address on an interface, according to the current reports.</summary>
+    public ILookup<IpAddress, (ObservedNode Node, ReportedAddress Entry)> NodesByInterfaceAddress => field ??= (
+        from source in Reporting
+        from entry in SubnetAddresses.Read(source.Report.Host)
+        select (source.Node, Entry: entry)).ToLookup(holder => holder.Entry.Address);
+
+    /// <summary>The nodes that have each MAC address. A stale report still identifies a node.</summary>
+    public ILookup<string, ObservedNode> NodesByMac => field ??= (
+        from node in Nodes
+        from item in node.LastReport?.Host.Interfaces ?? []
+        from mac in item.MemberMacs.Append(item.Mac).OfType<string>()
+        select (Mac: mac, Node: node)).ToLookup(entry => entry.Mac, entry => entry.Node);
+
     /// <summary>The gateways of the nodes' routes, except for nodes, which are the gateways of pod networks.</summary>
     public IReadOnlyList<IpAddress> Routers => field ??= FindRouters();
 

@@ -1,3 +1,5 @@
+using Clarion.Api.Vocabulary;
+
 namespace Clarion.Health.Layer2;
 
 /// <summary>The reasons for health findings about layer 2 announcements.</summary>
@@ -5,6 +7,7 @@ public enum Layer2HealthReason
 {
     InterfaceUnusable,
     AddressConflict,
+    AddressOnInterface,
     UnexpectedResponder,
     NoNodeOnSubnet,
     OwnerNotOnSubnet,
@@ -29,9 +32,14 @@ public static class Layer2HealthReasons
             "An L2Advertisement lists an interface that a node cannot use.",
             "Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node."),
         Layer2HealthReason.AddressConflict => (
-            "A host outside the cluster uses a Service's address. If the host had the address first, Clarion does "
-            + "not announce it and checks again every minute. Otherwise, traffic may reach the host or the Service.",
-            "Change that host's address, or remove the address from its pool."),
+            "A host outside the cluster uses a Service's address. A new address waits until the host releases it. "
+            + "Any other address stays announced, and traffic may reach the host or the Service.",
+            $"Change that host's address, or annotate the IPAddressPool with {Annotations.IgnoreConflicts}=true to "
+            + "announce the IP anyway."),
+        Layer2HealthReason.AddressOnInterface => (
+            "A load balancer IP is configured on a node's interface, so that node replies for it even when another "
+            + "node announces it.",
+            "Delete the address from the interface. If it is a floating IP, list it in the pool as a /32 or /128."),
         Layer2HealthReason.UnexpectedResponder => (
             "Another node in the cluster replies to ARP or NDP requests for an address that it should not "
             + "announce.",

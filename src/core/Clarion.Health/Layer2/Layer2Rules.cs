@@ -17,14 +17,35 @@ internal sealed class Layer2Rules : HealthRules
         {
             foreach (var conflict in owner.Entry.Conflicts)
             {
-                if (!conflict.IsNode || !IsSpread(address))
-                    yield return DescribeConflict(address, conflict, silenceEffect) with { Node = owner.Node.Name };
+                // NodeResponderRules reports the nodes that reply for an announced IP.
+                if (IsNode(conflict, cluster) && !IsBlocking(conflict))
+                    continue;
+                var finding = DescribeConflict(address, conflict, silenceEffect, cluster);
+                yield return finding with { Node = owner.Node.Name };
             }
 
             if (owner.Entry.UnusableInterfaces.Count > 0)
                 yield return DescribeUnusableInterfaces(address, owner, silenceEffect);
         }
     }
+
+    /// <inheritdoc cref="AddressHealth.IsInService"/>
+    internal static bool IsInService(AddressFacts address, ObservedCluster cluster)
+    {
+        if (!address.UsesLayer2)
+            return !address.BgpNodes.IsEmpty;
+        var blocking = address.Owners.SelectMany(owner => owner.Entry.Conflicts).Where(IsBlocking).ToList();
+        return blocking.Count == 0
+            ? !address.Layer2Nodes.IsEmpty
+            : blocking.TrueForAll(conflict => IsNode(conflict, cluster));
+    }
+
+    /// <summary>
+    /// Returns whether the other host is a node. A speaker recognizes only nodes that reply for their node IP on that
+    /// link, but the reports list the MAC addresses of all interfaces.
+    /// </summary>
+    internal static bool IsNode(Layer2Conflict conflict, ObservedCluster cluster) =>
+        conflict.IsNode || cluster.NodesByMac.Contains(conflict.Mac);
 
     /// <summary>Returns whether several nodes reply for the IP on purpose, each to different clients.</summary>
     internal static bool IsSpread(AddressFacts address) => address.Services.Any(
@@ -43,28 +64,20 @@ internal sealed class Layer2Rules : HealthRules
             && !owner.Entry.Interfaces.Any(IsOnLink);
     }
 
+    private static bool IsBlocking(Layer2Conflict conflict) => !conflict.IsNode && !conflict.IsDefended;
+
     private static HealthFinding DescribeConflict(
-        AddressFacts address, Layer2Conflict conflict, DiagnosticEffect silenceEffect)
+        AddressFacts address, Layer2Conflict conflict, DiagnosticEffect silenceEffect, ObservedCluster cluster)
     {
-        HealthFinding Create(
-            Layer2HealthReason reason, DiagnosticEffect effect, CauseRank rank, string user, string result)
-        {
-            var start = $"{user} ({conflict.Mac} on {conflict.Interface}) is using";
-            return reason.ToFinding(effect, rank, $"{start} {address.Address}{result}")
-                .WithCause($"{start} the load balancer IP{result}");
-        }
-
-        if (conflict.IsNode)
-        {
-            return Create(Layer2HealthReason.UnexpectedResponder, DiagnosticEffect.None, CauseRank.Announcement,
-                "Another cluster node", "");
-        }
-
         var (effect, consequence) = conflict.IsDefended
-            ? (DiagnosticEffect.Degraded, ", so traffic may reach that host")
-            : (silenceEffect, ", so the address is not announced");
-        return Create(Layer2HealthReason.AddressConflict, effect, CauseRank.Allocation,
-            "A host outside the cluster", consequence);
+            ? (DiagnosticEffect.Degraded, "traffic may reach that host")
+            : (silenceEffect, "the address is not announced");
+        var user = IsNode(conflict, cluster) ? "Another cluster node" : "A host outside the cluster";
+        var start = $"{user} ({conflict.Mac} on {conflict.Interface}) is using";
+        return Layer2HealthReason.AddressConflict
+            .ToFinding(effect, CauseRank.Allocation, $"{start} {address.Address}, so {consequence}")
+            .WithCause($"{start} the load balancer IP, so {consequence}")
+            .WithFix(conflict.IsDefended ? "Change that host's address, or remove the address from its pool." : null);
     }
 
     private static HealthFinding DescribeUnusableInterfaces(

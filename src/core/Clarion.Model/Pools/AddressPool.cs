@@ -16,6 +16,9 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     /// <summary>Gets whether allocation skips IPv4 addresses that end in .0 or .255.</summary>
     public bool AvoidBuggyIps { get; init; }
 
+    /// <summary>Gets whether a new IP is announced even if another host replies for it.</summary>
+    public bool IgnoresConflicts { get; init; }
+
     /// <summary>
     /// Gets the restrictions on which Services may use the pool, or null if every Service may use it.
     /// </summary>

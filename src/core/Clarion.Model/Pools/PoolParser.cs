@@ -1,4 +1,5 @@
 using Clarion.Api.MetalLb;
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
 
@@ -18,9 +19,22 @@ public static class PoolParser
         {
             AutoAssign = pool.Spec.AutoAssign ?? true,
             AvoidBuggyIps = pool.Spec.AvoidBuggyIPs ?? false,
+            IgnoresConflicts = ReadIgnoreConflicts(pool, errors),
             Labels = LabelSet.From(pool.Metadata.Labels),
             Allocation = pool.Spec.ServiceAllocation is { } allocation ? ReadAllocation(allocation, errors) : null,
         });
+    }
+
+    private static bool ReadIgnoreConflicts(IPAddressPool pool, DiagnosticCollector errors)
+    {
+        var text = pool.Metadata.Annotations?.GetValueOrDefault(Annotations.IgnoreConflicts) ?? bool.FalseString;
+        if (!bool.TryParse(text, out var ignoresConflicts))
+        {
+            errors.Add($"metadata.annotations[{Annotations.IgnoreConflicts}]", ValidationReason.OutOfRange,
+                $"\"{text}\" is not a valid value", "Use true or false.");
+        }
+
+        return ignoresConflicts;
     }
 
     private static PoolAllocation ReadAllocation(ServiceAllocation allocation, DiagnosticCollector errors)

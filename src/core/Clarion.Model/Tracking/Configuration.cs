@@ -62,6 +62,22 @@ public sealed record Configuration
     public bool NamesIndividually(IpAddress address) => Pools.Any(pool => pool.NamesIndividually(address))
         || FrozenPools.Any(pool => pool.Ranges.Contains(new IpRange(address, address)));
 
+    /// <summary>Returns the range of an active pool that contains an address, or null if there is none.</summary>
+    public IpRange? FindPoolRange(IpAddress address)
+    {
+        foreach (var range in Pools.SelectMany(pool => pool.Ranges))
+        {
+            if (range.Contains(address))
+                return range;
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns whether the pool of an address has <see cref="AddressPool.IgnoresConflicts"/> set.</summary>
+    public bool IgnoresConflicts(IpAddress address) =>
+        Pools.Any(pool => pool.IgnoresConflicts && pool.Contains(address));
+
     /// <summary>
     /// Returns the pool that an assigned address belongs to, or null if there is none. A frozen recorded pool takes
     /// precedence, because its ranges may be unknown. Next comes the active pool that contains the address, then a

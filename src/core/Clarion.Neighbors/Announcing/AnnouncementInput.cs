@@ -19,6 +19,11 @@ public abstract record AnnouncementInput(InterfaceIndex Interface)
         public int PathVersion { get; init; }
     }
 
+    /// <summary>The interface has gained and lost addresses. The cost does not depend on its other addresses.</summary>
+    public sealed record AddressesChanged(
+        InterfaceIndex Interface, ImmutableArray<IpAddress> Added, ImmutableArray<IpAddress> Removed)
+        : AnnouncementInput(Interface);
+
     /// <summary>
     /// Another host has stopped responding for these addresses. They must be announced again to correct the neighbor
     /// caches that point to that host.
@@ -36,14 +41,17 @@ public abstract record AnnouncementInput(InterfaceIndex Interface)
 /// <summary>The rate limit and refresh interval for announcements.</summary>
 public sealed record AnnouncementPace
 {
-    /// <summary>The default rate limit, which stays below the storm control thresholds of common switches.</summary>
-    public const int DefaultFramesPerSecond = 5_000;
+    /// <summary>The rate of each interface without pacing. It stays below common storm control thresholds.</summary>
+    public const int BurstFramesPerSecond = 5_000;
 
     /// <summary>The highest allowed rate limit, which is two thirds of a 100 Mbit/s link.</summary>
     public const int MaxFramesPerSecond = 100_000;
 
-    /// <summary>The rate limit for each interface, from 1 to <see cref="MaxFramesPerSecond"/>.</summary>
-    public int FramesPerSecond { get; init; } = DefaultFramesPerSecond;
+    /// <summary>
+    /// The limit for the announcements and conflict probes of all interfaces together, from 1 to
+    /// <see cref="MaxFramesPerSecond"/>, or <c>null</c> for no pacing. A switch counts all VLANs of a port together.
+    /// </summary>
+    public int? FramesPerSecond { get; init; }
 
     /// <summary>The interval at which unchanged addresses are announced again, or <c>null</c> for no refresh.</summary>
     public TimeSpan? RefreshInterval { get; init; }

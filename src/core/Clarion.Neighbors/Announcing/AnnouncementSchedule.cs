@@ -3,7 +3,7 @@ namespace Clarion.Neighbors.Announcing;
 /// <summary>Schedules gratuitous ARP and unsolicited Neighbor Advertisements on all interfaces.</summary>
 /// <remarks>
 /// An address that is new on an interface is announced after 0, 0.1, 0.3, 1.1, 2.2 and 4.4 seconds. An address that
-/// the interface already owned does not restart this sequence. Frames are rate-limited per interface. The first frame
+/// the interface already owned does not restart this sequence. All frames are rate-limited. The first frame
 /// of every address is sent before any repeat, so that clients learn the new owner as early as possible in a failover.
 /// </remarks>
 public sealed class AnnouncementSchedule
@@ -16,12 +16,20 @@ public sealed class AnnouncementSchedule
     /// </exception>
     public AnnouncementSchedule(AnnouncementPace pace)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(pace.FramesPerSecond, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(pace.FramesPerSecond, AnnouncementPace.MaxFramesPerSecond);
+        if (pace.FramesPerSecond is { } rate)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(rate, 1);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(rate, AnnouncementPace.MaxFramesPerSecond);
+            SharedPacer = new Pacer(rate);
+        }
+
         if (pace.RefreshInterval is { } interval)
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(interval, TimeSpan.Zero);
         this.pace = pace;
     }
+
+    /// <summary>The limit that all interfaces share with conflict detection, or <c>null</c> without pacing.</summary>
+    public Pacer? SharedPacer { get; }
 
     /// <summary>When to call <see cref="OnDeadline"/> next, or <c>null</c> if there is nothing to send.</summary>
     public Instant? NextDeadline => interfaces.Values
@@ -37,6 +45,10 @@ public sealed class AnnouncementSchedule
                 announcements.SetAddresses(owned.Mac, owned.PathVersion, owned.Addresses);
                 announcements.EmitDueFrames(now, outbox);
                 break;
+            case AnnouncementInput.AddressesChanged changed:
+                GetOrAddInterface(changed.Interface).ChangeAddresses(changed.Added, changed.Removed);
+                GetOrAddInterface(changed.Interface).EmitDueFrames(now, outbox);
+                break;
             case AnnouncementInput.ConflictResolved resolved:
                 GetOrAddInterface(resolved.Interface).Reannounce(resolved.Addresses);
                 GetOrAddInterface(resolved.Interface).EmitDueFrames(now, outbox);
@@ -47,9 +59,17 @@ public sealed class AnnouncementSchedule
         }
     }
 
+    /// <summary>Adds only the first frame of each address to the outbox. These frames end an outage.</summary>
+    public void EmitFirstFrames(Instant now, Outbox<Announcement> outbox)
+    {
+        foreach (var announcements in interfaces.Values)
+            announcements.EmitFirstFrames(now, outbox);
+    }
+
     /// <summary>Adds the frames that are due to the outbox.</summary>
     public void OnDeadline(Instant now, Outbox<Announcement> outbox)
     {
+        EmitFirstFrames(now, outbox);
         foreach (var announcements in interfaces.Values)
             announcements.EmitDueFrames(now, outbox);
     }
@@ -58,7 +78,8 @@ public sealed class AnnouncementSchedule
     {
         if (!interfaces.TryGetValue(index, out var announcements))
         {
-            announcements = new InterfaceAnnouncements(index, pace);
+            var pacer = SharedPacer ?? new Pacer(AnnouncementPace.BurstFramesPerSecond);
+            announcements = new InterfaceAnnouncements(index, pacer, pace.RefreshInterval);
             interfaces.Add(index, announcements);
         }
 

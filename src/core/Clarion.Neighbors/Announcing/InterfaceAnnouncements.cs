@@ -4,10 +4,9 @@ namespace Clarion.Neighbors.Announcing;
 /// The announcement queues of one interface. First frames are sent before repeats, and repeats are sent in order of
 /// their due time.
 /// </summary>
-internal sealed class InterfaceAnnouncements(InterfaceIndex index, AnnouncementPace pace)
+internal sealed class InterfaceAnnouncements(InterfaceIndex index, Pacer pacer, TimeSpan? refreshInterval)
 {
     private readonly Dictionary<IpAddress, AnnouncementProgress> progressByAddress = [];
-    private readonly Pacer pacer = new(pace.FramesPerSecond);
     private readonly Queue<AnnouncementProgress> firstFrames = [];
     private readonly PriorityQueue<AnnouncementProgress, (Instant Due, long Order)> repeats = new();
     private MacAddress mac;
@@ -35,8 +34,16 @@ internal sealed class InterfaceAnnouncements(InterfaceIndex index, AnnouncementP
             Clear();
         mac = newMac;
         pathVersion = newPathVersion;
-        RemoveAllExcept(addresses);
-        Add(addresses);
+        ChangeAddresses(addresses, [.. progressByAddress.Keys.Except(addresses)]);
+    }
+
+    /// <summary>Removes addresses, and then queues the added addresses that the interface does not have.</summary>
+    public void ChangeAddresses(ImmutableArray<IpAddress> added, ImmutableArray<IpAddress> removed)
+    {
+        foreach (var address in removed)
+            progressByAddress.Remove(address);
+        Add(added);
+        DropObsoleteEntries();
     }
 
     /// <summary>
@@ -48,30 +55,35 @@ internal sealed class InterfaceAnnouncements(InterfaceIndex index, AnnouncementP
         ImmutableArray<IpAddress> addressesToRestart =
             [.. addresses.Where(address =>
                 progressByAddress.TryGetValue(address, out var progress) && progress.AreInitialRoundsComplete)];
-        RemoveAllExcept([.. progressByAddress.Keys.Except(addressesToRestart)]);
-        Add(addressesToRestart);
+        ChangeAddresses(addressesToRestart, addressesToRestart);
+    }
+
+    /// <summary>Adds the first frames of new addresses to the outbox, as far as the rate limit allows.</summary>
+    public void EmitFirstFrames(Instant now, Outbox<Announcement> outbox)
+    {
+        while (pacer.CanSend(now) && firstFrames.TryDequeue(out var next))
+            Emit(next, now, outbox);
     }
 
     /// <summary>Adds the frames that are due to the outbox, as far as the rate limit allows.</summary>
     public void EmitDueFrames(Instant now, Outbox<Announcement> outbox)
     {
-        while (pacer.CanSend(now) && TryDequeueDue(now, out var next))
-        {
-            outbox.Add(new Announcement(index, next.Address, next.NextKind));
-            pacer.OnFrameSent(now);
-            if (next.OnFrameSent(now, pace.RefreshInterval) is { } due)
-            {
-                repeats.Enqueue(next, (due, nextSequenceNumber));
-                nextSequenceNumber++;
-            }
-        }
+        EmitFirstFrames(now, outbox);
+        while (pacer.CanSend(now) && repeats.TryPeek(out _, out var priority) && priority.Due <= now)
+            Emit(repeats.Dequeue(), now, outbox);
     }
 
-    private bool TryDequeueDue(Instant now, out AnnouncementProgress next)
+    private void Emit(AnnouncementProgress progress, Instant now, Outbox<Announcement> outbox)
     {
-        if (firstFrames.TryDequeue(out next!))
-            return true;
-        return repeats.TryPeek(out _, out var priority) && priority.Due <= now && repeats.TryDequeue(out next!, out _);
+        outbox.Add(new Announcement(index, progress.Address, progress.NextKind));
+        pacer.OnFrameSent(now);
+        if (progress.OnFrameSent(now, refreshInterval) is { } due)
+        {
+            repeats.Enqueue(progress, (due, nextSequenceNumber));
+            nextSequenceNumber++;
+        }
+
+        DropObsoleteEntries();
     }
 
     private void Add(ImmutableArray<IpAddress> addresses)
@@ -93,19 +105,15 @@ internal sealed class InterfaceAnnouncements(InterfaceIndex index, AnnouncementP
         repeats.Clear();
     }
 
-    private void RemoveAllExcept(ImmutableArray<IpAddress> addresses)
+    /// <summary>Drops the entries of removed addresses once they reach the front, which avoids a search.</summary>
+    private void DropObsoleteEntries()
     {
-        HashSet<IpAddress> retainedAddresses = [.. addresses];
-        var removed = progressByAddress.Keys.Where(address => !retainedAddresses.Contains(address)).ToList();
-        if (removed.Count == 0)
-            return;
-        removed.ForEach(address => progressByAddress.Remove(address));
-        var remainingFirstFrames = firstFrames.Where(entry => retainedAddresses.Contains(entry.Address)).ToList();
-        var remainingRepeats = repeats.UnorderedItems.Where(item => retainedAddresses.Contains(item.Element.Address))
-            .ToList();
-        firstFrames.Clear();
-        remainingFirstFrames.ForEach(firstFrames.Enqueue);
-        repeats.Clear();
-        repeats.EnqueueRange(remainingRepeats);
+        while (firstFrames.TryPeek(out var first) && IsObsolete(first))
+            firstFrames.Dequeue();
+        while (repeats.TryPeek(out var repeat, out _) && IsObsolete(repeat))
+            repeats.Dequeue();
     }
+
+    private bool IsObsolete(AnnouncementProgress progress) =>
+        progressByAddress.GetValueOrDefault(progress.Address) != progress;
 }

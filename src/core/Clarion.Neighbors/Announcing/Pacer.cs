@@ -5,7 +5,7 @@ namespace Clarion.Neighbors.Announcing;
 /// of <see cref="Tolerance"/>, so that a gratuitous ARP request and its reply leave together and a timer with
 /// millisecond resolution can reach the full rate.
 /// </summary>
-internal sealed class Pacer(int framesPerSecond)
+public sealed class Pacer(int framesPerSecond)
 {
     /// <summary>How far ahead of the rate a burst may run.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(10);
@@ -18,6 +18,7 @@ internal sealed class Pacer(int framesPerSecond)
     /// </summary>
     public Instant? NextAllowedAt => theoreticalArrivalTime - Tolerance;
 
+    /// <summary>Returns whether a frame may be sent now.</summary>
     public bool CanSend(Instant now) => NextAllowedAt is not { } nextAllowedAt || now >= nextAllowedAt;
 
     /// <summary>Records that a frame is being sent.</summary>

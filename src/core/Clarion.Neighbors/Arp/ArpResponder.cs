@@ -41,7 +41,10 @@ public static class ArpResponder
             return DropReason.FromOurselves;
         if (request.SenderMac.IsGroup || request.SenderMac == default)
             return DropReason.SenderNotUnicast;
-        if (owned.Contains(request.SenderIp))
+        // A conflict about one address must not keep the host from reaching the others.
+        var resolvesOtherAddress = request.Operation == ArpOperation.Request && request.TargetIp != request.SenderIp
+            && owned.Contains(request.TargetIp);
+        if (owned.Contains(request.SenderIp) && !resolvesOtherAddress)
             return DropReason.SenderHasOurAddress;
         if (request.Operation != ArpOperation.Request)
             return DropReason.NotArpRequest;

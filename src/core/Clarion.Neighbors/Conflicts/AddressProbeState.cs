@@ -1,200 +1,264 @@
+using HostKind = Clarion.Neighbors.Conflicts.NeighborClassifier.HostKind;
+
 namespace Clarion.Neighbors.Conflicts;
 
 /// <summary>
-/// The conflict detection state of one address on one interface. The address is probed in rounds. Each round ends with
-/// a verdict, and another round follows as long as another host replies. A host that used the address first keeps it.
-/// If a host starts to use the address later, this node defends it (RFC 5227, section 2.4, option c).
+/// The conflict detection state of one address on one interface. The address is probed in rounds, and another round
+/// follows as long as a host replies. Only a new address yields to that host. Any other address is defended (RFC 5227,
+/// section 2.4, option c), because any host on the link can forge ARP and NDP frames.
 /// </summary>
-/// <remarks>
-/// Any host on the link can forge ARP and NDP frames, so an address that is in service is never withdrawn. An address
-/// is in service if the cluster announced it before, or if no host contested it during <see cref="LateReplyWindow"/>.
-/// </remarks>
-internal sealed class AddressProbeState(IpAddress address, bool wasRecentlyAnnounced)
+internal sealed class AddressProbeState(InterfaceIndex index, IpAddress address, bool isNew)
 {
-    /// <summary>The number of probes in a round. Detection still works if two of them are lost.</summary>
-    public const int ProbesPerRound = 3;
-
     /// <summary>The maximum number of replying hosts that are recorded. Their MAC addresses can be forged.</summary>
     public const int MaxReplyingHosts = 256;
 
-    public static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(4);
+    /// <summary>The number of unanswered probes after which a new or conflicting address is free.</summary>
+    private const int ProbesPerRound = 3;
 
     /// <summary>
-    /// How long after the first probe of a round an address is considered free if no host has replied. A kernel replies
-    /// in well under a millisecond. The timeout is short because it delays the first reply to every client of a new
-    /// Service.
+    /// The time to wait for a reply. A kernel replies in well under a millisecond. The timeout is short because it
+    /// delays the first client of a new Service.
     /// </summary>
-    public static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(12);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(4);
 
-    /// <summary>
-    /// How long a delayed reply, for example from a sleeping host, still counts as a reply to a probe.
-    /// </summary>
-    public static readonly TimeSpan LateReplyWindow = TimeSpan.FromSeconds(3);
+    /// <summary>The time to wait for a host that has replied before.</summary>
+    private static readonly TimeSpan RecheckTimeout = TimeSpan.FromMilliseconds(600);
 
-    /// <summary>
-    /// How long to wait for another cluster node to stop replying. After that the node is unlikely to stop by itself,
-    /// and the address is announced anyway so that clients can reach a node.
-    /// </summary>
-    private static readonly TimeSpan NodeGracePeriod = TimeSpan.FromSeconds(1);
+    /// <summary>How long a host must keep replying. A previous owner stops within this time.</summary>
+    private static readonly TimeSpan ConfirmationTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>The delay between probe rounds while another cluster node still replies.</summary>
-    private static readonly Backoff NodeBackoff = new(TimeSpan.FromMilliseconds(20), NodeGracePeriod);
+    private static readonly TimeSpan BlockedRecheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnnouncedRecheckInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The delay between probe rounds during a conflict. The first delay exceeds 0.8 s, because Linux can delay a proxy
-    /// ARP reply for that long (<c>proxy_delay</c>).
-    /// </summary>
-    private static readonly Backoff ConflictBackoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60));
+    /// <summary>The delay while the address waits for a classification, or for another node to stop replying.</summary>
+    private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(250));
 
-    /// <summary>
-    /// DEFEND_INTERVAL from RFC 5227. It keeps two hosts that defend the same address from flooding the link.
-    /// </summary>
+    /// <summary>DEFEND_INTERVAL from RFC 5227. It keeps two defending hosts from flooding the link.</summary>
     private static readonly TimeSpan DefendInterval = TimeSpan.FromSeconds(10);
 
-    private readonly HashSet<MacAddress> replyingMacs = [];
-    private Instant? firstProbeAt;
+    private ProbePhase phase = ProbePhase.Queued;
+    private SuspectedConflict? suspicion;
     private Instant roundStartedAt;
-    private Instant roundEndsAt;
-    private int nodeRounds;
-    private int conflictRounds;
-    private bool isNextRoundScheduled;
-    private bool isConflictSuspected;
-    private bool isDefending;
-    private bool isInService = wasRecentlyAnnounced;
-    private Instant? lastDefendedAt;
+    private Instant? lastProbeAt;
+    private Instant nextDefenseAt;
+    private bool needsDefense;
+
+    private enum ProbePhase
+    {
+        /// <summary>A probe is waiting for a rate limit.</summary>
+        Queued,
+
+        /// <summary>Replies are evaluated at the deadline. Without a deadline, the address is idle.</summary>
+        Listening,
+
+        /// <summary>The next round starts at the deadline.</summary>
+        Sleeping,
+    }
+
+    public InterfaceIndex Interface => index;
 
     public IpAddress Address => address;
 
-    public AddressVerdict Verdict { get; private set; } = wasRecentlyAnnounced
-        ? AddressVerdict.Free
-        : AddressVerdict.Pending;
+    public AddressVerdict Verdict { get; private set; } = AddressVerdict.Pending;
 
-    /// <summary>Records that a probe is being sent.</summary>
-    /// <returns>The earliest time at which the round can end with a verdict.</returns>
-    public Instant OnProbeSent(bool isFirstOfRound, Instant now)
+    /// <summary>When to call <see cref="OnDeadline"/>, or <c>null</c>.</summary>
+    public Instant? Deadline { get; private set; }
+
+    /// <summary>The number of probes that were sent in the latest round.</summary>
+    public int ProbesSent { get; private set; }
+
+    /// <summary>Whether the node has released the address, which makes its entries in all queues obsolete.</summary>
+    public bool IsRemoved { get; set; }
+
+    /// <summary>Allows the address from now on, regardless of conflicts.</summary>
+    public void PutInService()
     {
-        if (isFirstOfRound)
+        isNew = false;
+        Verdict = Verdict with { IsAllowed = true };
+    }
+
+    /// <summary>
+    /// Returns the next probe. A recheck starts with a unicast probe. The repeats are broadcast, because the address
+    /// may have moved to another host.
+    /// </summary>
+    public AddressProbe SendProbe(Instant now)
+    {
+        var probe = new AddressProbe(index, address) { Destination = ProbesSent == 0 ? suspicion?.Host : null };
+        if (ProbesSent == 0)
         {
-            firstProbeAt ??= now;
             roundStartedAt = now;
-            isNextRoundScheduled = false;
-            // While defending, keep the recorded hosts: a host may announce the address but ignore probes.
-            if (!isDefending)
-                replyingMacs.Clear();
+            if (suspicion is { IsContested: false })
+                suspicion.Replies.Clear();
         }
 
-        roundEndsAt = GetRoundDeadline(roundStartedAt, now);
-        return roundEndsAt;
+        ProbesSent++;
+        lastProbeAt = now;
+        Enter(ProbePhase.Listening, now + (suspicion?.Host is null ? ProbeTimeout : RecheckTimeout));
+        return probe;
     }
 
-    /// <summary>
-    /// Returns the time at which a round times out. A probe that was sent late, because the loop stalled, still gets
-    /// one probe interval to receive a reply.
-    /// </summary>
-    public static Instant GetRoundDeadline(Instant firstProbeSentAt, Instant lastProbeSentAt)
-    {
-        var roundTimeout = firstProbeSentAt + ProbeTimeout;
-        var lastProbeTimeout = lastProbeSentAt + ProbeInterval;
-        return roundTimeout > lastProbeTimeout ? roundTimeout : lastProbeTimeout;
-    }
-
-    /// <summary>
-    /// Records that another host uses the address. Frames received before the first probe are ignored.
-    /// </summary>
+    /// <summary>Records that another host uses the address. Frames before the first probe are ignored.</summary>
     public void OnAddressInUse(MacAddress mac, Instant now)
     {
-        if (firstProbeAt is null)
+        if (lastProbeAt is null)
             return;
-        // A host that used the address first would have replied by now, so this host is a newcomer.
-        isDefending |= Verdict == AddressVerdict.Free && now - roundStartedAt >= LateReplyWindow;
-        isInService |= isDefending || Verdict.IsConflictWithNode;
-        if (replyingMacs.Count < MaxReplyingHosts)
-            replyingMacs.Add(mac);
+        suspicion ??= new SuspectedConflict(now);
+        if (suspicion.Replies.Count < MaxReplyingHosts)
+            suspicion.Replies.Add(mac);
+
+        // A host that used the address first would have replied by now.
+        if (Verdict.IsAllowed && now - lastProbeAt >= ConflictDetector.LateReplyWindow)
+        {
+            suspicion.IsContested = true;
+            PutInService();
+        }
+
+        if (phase == ProbePhase.Listening)
+            Deadline = Instant.Earliest(Deadline, now + ProbeTimeout);
+    }
+
+    /// <summary>Starts a round, or evaluates the replies and updates <see cref="Verdict"/>.</summary>
+    public ProbeStep OnDeadline(NeighborClassifier classifier, Instant now)
+    {
+        if (phase == ProbePhase.Sleeping)
+        {
+            ProbesSent = 0;
+            Enter(ProbePhase.Queued, null);
+            return ProbeStep.StartRound;
+        }
+
+        if (suspicion?.FindWorstHost(classifier, address, now) is not var (kind, mac))
+            return OnSilence();
+        if (kind == HostKind.Unknown)
+        {
+            Enter(ProbePhase.Listening, now + RetryBackoff.GetDelay(suspicion.Retries++));
+            if (suspicion.ConfirmAt < now)
+                suspicion.ConfirmAt = now;
+            return ProbeStep.Wait;
+        }
+
+        if (roundStartedAt < suspicion.ConfirmAt)
+            ScheduleConfirmation(suspicion, kind, mac, now);
+        else
+            Confirm(suspicion, kind, mac, now);
+        return ProbeStep.HostReplied;
     }
 
     /// <summary>
-    /// Updates <see cref="Verdict"/> if the current round has ended and all replying hosts are classified.
+    /// Returns whether to announce the address now. That happens after another host has claimed it, and once more
+    /// after a conflict, so that the neighbor caches end up pointing to this node.
     /// </summary>
-    /// <param name="mustDefend">Whether the caller must announce the address now to defend it.</param>
-    /// <returns>When the next round starts, or <c>null</c> if no round is needed or one is already scheduled.</returns>
-    public Instant? UpdateVerdict(NeighborClassifier classifier, Instant now, out bool mustDefend)
+    public bool TakeDefense(Instant now)
     {
-        mustDefend = false;
-        if (firstProbeAt is null || isNextRoundScheduled || now < roundEndsAt)
-            return null;
-        var (kind, conflictingMac) = FindWorstConflict(classifier, now);
-        if (kind == NeighborClassifier.HostKind.Unknown)
-            return null;
-        // One round with a reply is not enough, because the previous owner may not have been recognized as a node.
-        isDefending |= isInService && isConflictSuspected && kind == NeighborClassifier.HostKind.External;
-        if (isDefending)
-            return Defend(kind == NeighborClassifier.HostKind.External ? conflictingMac : null, now, out mustDefend);
-        var shouldKeepVerdict = kind switch
-        {
-            NeighborClassifier.HostKind.Node => now - firstProbeAt < NodeGracePeriod,
-            // Withdraw an announced address only after the second round with a reply, because a proxy ARP router may be
-            // identified late.
-            NeighborClassifier.HostKind.External => Verdict.IsAllowed && !isConflictSuspected,
-            _ => false,
-        };
-        isConflictSuspected = kind == NeighborClassifier.HostKind.External;
-        if (!shouldKeepVerdict)
-        {
-            Verdict = new AddressVerdict(
-                IsAllowed: kind != NeighborClassifier.HostKind.External, conflictingMac,
-                IsConflictWithNode: kind == NeighborClassifier.HostKind.Node);
-        }
-
-        if (conflictingMac is null)
-            return null;
-        isNextRoundScheduled = true;
-        if (shouldKeepVerdict && kind == NeighborClassifier.HostKind.Node)
-            return now + NodeBackoff.GetDelay(nodeRounds++);
-        return now + ConflictBackoff.GetDelay(conflictRounds++);
+        if (!needsDefense || now < nextDefenseAt)
+            return false;
+        needsDefense = false;
+        nextDefenseAt = now + DefendInterval;
+        return true;
     }
 
-    /// <summary>
-    /// Defends the address at most once per defend interval. One final defense follows after the other host has
-    /// stopped, so that neighbor caches end up pointing to this node. The address is not defended against routers or
-    /// cluster nodes, because ownership claims decide which node has an address.
-    /// </summary>
-    private Instant? Defend(MacAddress? conflictingMac, Instant now, out bool mustDefend)
+    private ProbeStep OnSilence()
     {
-        var isConflictOver = conflictingMac is null && Verdict.ConflictingMac is null;
-        var nextDefenseAt = lastDefendedAt + DefendInterval;
-        replyingMacs.Clear();
-        var isRateLimited = now < nextDefenseAt;
-        mustDefend = !isConflictOver && !isRateLimited;
-        if (mustDefend)
+        var hadConflict = Verdict.ConflictingMac is not null;
+        if ((isNew || hadConflict) && ProbesSent < ProbesPerRound)
         {
-            lastDefendedAt = now;
-            nextDefenseAt = now + DefendInterval;
+            Enter(ProbePhase.Queued, null);
+            return ProbeStep.RepeatProbe;
         }
 
-        Verdict = AddressVerdict.Free with { ConflictingMac = conflictingMac };
-        isNextRoundScheduled = conflictingMac is not null;
-        isDefending = isNextRoundScheduled;
-        return isNextRoundScheduled ? nextDefenseAt : null;
+        needsDefense |= hadConflict && Verdict.IsAllowed;
+        Verdict = AddressVerdict.Free;
+        suspicion = null;
+        Enter(ProbePhase.Listening, needsDefense ? nextDefenseAt : null);
+        return ProbeStep.NoHostReplied;
     }
 
-    /// <summary>
-    /// Finds the replying host that poses the most serious conflict. The MAC address is <c>null</c> if no host or only
-    /// proxy ARP routers replied.
-    /// </summary>
-    private (NeighborClassifier.HostKind Kind, MacAddress? ConflictingMac) FindWorstConflict(
-        NeighborClassifier classifier, Instant now)
+    private void ScheduleConfirmation(SuspectedConflict conflict, HostKind kind, MacAddress mac, Instant now)
     {
-        (NeighborClassifier.HostKind Kind, MacAddress? ConflictingMac) worst =
-            (NeighborClassifier.HostKind.Router, null);
-        foreach (var mac in replyingMacs)
+        conflict.IsContested &= kind == HostKind.External;
+        if (kind == HostKind.Node && Verdict.IsPending)
         {
-            var kind = classifier.Classify(mac, address, now);
-            if (kind < worst.Kind)
-                worst = (kind, mac);
+            Enter(ProbePhase.Sleeping, now + RetryBackoff.GetDelay(conflict.Retries++));
+            return;
         }
 
-        return worst;
+        conflict.Host = mac;
+        Enter(ProbePhase.Sleeping, conflict.ConfirmAt);
     }
+
+    private void Confirm(SuspectedConflict conflict, HostKind kind, MacAddress mac, Instant now)
+    {
+        var isNode = kind == HostKind.Node;
+        Verdict = new AddressVerdict(IsAllowed: isNode || !isNew, mac, isNode);
+
+        // Ownership claims decide between nodes, so the address is not defended against them.
+        needsDefense |= conflict.IsContested && !isNode;
+        conflict.IsContested = false;
+        conflict.Replies.Clear();
+        conflict.Host = mac;
+        Enter(ProbePhase.Sleeping, now + (Verdict.IsAllowed ? AnnouncedRecheckInterval : BlockedRecheckInterval));
+    }
+
+    private void Enter(ProbePhase next, Instant? deadline)
+    {
+        phase = next;
+        Deadline = deadline;
+    }
+
+    /// <summary>The state that exists from the first frame of another host until a round gets no reply.</summary>
+    private sealed class SuspectedConflict(Instant startedAt)
+    {
+        private readonly Instant startedAt = startedAt;
+
+        public HashSet<MacAddress> Replies { get; } = [];
+
+        /// <summary>
+        /// The earliest start of a round that confirms the conflict. That round follows the classifier's probes, so a
+        /// node's reply to it arrives after the reply that identifies the node, however slow either side is.
+        /// </summary>
+        public Instant ConfirmAt { get; set; } = startedAt + ConfirmationTime;
+
+        /// <summary>The host to recheck, or <c>null</c> if it has not been chosen yet.</summary>
+        public MacAddress? Host { get; set; }
+
+        /// <summary>Whether a host used the address unprompted. That counts even if the host ignores probes.</summary>
+        public bool IsContested { get; set; }
+
+        public int Retries { get; set; }
+
+        /// <summary>Returns the most serious conflict, or <c>null</c> if no host or only proxies replied.</summary>
+        public (HostKind Kind, MacAddress Mac)? FindWorstHost(NeighborClassifier classifier, IpAddress ip, Instant now)
+        {
+            (HostKind Kind, MacAddress Mac)? worst = null;
+            foreach (var mac in Replies)
+            {
+                var kind = classifier.Classify(mac, ip, startedAt, now);
+                if (kind < (worst?.Kind ?? HostKind.Proxy))
+                    worst = (kind, mac);
+            }
+
+            return worst;
+        }
+    }
+}
+
+/// <summary>The result of <see cref="AddressProbeState.OnDeadline"/>.</summary>
+internal enum ProbeStep
+{
+    /// <summary>A host has not been classified yet.</summary>
+    Wait,
+
+    /// <summary>The caller must queue the first probe of a round.</summary>
+    StartRound,
+
+    /// <summary>The caller must queue another probe.</summary>
+    RepeatProbe,
+
+    /// <summary>The round has ended with a reply.</summary>
+    HostReplied,
+
+    /// <summary>The round has ended, and the address is free.</summary>
+    NoHostReplied,
 }
 
 /// <summary>The result of conflict detection for one address on one interface.</summary>
@@ -215,6 +279,6 @@ public readonly record struct AddressVerdict(bool IsAllowed, MacAddress? Conflic
 
     public bool IsPending => this == Pending;
 
-    /// <summary>Whether this node defends the address against an external host that started to use it later.</summary>
+    /// <summary>Whether this node announces the address although an external host uses it.</summary>
     public bool IsDefended => IsAllowed && ConflictingMac is not null && !IsConflictWithNode;
 }

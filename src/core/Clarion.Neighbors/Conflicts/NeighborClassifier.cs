@@ -1,33 +1,42 @@
 namespace Clarion.Neighbors.Conflicts;
 
 /// <summary>
-/// Classifies the hosts on a link as cluster nodes, proxy ARP routers or external hosts. The Kubernetes API does not
-/// list MAC addresses, so the classifier probes the node IPs and one address that no host has. Probing starts only when
-/// an unclassified host replies, and is repeated after the classification has expired.
+/// Classifies the hosts on a link by the other addresses for which they reply. A cluster node replies for a node IP,
+/// and a proxy replies for every sample of a pool. These addresses are probed when a conflict begins, and not again
+/// while it lasts.
 /// </summary>
-internal sealed class NeighborClassifier
+/// <param name="sendProbe">Queues a probe. The caller passes its send time to the survey.</param>
+internal sealed class NeighborClassifier(ConflictContext context, Action<IpAddress, NeighborSurvey> sendProbe)
 {
-    /// <summary>The maximum number of recorded nodes and routers. Their MAC addresses can be forged.</summary>
-    public const int MaxHosts = 10_000;
+    /// <summary>The maximum number of recorded nodes. Their MAC addresses can be forged.</summary>
+    public const int MaxNodes = 10_000;
 
-    /// <summary>A documentation address (RFC 5737). Only a router that performs proxy ARP replies for it.</summary>
-    public static readonly IpAddress ProxyArpTestAddress = IpAddress.FromBytes([192, 0, 2, 1]);
+    /// <summary>The number of surveyed ranges above which the expired ones are dropped.</summary>
+    private const int MaxRanges = 1_024;
 
-    /// <summary>How long a classification is valid. It expires because a replaced node has a new MAC address.</summary>
-    private static readonly TimeSpan ClassificationLifetime = TimeSpan.FromSeconds(10);
+    private const int SampleCount = 5;
 
-    private readonly HashSet<IpAddress> probedAddresses = [];
+    /// <summary>A single host can plausibly have all addresses of a range that is smaller than this.</summary>
+    private const uint MinRangeSize = 4;
+
+    /// <summary>The host bits of the block of eight addresses that stands in for a smaller range.</summary>
+    private const int BlockBits = 3;
+
+    /// <summary>How long a survey also applies to new conflicts. It limits the rate of surveys.</summary>
+    private static readonly TimeSpan SurveyLifetime = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a proxy is recognized without another survey.</summary>
+    private static readonly TimeSpan ProxyLifetime = TimeSpan.FromMinutes(10);
+
     private readonly HashSet<MacAddress> nodeMacs = [];
-    private readonly HashSet<MacAddress> routerMacs = [];
-    private IReadOnlySet<IpAddress> announcedByOtherNodes = ImmutableHashSet<IpAddress>.Empty;
-    private Instant? classifiedAt;
-    private Instant allProbedAt;
-    private int unsentFirstProbes;
+    private readonly Dictionary<IpRange, NeighborSurvey> rangeSurveys = [];
+    private readonly Dictionary<IpAddress, HashSet<MacAddress>> repliersBySample = [];
+    private NeighborSurvey? nodeSurvey;
 
     /// <summary>The kinds of host, ordered from the most to the least serious conflict.</summary>
     public enum HostKind
     {
-        /// <summary>The host has not been classified yet, or its classification has expired.</summary>
+        /// <summary>A survey is still in progress.</summary>
         Unknown,
 
         /// <summary>A host outside the cluster.</summary>
@@ -36,87 +45,117 @@ internal sealed class NeighborClassifier
         /// <summary>Another cluster node.</summary>
         Node,
 
-        /// <summary>A proxy ARP router, which replies for addresses that it does not own.</summary>
-        Router,
+        /// <summary>An ARP or NDP proxy, which replies for addresses that it does not own.</summary>
+        Proxy,
     }
 
-    /// <summary>Whether an unclassified host has replied and classification has not started yet.</summary>
-    public bool HasUnclassifiedHost { get; private set; }
-
-    /// <summary>When the classification in progress ends, or <c>null</c> if no replies are expected.</summary>
-    public Instant? Deadline { get; private set; }
-
-    /// <summary>Starts a classification and returns the addresses that the caller must probe.</summary>
-    /// <param name="nodeAddresses">The node IPs of the other nodes.</param>
-    /// <param name="announcedByNodes">
-    /// The load balancer IPs that other nodes announce. A host that replies for one of these IPs is assumed to be the
-    /// announcing node. Probing may not find that node, because with strictARP (<c>arp_ignore</c>) a node replies for
-    /// its node IP only on the interface that has that IP.
-    /// </param>
-    public IEnumerable<IpAddress> BeginClassification(
-        IEnumerable<IpAddress> nodeAddresses, IReadOnlySet<IpAddress> announcedByNodes)
-    {
-        announcedByOtherNodes = announcedByNodes;
-        probedAddresses.Clear();
-        nodeMacs.Clear();
-        routerMacs.Clear();
-        probedAddresses.Add(ProxyArpTestAddress);
-        probedAddresses.UnionWith(nodeAddresses);
-        HasUnclassifiedHost = false;
-        classifiedAt = null;
-        Deadline = null;
-        unsentFirstProbes = probedAddresses.Count;
-        return probedAddresses;
-    }
-
-    /// <summary>Records that a probe is being sent, either the first one for an address or a repeat.</summary>
-    public void OnProbeSent(bool isFirst, Instant now)
-    {
-        if (isFirst)
-            unsentFirstProbes--;
-        if (isFirst && unsentFirstProbes == 0)
-        {
-            allProbedAt = now;
-            Deadline = AddressProbeState.GetRoundDeadline(allProbedAt, now);
-        }
-        else if (Deadline is not null)
-        {
-            Deadline = AddressProbeState.GetRoundDeadline(allProbedAt, now);
-        }
-    }
-
+    /// <summary>Records a reply, however late it is. A node is never forgotten.</summary>
     public void OnBindingObserved(IpAddress address, MacAddress mac)
     {
-        if (routerMacs.Count + nodeMacs.Count >= MaxHosts)
-            return;
-        if (address == ProxyArpTestAddress)
-            routerMacs.Add(mac);
-        else if (probedAddresses.Contains(address))
+        if (nodeSurvey?.Addresses.Contains(address) == true && nodeMacs.Count < MaxNodes)
             nodeMacs.Add(mac);
+        if (repliersBySample.TryGetValue(address, out var macs) && macs.Count < AddressProbeState.MaxReplyingHosts)
+            macs.Add(mac);
     }
 
-    public void CompleteClassification(Instant now)
+    /// <summary>Classifies a host that replied for an address, and starts the surveys that this requires.</summary>
+    /// <param name="suspectedAt">When the conflict began.</param>
+    public HostKind Classify(MacAddress mac, IpAddress address, Instant suspectedAt, Instant now)
     {
-        classifiedAt = now;
-        Deadline = null;
+        var range = GetRange(address);
+        var rangeSurvey = rangeSurveys.GetValueOrDefault(range);
+        if (rangeSurvey?.HasEnded(suspectedAt - ProxyLifetime) == false && HasRepliedToAll(mac, rangeSurvey))
+            return HostKind.Proxy;
+        if (rangeSurvey is null || rangeSurvey.HasEnded(suspectedAt - SurveyLifetime))
+            rangeSurvey = StartRangeSurvey(range, now);
+        if (nodeMacs.Contains(mac))
+            return HostKind.Node;
+        if (nodeSurvey is null || nodeSurvey.HasEnded(suspectedAt - SurveyLifetime))
+            nodeSurvey = NeighborSurvey.Start(context.GetOtherNodeIps(), sendProbe, now);
+        return rangeSurvey.HasEnded(now) && nodeSurvey.HasEnded(now) ? HostKind.External : HostKind.Unknown;
     }
 
-    /// <summary>
-    /// Classifies a host that replied for an address. Without a valid classification, returns
-    /// <see cref="HostKind.Unknown"/> and sets <see cref="HasUnclassifiedHost"/> unless a classification is already in
-    /// progress.
-    /// </summary>
-    public HostKind Classify(MacAddress mac, IpAddress address, Instant now)
+    private IpRange GetRange(IpAddress address) =>
+        context.FindPoolRange(address) is { } range && range.Count >= MinRangeSize
+            ? range
+            : IpRange.FromPrefix(Prefix.Create(address, address.BitCount - BlockBits));
+
+    private bool HasRepliedToAll(MacAddress mac, NeighborSurvey survey) => survey.Addresses.Count > 1
+        && survey.Addresses.All(sample => repliersBySample.GetValueOrDefault(sample)?.Contains(mac) == true);
+
+    private NeighborSurvey StartRangeSurvey(IpRange range, Instant now)
     {
-        if (classifiedAt is { } completedAt && now - completedAt < ClassificationLifetime)
+        if (rangeSurveys.Count >= MaxRanges)
+            RemoveExpiredRanges(now);
+        var step = UInt128.Max(1, range.Count / (SampleCount - 1));
+        var samples = Enumerable.Range(0, SampleCount - 1)
+            .Select(i => range.First with { Value = range.First.Value + (step * (uint)i) })
+            .Append(range.Last)
+            .Where(sample => !context.IsReserved(sample));
+        var survey = NeighborSurvey.Start(samples, sendProbe, now);
+        foreach (var sample in survey.Addresses)
+            repliersBySample[sample] = [];
+        rangeSurveys[range] = survey;
+        return survey;
+    }
+
+    private void RemoveExpiredRanges(Instant now)
+    {
+        foreach (var (range, survey) in rangeSurveys.Where(entry => entry.Value.HasEnded(now - ProxyLifetime)))
         {
-            if (routerMacs.Contains(mac))
-                return HostKind.Router;
-            return nodeMacs.Contains(mac) || announcedByOtherNodes.Contains(address)
-                ? HostKind.Node
-                : HostKind.External;
+            rangeSurveys.Remove(range);
+            foreach (var sample in survey.Addresses)
+                repliersBySample.Remove(sample);
         }
-        HasUnclassifiedHost |= unsentFirstProbes == 0 && Deadline is null;
-        return HostKind.Unknown;
     }
+}
+
+/// <summary>A set of addresses that are probed together to classify the hosts on a link.</summary>
+internal sealed class NeighborSurvey
+{
+    private const int ProbesPerAddress = 2;
+
+    private int unsentProbes;
+    private Instant lastProbeAt;
+
+    public required IReadOnlySet<IpAddress> Addresses { get; init; }
+
+    public static NeighborSurvey Start(
+        IEnumerable<IpAddress> addresses, Action<IpAddress, NeighborSurvey> sendProbe, Instant now)
+    {
+        var survey = new NeighborSurvey { Addresses = addresses.ToHashSet(), lastProbeAt = now };
+        survey.unsentProbes = survey.Addresses.Count * ProbesPerAddress;
+        for (var i = 0; i < ProbesPerAddress; i++)
+        {
+            foreach (var address in survey.Addresses)
+                sendProbe(address, survey);
+        }
+
+        return survey;
+    }
+
+    public void OnProbeSent(Instant now)
+    {
+        unsentProbes--;
+        lastProbeAt = now;
+    }
+
+    /// <summary>Returns whether all replies were due by the given time.</summary>
+    public bool HasEnded(Instant time) => unsentProbes == 0 && time >= lastProbeAt + ConflictDetector.LateReplyWindow;
+}
+
+/// <summary>
+/// Provides the facts that conflict detection cannot learn from the link. The functions are called only if another host
+/// has replied, and they must not block.
+/// </summary>
+public sealed record ConflictContext
+{
+    /// <summary>Returns the internal IPs of the other nodes.</summary>
+    public Func<IEnumerable<IpAddress>> GetOtherNodeIps { get; init; } = () => [];
+
+    /// <summary>Returns the entry of an IPAddressPool that contains an address, or <c>null</c>.</summary>
+    public Func<IpAddress, IpRange?> FindPoolRange { get; init; } = _ => null;
+
+    /// <summary>Returns whether even a proxy ignores an address, such as this node's or a broadcast address.</summary>
+    public Func<IpAddress, bool> IsReserved { get; init; } = _ => false;
 }

@@ -7,7 +7,6 @@ public enum HostProblem
 {
     StrictArpDisabled,
     ReversePathStrict,
-    AddressOnInterface,
     ReversePathWithoutAddress,
     Ipv4ForwardingDisabled,
     Ipv6ForwardingDisabled,
@@ -42,10 +41,6 @@ public static class HostProblems
         HostProblem.Ipv6Disabled => (
             "IPv6 is disabled on the interface, so the node drops all requests to an IPv6 address.",
             "Set the interface's disable_ipv6 to 0."),
-        HostProblem.AddressOnInterface => (
-            "A load balancer IP is configured on a network interface, so the node replies for it even when another "
-            + "node announces it.",
-            "Run \"ip address delete ADDRESS dev INTERFACE\" and remove the IP from the node's network configuration."),
         _ => throw new ArgumentOutOfRangeException(nameof(problem), problem, "No message is defined for this problem."),
     };
 }

@@ -2,23 +2,21 @@ namespace Clarion.Neighbors.Interfaces;
 
 /// <summary>The kernel settings of a node that affect layer 2 mode.</summary>
 /// <param name="Uplinks">The interfaces on which addresses are announced.</param>
-/// <param name="Addresses">The addresses that are configured on the interfaces of the node.</param>
-public sealed record HostSettings(
-    ImmutableArray<UplinkSettings> Uplinks, ImmutableArray<(string Interface, IpAddress Address)> Addresses)
+/// <param name="UsesIpvs">Whether <see cref="IpvsInterface"/> has an address.</param>
+public sealed record HostSettings(ImmutableArray<UplinkSettings> Uplinks, bool UsesIpvs)
 {
     /// <summary>The interface to which kube-proxy in IPVS mode assigns every Service IP.</summary>
-    private const string IpvsInterface = "kube-ipvs0";
+    public const string IpvsInterface = "kube-ipvs0";
 
     /// <summary>
     /// Finds the settings that break layer 2 mode. Each detail is a self-contained sentence that names the interfaces
     /// and values. The subject is the interface whose traffic is affected, or empty for the whole node. A problem of
     /// one interface matters only if clients reach an IP through it, which the health rules decide.
     /// </summary>
-    /// <param name="announced">The load balancer IPs that this node announces.</param>
-    public IEnumerable<Diagnostic> FindProblems(IReadOnlySet<IpAddress> announced)
+    public IEnumerable<Diagnostic> FindProblems()
     {
         var uplinksWithoutStrictArp = Uplinks.Where(uplink => uplink.ArpIgnore == 0 || uplink.ArpAnnounce < 2).ToList();
-        if (uplinksWithoutStrictArp.Count > 0 && Addresses.Any(entry => entry.Interface == IpvsInterface))
+        if (uplinksWithoutStrictArp.Count > 0 && UsesIpvs)
         {
             var values = string.Join(", ", uplinksWithoutStrictArp.Select(uplink =>
                 $"{uplink.Name} has arp_ignore={uplink.ArpIgnore} and arp_announce={uplink.ArpAnnounce}"));
@@ -29,16 +27,6 @@ public sealed record HostSettings(
 
         foreach (var finding in Uplinks.SelectMany(FindInterfaceProblems))
             yield return finding;
-
-        foreach (var (name, address) in Addresses.Where(entry => entry.Interface != IpvsInterface))
-        {
-            if (announced.Contains(address))
-            {
-                yield return CreateWarning(HostProblem.AddressOnInterface, null,
-                    $"Load balancer IP {address} is configured on {name}, so the node replies for it even when "
-                    + "another node announces it");
-            }
-        }
     }
 
     private static Diagnostic CreateWarning(HostProblem problem, string? interfaceName, string detail) =>

@@ -51,7 +51,9 @@ public static class NdpResponder
             return DropReason.FromOurselves;
         if (requesterMac.IsGroup || requesterMac == default || Ipv6Multicast.IsMulticast(solicitation.Source))
             return DropReason.SenderNotUnicast;
-        if (owned.Contains(solicitation.Source))
+        // A conflict about one address must not keep the host from reaching the others.
+        var resolvesOtherAddress = solicitation.Target != solicitation.Source && owned.Contains(solicitation.Target);
+        if (owned.Contains(solicitation.Source) && !resolvesOtherAddress)
             return DropReason.SenderHasOurAddress;
         if (!owned.Contains(solicitation.Target))
             return DropReason.NotOwned;

@@ -16,6 +16,9 @@ namespace Clarion.Placement.Cluster;
 /// </param>
 public sealed record ServiceFacts(ServiceName Name, ValueArray<IpAddress> Addresses)
 {
+    /// <summary>The addresses that Clarion has assigned but that are not in service yet.</summary>
+    public ValueArray<IpAddress> NewAddresses { get; init; } = [];
+
     /// <summary>The Service's <c>spec.externalTrafficPolicy</c>.</summary>
     public ExternalTrafficPolicy TrafficPolicy { get; init; }
 

@@ -302,6 +302,8 @@ public sealed class Planner
         return placement with
         {
             Addresses = included.Service.Addresses,
+            NewAddresses =
+                [.. included.Service.NewAddresses.Where(ip => !ClusterState.Configuration.IgnoresConflicts(ip))],
             Interfaces = L2Rule.GetInterfaces(included.Rules, ClusterState.Nodes[owner].Labels),
         };
     }

@@ -17,4 +17,7 @@ public sealed record ServicePlacement(ServiceName Service, NodeName? Owner, Plac
 
     /// <summary>The owner's interfaces on which the Service is announced. Empty means all usable interfaces.</summary>
     public ValueArray<string> Interfaces { get; init; } = [];
+
+    /// <summary>The addresses that the owner withholds while a host outside the cluster replies for them.</summary>
+    public ValueArray<IpAddress> NewAddresses { get; init; } = [];
 }

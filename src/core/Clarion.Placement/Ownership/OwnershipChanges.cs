@@ -52,11 +52,4 @@ public enum TransferCause
 /// <summary>An address that this node claims.</summary>
 /// <param name="Address">The load balancer IP.</param>
 /// <param name="PreviousOwner">The node whose claim is replaced, or null if the address was unclaimed.</param>
-public readonly record struct ClaimedAddress(IpAddress Address, NodeName? PreviousOwner)
-{
-    /// <summary>
-    /// Whether another node owned the address. If so, the address is announced without waiting for conflict detection,
-    /// because no host outside the cluster can be using it.
-    /// </summary>
-    public bool IsTakeover => PreviousOwner is not null;
-}
+public readonly record struct ClaimedAddress(IpAddress Address, NodeName? PreviousOwner);

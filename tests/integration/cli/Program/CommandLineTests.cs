@@ -7,7 +7,7 @@ namespace Clarion.Tests.Integration.Program;
 public sealed class CommandLineTests
 {
     [Theory]
-    [InlineData("--announce-rate", "0", "Use an integer from 1 to 100000.")]
+    [InlineData("--announce-rate", "100001", "Use an integer from 0 to 100000.")]
     [InlineData("--ping-interval", "5ms", "Use a duration from 10ms to 1s.")]
     [InlineData("--ping-interval", "1m", "Use a duration from 10ms to 1s.")]
     [InlineData("--ping-misses", "2", "Use an integer from 3 to 100.")]

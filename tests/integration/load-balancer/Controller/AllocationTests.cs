@@ -144,10 +144,10 @@ public abstract class AllocationTests(ServerFixture api)
             """);
 
         var service = await harness.Services.WaitForAsync(
-            "web", item => item.Status.Conditions is { Count: 2 } && ControllerHarness.GetAddresses(item).Any());
+            "web", item => item.Status.Conditions is { Count: 3 } && ControllerHarness.GetAddresses(item).Any());
         Assert.Equal(["10.89.0.0"], ControllerHarness.GetAddresses(service));
         Assert.Equal(
-            ["clarion-lb.dev/AddressAllocated", "example.com/Checked"],
+            ["clarion-lb.dev/AddressAllocated", "clarion-lb.dev/AddressInService", "example.com/Checked"],
             service.Status.Conditions!.Select(condition => condition.Type).Order());
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
@@ -52,6 +53,43 @@ public abstract class HealthTests(ServerFixture api)
             events => events.Any(item => item is { Type: "Normal", Reason: "healthy" })
                 && events.Any(item => item.Type == "Warning" && item.Message == down.Announced!.Message),
             Cancellation);
+    }
+
+    [Fact]
+    public async Task Assigned_IP_yields_to_other_hosts_until_it_is_announced_unless_its_pool_ignores_conflicts()
+    {
+        // The IP of Service "web" is adopted. Nothing is announced until the missing interface is no longer listed.
+        await using var cluster = await StartClusterAsync(isLayer2: false);
+        await cluster.CreateL2AdvertisementAsync("missing", """{"interfaces":["eth9"]}""");
+        await cluster.SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{cluster.Namespace}/services", $$$"""
+            {"metadata":{"name":"new"},
+             "spec":{"type":"LoadBalancer","loadBalancerClass":"test/{{{cluster.Namespace}}}","ports":[{"port":80}],
+                     "allocateLoadBalancerNodePorts":false,"loadBalancerIP":"10.7.0.2"}}
+            """);
+        await cluster.SetEndpointsAsync("new", "elsewhere");
+        await using var controller = await StartControllerAsync(cluster);
+        var announcer = await cluster.StartSpeaker("a").GetAnnouncerAsync();
+        await WaitForNewAddressesAsync("10.7.0.2");
+
+        await SetIgnoreConflictsAsync("true");
+        await WaitForNewAddressesAsync("");
+        await SetIgnoreConflictsAsync("false");
+        await WaitForNewAddressesAsync("10.7.0.2");
+
+        await cluster.CreateL2AdvertisementAsync("all");
+        await WaitForNewAddressesAsync("");
+
+        Task WaitForNewAddressesAsync(string expected) => Eventually.WaitUntilAsync(
+            $"the new addresses are '{expected}'", WaitTimeout, _ => Task.FromResult(announcer.NewAddresses),
+            addresses => addresses == expected, Cancellation);
+
+        async Task SetIgnoreConflictsAsync(string value)
+        {
+            var annotations = new JsonObject { ["clarion-lb.dev/ignore-conflicts"] = value };
+            var patch = Patch.Merge(new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } });
+            await cluster.Client.PatchAsync(
+                Kinds.IPAddressPool, new ObjectKey(cluster.Namespace, "first"), patch, Cancellation);
+        }
     }
 
     [Fact]

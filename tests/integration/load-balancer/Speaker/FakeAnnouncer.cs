@@ -65,6 +65,9 @@ internal sealed class FakeAnnouncer(
     /// <summary>A task that completes with the announcer's cancellation token when the announcer starts.</summary>
     public Task<CancellationToken> Started => started.Task;
 
+    /// <summary>The addresses that the announcer would withhold during a conflict, separated by spaces.</summary>
+    public string NewAddresses { get; private set; } = "";
+
     /// <summary>The number of calls to <see cref="Announce"/>.</summary>
     public int AnnounceCallCount => Volatile.Read(ref callCount);
 
@@ -76,6 +79,7 @@ internal sealed class FakeAnnouncer(
     {
         Interlocked.Increment(ref callCount);
         outcomes = [.. addresses.Select(CreateOutcome)];
+        NewAddresses = string.Join(' ', addresses.Where(item => item.IsNew).Select(item => item.Address));
         calls.Writer.TryWrite(addresses);
         onOutcome(outcomes);
     }

@@ -197,7 +197,6 @@ public abstract class ReportingTests(ServerFixture api)
         await WaitForStatusesAsync(cluster, list => list is [{ Status.Node: not null }]);
 
         var status = Assert.Single(await cluster.ListStatusesAsync(Cancellation));
-        Assert.Equal("10.7.0.1", status.Metadata.Annotations?["clarion-lb.dev/ips-in-service"]);
     }
 
     [Fact]

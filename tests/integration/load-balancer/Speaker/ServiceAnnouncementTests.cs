@@ -23,7 +23,7 @@ public sealed class ServiceAnnouncementTests
         var announcements = LocalAnnouncements.None.Apply(
             [CreatePlacement("one", "eth1"), CreatePlacement("two", "eth0"),
                 CreatePlacement("three") with { Owner = new NodeName("n2") }],
-            Self, []);
+            Self);
 
         var announced = Assert.Single(announcements.GetAddresses());
         Assert.Equal(Address, announced.Address);
@@ -35,9 +35,9 @@ public sealed class ServiceAnnouncementTests
     {
         // The result must not depend on the order of the Services.
         var unrestrictedLast = LocalAnnouncements.None.Apply(
-            [CreatePlacement("one", "eth1"), CreatePlacement("two")], Self, []);
+            [CreatePlacement("one", "eth1"), CreatePlacement("two")], Self);
         var unrestrictedFirst = LocalAnnouncements.None.Apply(
-            [CreatePlacement("one"), CreatePlacement("two", "eth1")], Self, []);
+            [CreatePlacement("one"), CreatePlacement("two", "eth1")], Self);
 
         Assert.Empty(Assert.Single(unrestrictedLast.GetAddresses()).Interfaces);
         Assert.Empty(Assert.Single(unrestrictedFirst.GetAddresses()).Interfaces);
@@ -46,26 +46,22 @@ public sealed class ServiceAnnouncementTests
     [Fact]
     public void Local_announcements_are_unchanged_by_placements_on_other_nodes()
     {
-        var announcements = LocalAnnouncements.None.Apply([CreatePlacement("one")], Self, []);
+        var announcements = LocalAnnouncements.None.Apply([CreatePlacement("one")], Self);
 
         Assert.Same(announcements,
-            announcements.Apply([CreatePlacement("other") with { Owner = new NodeName("n2") }], Self, []));
+            announcements.Apply([CreatePlacement("other") with { Owner = new NodeName("n2") }], Self));
         var removed = new ServicePlacement(new ServiceName("ns", "one"), null, PlacementReason.NoAddress);
-        Assert.Empty(announcements.Apply([removed], Self, []).Placements);
+        Assert.Empty(announcements.Apply([removed], Self).Placements);
     }
 
-    [Theory]
-    [InlineData(false, "")]
-    [InlineData(true, "10.0.0.1")]
-    public void IP_is_not_in_service_while_an_external_host_blocks_it_on_any_interface(bool isDefended, string expected)
+    [Fact]
+    public void Shared_IP_is_new_only_if_it_is_new_for_all_of_its_Services()
     {
-        var conflict = new AddressConflict("eth0", new MacAddress(2), IsNode: false) { IsDefended = isDefended };
-        var outcomes = new Dictionary<IpAddress, AnnouncementOutcome>
-        {
-            [Address] = new(Address, ["eth1"], []) { Conflicts = [conflict] },
-        };
+        var alone = LocalAnnouncements.None.Apply([CreatePlacement("one") with { NewAddresses = [Address] }], Self);
+        var shared = alone.Apply([CreatePlacement("two")], Self);
 
-        Assert.Equal(expected, ServiceAnnouncement.Create(CreatePlacement("one"), outcomes)?.IpsInService);
+        Assert.True(Assert.Single(alone.GetAddresses()).IsNew);
+        Assert.False(Assert.Single(shared.GetAddresses()).IsNew);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class ConflictDetectorTests
 
         link.Stall(20);
         Assert.True(link.GetVerdict(Address).IsPending);
-        link.Advance(3.9);
+        link.Advance(7.9);
         Assert.True(link.GetVerdict(Address).IsPending);
         link.Advance(0.1);
 
@@ -45,28 +45,58 @@ public sealed class ConflictDetectorTests
         link.Owners[Address] = ExternalHostMac;
         link.SetDesired(Address);
 
-        link.Advance(100);
+        link.Advance(1_200);
         Assert.Equal(new AddressVerdict(false, ExternalHostMac, false), link.GetVerdict(Address));
         link.Advance(600_000);
         Assert.Equal(new AddressVerdict(false, ExternalHostMac, false), link.GetVerdict(Address));
 
         link.Owners.Remove(Address);
-        link.Advance(60_100);
+        link.Advance(3_000);
         Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
     }
 
-    [Fact]
-    public void External_host_is_probed_with_exponential_backoff_up_to_one_minute()
+    [Theory]
+    [InlineData("10.8.0.0", true, false, 0)]
+    [InlineData("10.8.0.0", false, false, 0)]
+    [InlineData("2001:db8::", true, false, 0)]
+    [InlineData("10.8.0.0", true, true, 2)]
+    public void Many_conflicts_cause_little_traffic_and_end_soon_after_the_release(
+        string first, bool areNew, bool ignoresUnicast, int broadcastsPerSecond)
     {
-        var link = new SimulatedLink();
+        var link = new SimulatedLink { IgnoresUnicast = ignoresUnicast };
+        var start = TestHosts.ParseIp(first);
+        IpAddress[] addresses =
+            [.. Enumerable.Range(1, 200).Select(i => start with { Value = start.Value + (uint)(2 * i) })];
+        foreach (var address in addresses)
+            link.Owners[address] = ExternalHostMac;
+        link.SetDesired(addresses, areNew ? [] : addresses);
+        link.Advance(20_000);
+        var initialBroadcasts = link.BroadcastCount;
+        link.Probes.Clear();
+
+        link.Advance(1_000_000);
+
+        Assert.InRange(link.Probes.Count, 1, 4_010);
+        Assert.InRange(link.BroadcastCount - initialBroadcasts, 0, broadcastsPerSecond * 1_005);
+        Assert.Empty(link.DefenseTimes);
+        Assert.All(addresses, address => Assert.Equal(ExternalHostMac, link.GetVerdict(address).ConflictingMac));
+        link.Owners.Clear();
+        link.Advance(10_000);
+        Assert.All(addresses, address => Assert.Equal(AddressVerdict.Free, link.GetVerdict(address)));
+    }
+
+    [Fact]
+    public void Blocked_address_is_allowed_as_soon_as_it_is_no_longer_new()
+    {
+        var link = new SimulatedLink { IgnoresUnicast = true };
         link.Owners[Address] = ExternalHostMac;
         link.SetDesired(Address);
+        link.Advance(60_000);
+        Assert.False(link.GetVerdict(Address).IsAllowed);
 
-        link.Advance(300_000);
+        link.SetDesired([Address], alreadyAnnounced: [Address]);
 
-        var rounds = link.Probes.Where(probe => probe.Address == Address).Chunk(3).Select(round => round[0].Millis);
-        var pausesInSeconds = rounds.Zip(rounds.Skip(1), (previous, next) => Math.Round((next - previous) / 1_000));
-        Assert.Equal([1, 2, 4, 8, 16, 32, 60, 60, 60], pausesInSeconds);
+        Assert.Equal(new AddressVerdict(true, ExternalHostMac, false), link.GetVerdict(Address));
     }
 
     [Fact]
@@ -79,25 +109,30 @@ public sealed class ConflictDetectorTests
         link.Advance(30);
         Assert.True(link.GetVerdict(Address).IsPending);
         link.Owners.Remove(Address);
-        link.Advance(40);
+        link.Advance(50);
 
         Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
     }
 
-    [Fact]
-    public void Node_is_recognized_by_its_announced_addresses_when_it_ignores_probes_for_its_node_IP()
+    [Theory]
+    [InlineData(10)]
+    [InlineData(500)]
+    [InlineData(1_400)]
+    [InlineData(8_000)]
+    public void Slow_node_never_blocks_an_address(int delayMillis)
     {
         var link = new SimulatedLink();
-        link.Owners.Remove(SimulatedLink.NodeAddress);
         link.Owners[Address] = SimulatedLink.NodeMac;
-        link.AnnouncedByNodes.Add(Address);
         link.SetDesired(Address);
+        link.ReplyDelay = TimeSpan.FromMilliseconds(delayMillis);
 
-        link.Advance(30);
-        link.Owners.Remove(Address);
-        link.Advance(40);
+        for (var i = 0; i < 3_000; i++)
+        {
+            link.Advance(10);
+            Assert.False(link.GetVerdict(Address) is { ConflictingMac: not null, IsConflictWithNode: false });
+        }
 
-        Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
+        Assert.True(link.GetVerdict(Address).IsAllowed);
     }
 
     [Fact]
@@ -121,11 +156,11 @@ public sealed class ConflictDetectorTests
     public void External_host_blocks_the_address_even_when_a_node_also_replies()
     {
         var link = new SimulatedLink();
-        link.Owners[Address] = SimulatedLink.NodeMac;
+        link.Owners[Address] = ExternalHostMac;
         link.SetDesired(Address);
-        link.Reply(Address, ExternalHostMac);
+        link.Reply(Address, SimulatedLink.NodeMac);
 
-        link.Advance(100);
+        link.Advance(1_200);
 
         Assert.Equal(new AddressVerdict(false, ExternalHostMac, false), link.GetVerdict(Address));
     }
@@ -136,13 +171,13 @@ public sealed class ConflictDetectorTests
         var link = new SimulatedLink { ProxyArpRouter = ExternalHostMac };
         link.SetDesired(Address);
 
-        link.Advance(30);
+        link.Advance(40);
 
         Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
     }
 
     [Fact]
-    public void Previously_announced_address_is_defended_after_a_failover_or_restart()
+    public void Previously_announced_address_stays_allowed_after_a_failover_or_restart()
     {
         var link = new SimulatedLink();
         link.Owners[Address] = ExternalHostMac;
@@ -155,8 +190,6 @@ public sealed class ConflictDetectorTests
             link.Advance(100);
             Assert.Equal(new AddressVerdict(true, ExternalHostMac, false), link.GetVerdict(Address));
         }
-
-        Assert.NotEmpty(link.DefenseTimes);
     }
 
     [Fact]
@@ -164,7 +197,7 @@ public sealed class ConflictDetectorTests
     {
         var link = new SimulatedLink();
         link.SetDesired(Address);
-        link.Advance(2_900);
+        link.Advance(900);
         link.Owners[Address] = ExternalHostMac;
         link.Reply(Address, ExternalHostMac);
 
@@ -178,7 +211,7 @@ public sealed class ConflictDetectorTests
     {
         var link = new SimulatedLink();
         link.SetDesired(Address);
-        link.Advance(2_900);
+        link.Advance(900);
         link.Reply(Address, ExternalHostMac);
 
         for (var i = 0; i < 200; i++)
@@ -191,17 +224,14 @@ public sealed class ConflictDetectorTests
     [Fact]
     public void Late_reply_from_a_proxy_ARP_router_does_not_block_the_address()
     {
-        var link = new SimulatedLink();
+        var link = new SimulatedLink { ProxyArpRouter = ExternalHostMac, ReplyDelay = TimeSpan.FromMilliseconds(800) };
         link.SetDesired(Address);
-        link.Advance(500);
-        link.Reply(Address, ExternalHostMac);
-        link.Advance(700);
-        link.Reply(NeighborClassifier.ProxyArpTestAddress, ExternalHostMac);
-        link.ProxyArpRouter = ExternalHostMac;
 
-        link.Advance(60_000);
-
-        Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
+        for (var i = 0; i < 200; i++)
+        {
+            link.Advance(50);
+            Assert.Equal(AddressVerdict.Free, link.GetVerdict(Address));
+        }
     }
 
     [Fact]
@@ -211,11 +241,11 @@ public sealed class ConflictDetectorTests
         IpAddress[] addresses = [.. Enumerable.Range(0, 500).Select(i => new IpAddress(IpFamily.IPv4, (uint)i + 1))];
         link.SetDesired(addresses);
 
-        link.Advance(510);
+        link.Advance(1_510);
 
         Assert.Equal(addresses, link.Probes.Take(500).Select(probe => probe.Address));
         Assert.All(addresses, address => Assert.Equal(AddressVerdict.Free, link.GetVerdict(address)));
-        Assert.InRange(link.Probes.Count, 500, 521);
+        Assert.InRange(link.Probes.Count(probe => probe.Millis <= 510), 500, 521);
     }
 
     [Fact]
@@ -234,5 +264,22 @@ public sealed class ConflictDetectorTests
         link.SetDesired(Address);
 
         Assert.Equal(7, link.Probes.Count);
+    }
+
+    [Fact]
+    public void Node_stays_recognized_when_later_replies_for_its_node_IP_are_lost()
+    {
+        var link = new SimulatedLink();
+        link.Owners[Address] = SimulatedLink.NodeMac;
+        link.SetDesired(Address);
+        link.Advance(60_000);
+        link.Owners.Remove(SimulatedLink.NodeAddress);
+        var second = TestHosts.ParseIp("10.9.0.220");
+        link.Owners[second] = SimulatedLink.NodeMac;
+
+        link.SetDesired(second);
+        link.Advance(2_000);
+
+        Assert.Equal(new AddressVerdict(true, SimulatedLink.NodeMac, true), link.GetVerdict(second));
     }
 }

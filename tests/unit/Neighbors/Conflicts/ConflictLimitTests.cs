@@ -7,34 +7,41 @@ namespace Clarion.Tests.Unit.Neighbors.Conflicts;
 public sealed class ConflictLimitTests
 {
     private static readonly IpAddress Address = IpAddress.ParseOrThrow("10.9.0.200");
+    private static readonly Instant Later = Instant.Zero + TimeSpan.FromSeconds(2);
 
     [Theory]
     [InlineData(AddressProbeState.MaxReplyingHosts - 1, false)]
     [InlineData(AddressProbeState.MaxReplyingHosts, true)]
-    public void Replies_beyond_the_limit_are_ignored(int routerCount, bool isAllowed)
+    public void Replies_beyond_the_limit_are_ignored(int nodeCount, bool isAllowed)
     {
-        var state = new AddressProbeState(Address, wasRecentlyAnnounced: false);
-        var deadline = state.OnProbeSent(isFirstOfRound: true, Instant.Zero);
-        for (var i = 0; i <= routerCount; i++)
-            state.OnAddressInUse(CreateMac(i), Instant.Zero);
+        var classifier = ClassifyNodes(nodeCount);
+        var state = new AddressProbeState(SimulatedLink.Index, Address, isNew: true);
+        state.SendProbe(Instant.Zero);
+        state.OnAddressInUse(CreateMac(0), Instant.Zero);
+        Assert.Equal(ProbeStep.HostReplied, state.OnDeadline(classifier, Later));
+        Assert.Equal(ProbeStep.StartRound, state.OnDeadline(classifier, Later));
+        state.SendProbe(Later);
+        for (var i = 0; i <= nodeCount; i++)
+            state.OnAddressInUse(CreateMac(i), Later);
 
-        state.UpdateVerdict(ClassifyRouters(routerCount), deadline, out _);
+        state.OnDeadline(classifier, Later);
 
         Assert.Equal(isAllowed, state.Verdict.IsAllowed);
     }
 
     [Fact]
-    public void Routers_beyond_the_limit_are_not_recorded() => Assert.Equal(
+    public void Nodes_beyond_the_limit_are_not_recorded() => Assert.Equal(
         NeighborClassifier.HostKind.External,
-        ClassifyRouters(NeighborClassifier.MaxHosts + 1)
-            .Classify(CreateMac(NeighborClassifier.MaxHosts), Address, Instant.Zero));
+        ClassifyNodes(NeighborClassifier.MaxNodes + 1)
+            .Classify(CreateMac(NeighborClassifier.MaxNodes), Address, Instant.Zero, Later));
 
-    private static NeighborClassifier ClassifyRouters(int count)
+    private static NeighborClassifier ClassifyNodes(int count)
     {
-        var classifier = new NeighborClassifier();
+        var context = new ConflictContext { GetOtherNodeIps = () => [SimulatedLink.NodeAddress] };
+        var classifier = new NeighborClassifier(context, (_, survey) => survey.OnProbeSent(Instant.Zero));
+        classifier.Classify(CreateMac(0), Address, Instant.Zero, Instant.Zero);
         for (var i = 0; i < count; i++)
-            classifier.OnBindingObserved(NeighborClassifier.ProxyArpTestAddress, CreateMac(i));
-        classifier.CompleteClassification(Instant.Zero);
+            classifier.OnBindingObserved(SimulatedLink.NodeAddress, CreateMac(i));
         return classifier;
     }
 

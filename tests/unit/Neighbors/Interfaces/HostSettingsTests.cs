@@ -1,34 +1,23 @@
 using Clarion.Neighbors.Interfaces;
-using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Neighbors.Interfaces;
 
 public sealed class HostSettingsTests
 {
-    private static readonly IpAddress AnnouncedAddress = TestHosts.ParseIp("10.9.0.200");
-
     [Theory]
-    [InlineData("eth0 1 2 2", "kube-ipvs0 10.9.0.200", "")]
-    [InlineData("eth0 0 2 2", "kube-ipvs0 10.9.0.200",
+    [InlineData("eth0 1 2 2", true, "")]
+    [InlineData("eth0 0 2 2", true,
         "StrictArpDisabled kube-proxy runs in IPVS mode without strictARP (eth0 has arp_ignore=0 and arp_announce=2), "
         + "so the node replies to ARP requests for every load balancer IP")]
-    [InlineData("eth0 1 0 2", "kube-ipvs0 10.9.0.201",
+    [InlineData("eth0 1 0 2", true,
         "StrictArpDisabled kube-proxy runs in IPVS mode without strictARP (eth0 has arp_ignore=1 and arp_announce=0), "
         + "so the node replies to ARP requests for every load balancer IP")]
-    [InlineData("eth0 0 0 2", "eth0 10.9.0.1", "")]
-    [InlineData("eth0 0 0 1", "eth0 10.9.0.1", "")]
-    [InlineData("eth0 0 0 0;eth1 0 0 2", "eth0 10.9.0.1", "")]
-    [InlineData("eth0 0 0 2", "eth0 10.9.0.200",
-        "AddressOnInterface Load balancer IP 10.9.0.200 is configured on eth0, so the node replies for it even when "
-        + "another node announces it")]
-    public void Host_settings_that_break_layer_2_are_detected(
-        string uplinks, string interfaceAndAddress, string expected)
+    [InlineData("eth0 0 0 2", false, "")]
+    [InlineData("eth0 0 0 1", false, "")]
+    [InlineData("eth0 0 0 0;eth1 0 0 2", false, "")]
+    public void Host_settings_that_break_layer_2_are_detected(string uplinks, bool usesIpvs, string expected)
     {
-        var fields = interfaceAndAddress.Split(' ');
-        var settings = new HostSettings(
-            [.. uplinks.Split(';').Select(ParseUplink)], [(fields[0], TestHosts.ParseIp(fields[1]))]);
-
-        var problems = settings.FindProblems(new HashSet<IpAddress> { AnnouncedAddress });
+        var problems = new HostSettings([.. uplinks.Split(';').Select(ParseUplink)], usesIpvs).FindProblems();
 
         Assert.Equal(expected, string.Join(';', problems.Select(problem => $"{problem.Code} {problem.Detail}")));
     }

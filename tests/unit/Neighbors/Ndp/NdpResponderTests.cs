@@ -42,6 +42,15 @@ public sealed class NdpResponderTests
     }
 
     [Fact]
+    public void Host_that_uses_one_owned_address_can_resolve_the_others()
+    {
+        var owned = new OwnedAddresses(LocalMac, [OwnedIPv6, RequesterIPv6]);
+
+        Assert.True(
+            NdpResponder.TryReply(owned, KernelFrames.Solicitation, new byte[NdpFrame.MaxLength], out _, out _));
+    }
+
+    [Fact]
     public void NUD_probe_with_a_link_layer_option_gets_a_reply() =>
         Assert.Equal(ExpectedReply, GetReply(Frames.NudProbe));
 

@@ -1,112 +1,154 @@
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
+using Clarion.Neighbors.Interfaces;
+using Clarion.Speaker.Layer2.Reporting;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Layer2.Conflicts;
 
 /// <summary>
-/// Connects <see cref="ConflictDetector"/> to the sockets. It probes every address before the address is announced on
-/// an interface. If another host uses an address, the address is removed from the plan. Only the announcer loop may
-/// call this type.
+/// Connects <see cref="ConflictDetector"/> to the sockets, and chooses the interfaces on which an address is probed.
+/// Only the announcer loop may call this type.
 /// </summary>
+/// <param name="sharedPacer">See <see cref="AnnouncementSchedule.SharedPacer"/>.</param>
 internal sealed class ConflictMonitor(
-    AnnouncementPace pace, ClusterAddresses cluster, NeighborBindingQueue bindings, ILogger logger)
+    Layer2Options options, Pacer? sharedPacer, NeighborBindingQueue bindings, ILogger logger)
 {
-    private readonly ConflictDetector detector = new(pace);
-    private readonly Outbox<AddressProbe> probes = new();
+    /// <summary>How long replies are passed on after a probe. It allows for a starved responder thread.</summary>
+    private static readonly TimeSpan ListeningTime = TimeSpan.FromSeconds(5);
+
+    private readonly ConflictDetector detector = new(
+        options.Cluster with { IsReserved = address => options.GetNetwork()?.IsReserved(address) == true },
+        sharedPacer);
+
     private readonly byte[] frame = new byte[AddressProbe.MaxLength];
+    private readonly Dictionary<IpAddress, AnnouncementOutcome> outcomes = [];
+    private Dictionary<string, InterfaceIndex> indexesByName = [];
+    private ValueArray<(string Interface, Prefix Subnet)> subnets = [];
+    private HostNetwork? network;
     private Instant repliesExpectedUntil;
-    private ImmutableArray<InterfacePlan> plans = [];
-    private ImmutableHashSet<(IpAddress Address, AddressConflict Conflict)> loggedConflicts = [];
-    private ImmutableDictionary<IpAddress, AnnouncementOutcome> previousOutcomes =
-        ImmutableDictionary<IpAddress, AnnouncementOutcome>.Empty;
 
     /// <summary>When to call <see cref="Iterate"/> next, or <c>null</c> if no probing is in progress.</summary>
     public Instant? NextDeadline => detector.NextDeadline;
 
-    /// <summary>Processes the received bindings and expired deadlines.</summary>
-    /// <returns>Whether any verdict has changed, in which case the plan must be recomputed.</returns>
-    public bool Iterate(LinkSnapshot links, Instant now)
+    /// <summary>The addresses whose verdict has changed. The caller replans them and clears the outbox.</summary>
+    public Outbox<IpAddress> Changes => detector.Changes;
+
+    /// <summary>Sets the usable interfaces. The caller must then set all addresses again.</summary>
+    public void SetInterfaces(ImmutableArray<InterfacePlan> plans)
+    {
+        foreach (var removed in indexesByName.Values.Except(plans.Select(plan => plan.Index)))
+            detector.RemoveInterface(removed);
+        indexesByName = plans.ToDictionary(plan => plan.Name, plan => plan.Index);
+        network = null;
+        RefreshSubnets();
+    }
+
+    /// <summary>Returns whether the subnets have changed. The caller must then set all addresses again.</summary>
+    public bool RefreshSubnets()
+    {
+        if (options.GetNetwork() is not { } current || current == network)
+            return false;
+        network = current;
+        var previous = subnets;
+        subnets = [.. indexesByName.Keys.SelectMany(current.GetSubnets, (name, subnet) => (name, subnet))];
+        return !subnets.Equals(previous);
+    }
+
+    /// <summary>Discards the state of an interface that can no longer send or receive.</summary>
+    public void RemoveInterface(InterfaceIndex index) => detector.RemoveInterface(index);
+
+    /// <summary>
+    /// Probes an address on the selected interfaces in its subnet or, if there is none, on all selected interfaces.
+    /// On the node's other networks, a router may rightly reply for the address with proxy ARP.
+    /// </summary>
+    public void SetAddress(AnnouncedAddress desired)
+    {
+        var onLink = subnets.Where(entry => entry.Subnet.Contains(desired.Address) && IsSelected(entry.Interface))
+            .Select(entry => entry.Interface).ToList();
+        foreach (var (name, index) in indexesByName)
+        {
+            if (onLink.Count > 0 ? onLink.Contains(name) : IsSelected(name))
+                detector.SetAddress(index, desired.Address, desired.IsNew);
+            else
+                detector.RemoveAddress(index, desired.Address);
+        }
+
+        bool IsSelected(string name) => InterfaceRules.IsSelected(name, desired.Interfaces);
+    }
+
+    public void RemoveAddress(IpAddress address)
+    {
+        foreach (var index in indexesByName.Values)
+            detector.RemoveAddress(index, address);
+        outcomes.Remove(address);
+    }
+
+    /// <summary>
+    /// Returns whether a selected interface may announce an address. If the address is not probed on that interface,
+    /// the other interfaces decide.
+    /// </summary>
+    public bool IsAllowed(InterfaceIndex index, IpAddress address) => detector.FindVerdict(index, address)?.IsAllowed
+        ?? indexesByName.Values.Any(other => detector.FindVerdict(other, address) is { IsAllowed: true });
+
+    /// <summary>
+    /// Applies the verdicts to a planned outcome, and logs the conflicts that have started or ended. While the address
+    /// is still being probed, the result is its previous outcome, or <c>null</c> if it has none.
+    /// </summary>
+    public AnnouncementOutcome? ApplyVerdicts(AnnouncementOutcome planned)
+    {
+        var address = planned.Address;
+        var previous = outcomes.GetValueOrDefault(address);
+        var conflicts = new List<AddressConflict>();
+        foreach (var name in planned.Interfaces)
+        {
+            var verdict = detector.FindVerdict(indexesByName[name], address) ?? AddressVerdict.Free;
+            if (verdict.IsPending)
+                return previous;
+            if (verdict.ConflictingMac is not { } mac)
+                continue;
+            var conflict = new AddressConflict(name, mac, verdict.IsConflictWithNode);
+            conflicts.Add(conflict with { IsDefended = verdict.IsDefended });
+        }
+
+        LogChanges(address, previous?.Conflicts ?? [], conflicts);
+        var outcome = planned with
+        {
+            Interfaces = [.. planned.Interfaces.Where(name => IsAllowed(indexesByName[name], address))],
+            Conflicts = [.. conflicts],
+        };
+        outcomes[address] = outcome;
+        return outcome;
+    }
+
+    /// <summary>Processes the received bindings and the expired deadlines, and sends the probes that are due.</summary>
+    /// <param name="defenses">Receives the announcements that defend an address.</param>
+    public void Iterate(LinkSnapshot links, ActiveInterfaceSet interfaces, Outbox<Announcement> defenses, Instant now)
     {
         while (bindings.TryDequeue(out var binding))
         {
             // A node with two interfaces on the same link receives its own frames.
-            if (links.Links.Any(link => link.Mac == binding.Mac))
-                continue;
-            Handle(new ConflictInput.BindingObserved(binding.Interface, binding.Address, binding.Mac), now);
+            if (!links.Links.Any(link => link.Mac == binding.Mac))
+                detector.OnBindingObserved(binding, now);
         }
 
-        detector.OnDeadline(now, probes);
-        foreach (var index in detector.InterfacesWithUnclassifiedHosts.ToList())
-            Handle(
-                new ConflictInput.NodeAddressesLoaded(
-                    index, cluster.GetOtherNodeIps(), cluster.GetAnnouncedByOtherNodes()), now);
-        bindings.IsExpectingReplies = now < repliesExpectedUntil;
-        return detector.ConsumeChanges();
-    }
-
-    /// <summary>Moves the announcements that defend an address to the outbox.</summary>
-    public void EmitDefenses(Outbox<Announcement> outbox)
-    {
+        detector.OnDeadline(now);
         foreach (var defense in detector.Defenses.Items)
-        {
-            // The address may have been released since the defense was queued.
-            if (detector.GetVerdict(defense.Interface, defense.Address).IsAllowed)
-                outbox.Add(defense);
-        }
-
+            defenses.Add(defense);
         detector.Defenses.Clear();
+        if (detector.Probes.Count > 0)
+            repliesExpectedUntil = now + ListeningTime;
+        bindings.IsExpectingReplies = now < repliesExpectedUntil;
+        SendProbes(interfaces);
     }
 
-    /// <summary>Starts probing the desired addresses and filters the plans by the current verdicts.</summary>
-    /// <param name="desired">The plans of all usable interfaces.</param>
-    /// <param name="takenOver">The addresses that another node owned until now.</param>
-    /// <param name="now">The current time.</param>
-    /// <returns>The same plans with only the addresses that may be announced now.</returns>
-    public ImmutableArray<InterfacePlan> FilterPlans(
-        ImmutableArray<InterfacePlan> desired, IEnumerable<IpAddress> takenOver, Instant now)
+    private void SendProbes(ActiveInterfaceSet interfaces)
     {
-        foreach (var removed in plans.Where(plan => !desired.Any(next => next.Index == plan.Index)))
-            RemoveInterface(removed.Index, now);
-        plans = desired;
-        var hasPendingAddress = desired.Any(
-            plan => plan.Addresses.Any(address => detector.GetVerdict(plan.Index, address).IsPending));
-        // Ownership alone does not prove that an address is free: the previous owner may have stopped announcing it
-        // because an external host uses it. An address may be announced during probing only if a node was already
-        // announcing it.
-        var recentlyAnnounced = hasPendingAddress
-            ? cluster.GetAnnouncedByThisNode().Union(cluster.GetAnnouncedByOtherNodes().Intersect(takenOver))
-                .Union(cluster.GetRecentlyWithdrawn()).ToHashSet()
-            : [];
-        foreach (var plan in desired)
-            Handle(new ConflictInput.AddressesDesired(plan.Index, plan.Addresses, recentlyAnnounced), now);
-        detector.ConsumeChanges();
-        return
-        [
-            .. desired.Select(plan => plan with
-            {
-                Addresses = [.. plan.Addresses.Where(address => detector.GetVerdict(plan.Index, address).IsAllowed)],
-            }),
-        ];
-    }
-
-    /// <summary>
-    /// Discards the state of an interface that can no longer send or receive. Its addresses are probed again when the
-    /// interface recovers.
-    /// </summary>
-    public void RemoveInterface(InterfaceIndex index, Instant now) =>
-        Handle(new ConflictInput.InterfaceLost(index), now);
-
-    /// <summary>Sends the queued probes.</summary>
-    public void SendProbes(ActiveInterfaceSet interfaces, Instant now)
-    {
-        if (probes.Count == 0)
+        if (detector.Probes.Count == 0)
             return;
-        repliesExpectedUntil = now + ConflictDetector.LateReplyWindow;
-        bindings.IsExpectingReplies = true;
         var sourceAddresses = new Dictionary<(InterfaceIndex, IpFamily), IpAddress?>();
-        foreach (var probe in probes.Items)
+        foreach (var probe in detector.Probes.Items)
         {
             if (interfaces.Find(probe.Interface) is not { } active)
                 continue;
@@ -116,88 +158,30 @@ internal sealed class ConflictMonitor(
                 sourceAddress = InterfaceAddress.Find(active.Plan.Name, family);
                 sourceAddresses.Add((probe.Interface, family), sourceAddress);
             }
+
             var length = probe.Write(active.Plan.Mac, sourceAddress, frame);
-            // A failed send can be ignored, because each round has three probes.
+            // A failed send has the same effect as a lost frame.
             _ = (family == IpFamily.IPv4 ? active.Arp : active.Ndp).Socket.TrySend(frame.AsSpan(0, length), out _);
         }
 
-        probes.Clear();
+        detector.Probes.Clear();
     }
 
-    /// <summary>
-    /// Applies the verdicts to the outcomes and logs conflicts that have started or ended. While an address is still
-    /// being probed, its previous outcome is kept, and a new address is omitted.
-    /// </summary>
-    public ImmutableArray<AnnouncementOutcome> ApplyVerdicts(IEnumerable<AnnouncementOutcome> outcomes)
+    private void LogChanges(IpAddress address, ValueArray<AddressConflict> previous, List<AddressConflict> current)
     {
-        var indexesByName = plans.ToDictionary(plan => plan.Name, plan => plan.Index);
-        ImmutableArray<AnnouncementOutcome> current =
-            [.. outcomes.Select(outcome => ApplyVerdicts(outcome, indexesByName)).OfType<AnnouncementOutcome>()];
-        var currentConflicts =
-            current.SelectMany(outcome => outcome.Conflicts, (outcome, conflict) => (outcome.Address, conflict))
-            .ToImmutableHashSet();
-        foreach (var (address, conflict) in currentConflicts.Except(loggedConflicts))
-            LogConflict(address, conflict);
-        foreach (var (address, conflict) in loggedConflicts.Except(currentConflicts))
-            Log.ConflictEnded(logger, address, conflict.Mac, conflict.Interface);
-        loggedConflicts = currentConflicts;
-        previousOutcomes = current.ToImmutableDictionary(outcome => outcome.Address);
-        return current;
-    }
-
-    private AnnouncementOutcome? ApplyVerdicts(
-        AnnouncementOutcome outcome, Dictionary<string, InterfaceIndex> indexesByName)
-    {
-        var verdicts = outcome.Interfaces
-            .Select(name => (Name: name, Verdict: detector.GetVerdict(indexesByName[name], outcome.Address))).ToList();
-        if (verdicts.Count > 0 && verdicts.TrueForAll(entry => entry.Verdict.IsPending))
-            return previousOutcomes.GetValueOrDefault(outcome.Address);
-        return outcome with
+        foreach (var conflict in current.Except(previous))
         {
-            Interfaces = [.. verdicts.Where(entry => entry.Verdict.IsAllowed).Select(entry => entry.Name)],
-            Conflicts =
-            [
-                .. verdicts.Where(entry => entry.Verdict.ConflictingMac is not null).Select(entry =>
-                    new AddressConflict(
-                        entry.Name, entry.Verdict.ConflictingMac!.Value, entry.Verdict.IsConflictWithNode)
-                    {
-                        IsDefended = entry.Verdict.IsDefended,
-                    }),
-            ],
-        };
+            if (conflict.IsNode)
+                Log.AddressInUseByNode(logger, address, conflict.Mac, conflict.Interface);
+            else if (conflict.IsDefended)
+                Log.DefendingAddress(logger, address, conflict.Mac, conflict.Interface);
+            else
+                Log.AddressInUseByExternalHost(logger, address, conflict.Mac, conflict.Interface);
+        }
+
+        foreach (var conflict in previous.ExceptBy(current.Select(entry => entry.Mac), entry => entry.Mac))
+            Log.ConflictEnded(logger, address, conflict.Mac, conflict.Interface);
     }
-
-    private void LogConflict(IpAddress address, AddressConflict conflict)
-    {
-        if (conflict.IsNode)
-            Log.AddressInUseByNode(logger, address, conflict.Mac, conflict.Interface);
-        else if (conflict.IsDefended)
-            Log.DefendingAddress(logger, address, conflict.Mac, conflict.Interface);
-        else
-            Log.AddressInUseByExternalHost(logger, address, conflict.Mac, conflict.Interface);
-    }
-
-    private void Handle(ConflictInput input, Instant now) => detector.Handle(input, now, probes);
-}
-
-/// <summary>
-/// Provides the cluster state that conflict detection cannot learn from the link. The announcer loop calls the
-/// functions on demand, so they must not block.
-/// </summary>
-/// <param name="GetOtherNodeIps">Returns the internal IPs of the other nodes.</param>
-/// <param name="GetAnnouncedByThisNode">Returns the load balancer IPs that this node is known to announce.</param>
-/// <param name="GetAnnouncedByOtherNodes">Returns the load balancer IPs that other nodes are known to announce.</param>
-public sealed record ClusterAddresses(
-    Func<ImmutableArray<IpAddress>> GetOtherNodeIps,
-    Func<IReadOnlySet<IpAddress>> GetAnnouncedByThisNode,
-    Func<IReadOnlySet<IpAddress>> GetAnnouncedByOtherNodes)
-{
-    /// <summary>Returns the load balancer IPs that any node announced until a moment ago.</summary>
-    public Func<IReadOnlySet<IpAddress>> GetRecentlyWithdrawn { get; init; } = () => ImmutableHashSet<IpAddress>.Empty;
-
-    /// <summary>A single-node cluster in which nothing has been announced yet.</summary>
-    public static ClusterAddresses None { get; } = new(
-        () => [], () => ImmutableHashSet<IpAddress>.Empty, () => ImmutableHashSet<IpAddress>.Empty);
 }
 
 /// <summary>Another host that uses one of this node's load balancer IPs.</summary>
@@ -206,9 +190,6 @@ public sealed record ClusterAddresses(
 /// <param name="IsNode">Whether the host is a cluster node. In that case the address is announced anyway.</param>
 public readonly record struct AddressConflict(string Interface, MacAddress Mac, bool IsNode)
 {
-    /// <summary>
-    /// Whether an external host started to use an address that this node was already announcing. This node then keeps
-    /// announcing and defends the address. If the external host used the address first, this node does not announce it.
-    /// </summary>
+    /// <summary>Whether this node announces the address although an external host uses it.</summary>
     public bool IsDefended { get; init; }
 }

@@ -8,7 +8,7 @@ namespace Clarion.Speaker.Layer2.Reporting;
 /// <summary>A snapshot of this node's interfaces, addresses and routes.</summary>
 public sealed class HostNetwork
 {
-    private readonly ImmutableArray<InterfaceSubnet> allAddresses;
+    private readonly ImmutableArray<InterfaceSubnet> subnetAddresses;
     private readonly ILookup<string, InterfaceSubnet> addresses;
     private readonly ILookup<string, KernelRoute> routes;
 
@@ -16,7 +16,7 @@ public sealed class HostNetwork
         ImmutableArray<Link> links, ImmutableArray<InterfaceSubnet> addresses, ImmutableArray<KernelRoute> routes)
     {
         Links = links.ToDictionary(link => link.Index);
-        allAddresses = addresses;
+        subnetAddresses = addresses.RemoveAll(entry => entry.Subnet.Length == entry.Address.BitCount);
         this.addresses = addresses.Where(entry => !entry.Address.IsLinkLocal).ToLookup(entry => entry.Interface);
         this.routes = routes.Where(route => Links.ContainsKey(route.Interface))
             .ToLookup(route => Links[route.Interface].Name);
@@ -52,13 +52,17 @@ public sealed class HostNetwork
             .Where(subnet => subnet.Length < subnet.Network.BitCount && !subnet.Network.IsLinkLocal);
     }
 
+    /// <summary>Returns whether an address is this node's address in a subnet, or one of that subnet's ends.</summary>
+    public bool IsReserved(IpAddress address) => subnetAddresses.Any(
+        entry => address == entry.Address || address == entry.Subnet.Network || address == entry.Subnet.Last);
+
     /// <summary>Reads the kernel settings of the interfaces in use and returns the problems found.</summary>
     public ImmutableArray<Diagnostic> FindProblems(AnnouncerView view)
     {
         var settings = new HostSettings(
             [.. view.Interfaces.Select(ReadSettings)],
-            [.. allAddresses.Select(entry => (entry.Interface, entry.Address))]);
-        return [.. settings.FindProblems(view.Outcomes.Select(outcome => outcome.Address).ToHashSet())];
+            UsesIpvs: addresses.Contains(HostSettings.IpvsInterface));
+        return [.. settings.FindProblems()];
     }
 
     private UplinkSettings ReadSettings(string name) => new(

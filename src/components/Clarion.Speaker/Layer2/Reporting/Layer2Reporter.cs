@@ -95,10 +95,7 @@ internal sealed class Layer2Reporter(
     {
         if (!reports.TryGetValue(service, out var report))
             return DesiredAnnouncement.None;
-        return new DesiredAnnouncement(report?.IsAnnounced, report?.Interfaces ?? [])
-        {
-            IpsInService = report?.IpsInService,
-        };
+        return new DesiredAnnouncement(report?.IsAnnounced, report?.Interfaces ?? []);
     }
 
     private void UpdateReports(
@@ -150,12 +147,15 @@ internal sealed class Layer2Reporter(
     {
         var conflicts = string.Join("; ", report.Conflicts.Select(conflict =>
             $"{conflict.Address} on {conflict.Conflict.Interface} is used by {conflict.Conflict.Mac}"));
-        var problem = report.Conflicts.All(entry => entry.Conflict.IsDefended)
-            ? "announces an IP that a host outside the cluster started using, so traffic may reach either host"
+        var isAnnounced = report.Conflicts.All(entry => entry.Conflict.IsDefended);
+        var problem = isAnnounced
+            ? "announces an IP that a host outside the cluster also uses, so traffic may reach either host"
             : "does not announce an IP that a host outside the cluster is using";
+        var alternative = isAnnounced
+            ? "remove the IP from its pool"
+            : $"annotate the IPAddressPool with {Annotations.IgnoreConflicts}=true to announce the IP anyway";
         RecordEvent(service, EventSeverity.Warning, SpeakerEventReasons.AddressInUse,
-            $"Node \"{options.Node}\" {problem}: {conflicts}. Change that host's address, or remove the IP from its "
-            + "pool.");
+            $"Node \"{options.Node}\" {problem}: {conflicts}. Change that host's address, or {alternative}.");
     }
 
     private void RecordEvent(ServiceName name, EventSeverity severity, string reason, string message)

@@ -25,9 +25,6 @@ internal sealed record ServiceAnnouncement(
     ValueArray<UnusableInterface> UnusableInterfaces,
     ValueArray<(IpAddress Address, AddressConflict Conflict)> Conflicts)
 {
-    /// <summary>The addresses that no external host blocks on any interface, separated by commas.</summary>
-    public string IpsInService { get; private init; } = "";
-
     /// <summary>
     /// Combines a placement with the outcomes of its addresses. Returns <c>null</c> while an outcome is unknown or out
     /// of date.
@@ -45,15 +42,8 @@ internal sealed record ServiceAnnouncement(
                 outcome => outcome.Conflicts.Where(conflict => !conflict.IsNode),
                 (outcome, conflict) => (outcome.Address, conflict)),
         ];
-        var blocked = conflicts.Where(entry => !entry.Conflict.IsDefended).Select(entry => entry.Address);
-        var ipsInService = string.Join(',', placement.Addresses.Except(blocked));
         if (placement.Interfaces.IsEmpty)
-        {
-            return new ServiceAnnouncement(activeInterfaces.Count > 0, [], [], conflicts)
-            {
-                IpsInService = ipsInService,
-            };
-        }
+            return new ServiceAnnouncement(activeInterfaces.Count > 0, [], [], conflicts);
 
         var unusable = serviceOutcomes.SelectMany(outcome => outcome.UnusableInterfaces).DistinctBy(entry => entry.Name)
             .ToDictionary(entry => entry.Name);
@@ -70,9 +60,6 @@ internal sealed record ServiceAnnouncement(
                 .Order(StringComparer.Ordinal),
         ];
         var reasons = placement.Interfaces.Where(unusable.ContainsKey).Select(name => unusable[name]);
-        return new ServiceAnnouncement(!names.IsEmpty, names, names.IsEmpty ? [.. reasons] : [], conflicts)
-        {
-            IpsInService = ipsInService,
-        };
+        return new ServiceAnnouncement(!names.IsEmpty, names, names.IsEmpty ? [.. reasons] : [], conflicts);
     }
 }

@@ -4,39 +4,6 @@ using Clarion.Neighbors.Ndp;
 
 namespace Clarion.Neighbors.Conflicts;
 
-/// <summary>An input to <see cref="ConflictDetector"/>.</summary>
-public abstract record ConflictInput(InterfaceIndex Interface)
-{
-    /// <summary>The interface can send frames and should own exactly these addresses.</summary>
-    /// <param name="Addresses">The addresses, in probing order.</param>
-    /// <param name="RecentlyAnnounced">
-    /// The addresses that a cluster node announced until just now, for example before a restart or failover. They are
-    /// in service, so they are announced during probing and are defended if another host replies.
-    /// </param>
-    public sealed record AddressesDesired(
-        InterfaceIndex Interface, ImmutableArray<IpAddress> Addresses, IReadOnlySet<IpAddress> RecentlyAnnounced)
-        : ConflictInput(Interface);
-
-    /// <summary>
-    /// The interface was removed or went down. All of its addresses are probed again when it returns.
-    /// </summary>
-    public sealed record InterfaceLost(InterfaceIndex Interface) : ConflictInput(Interface);
-
-    /// <summary>A frame shows that a host other than this node uses an address.</summary>
-    public sealed record BindingObserved(InterfaceIndex Interface, IpAddress Address, MacAddress Mac)
-        : ConflictInput(Interface);
-
-    /// <summary>
-    /// Supplies the addresses of the other cluster nodes to an interface listed in
-    /// <see cref="ConflictDetector.InterfacesWithUnclassifiedHosts"/>.
-    /// </summary>
-    /// <param name="Nodes">The node IPs of the other nodes.</param>
-    /// <param name="Announced">The load balancer IPs that the other nodes are known to announce.</param>
-    public sealed record NodeAddressesLoaded(
-        InterfaceIndex Interface, ImmutableArray<IpAddress> Nodes, IReadOnlySet<IpAddress> Announced)
-        : ConflictInput(Interface);
-}
-
 /// <summary>
 /// An IP-to-MAC binding observed on a link. It comes from the sender fields of any ARP packet, the target of a Neighbor
 /// Advertisement, or the source of a Neighbor Solicitation.
@@ -77,6 +44,9 @@ public readonly record struct AddressProbe(InterfaceIndex Interface, IpAddress A
     /// <summary>The size of the largest probe frame, in bytes.</summary>
     public const int MaxLength = NdpFrame.MaxLength;
 
+    /// <summary>The only host that receives the probe, or <c>null</c> for a broadcast or multicast.</summary>
+    public MacAddress? Destination { get; init; }
+
     /// <summary>
     /// Writes the frame and returns its length in bytes. With a source address, the frame is an ordinary request, and
     /// any host that uses the address replies. Without a source address, the frame is an ARP probe (RFC 5227, section
@@ -90,11 +60,16 @@ public readonly record struct AddressProbe(InterfaceIndex Interface, IpAddress A
     public int Write(MacAddress mac, IpAddress? sourceAddress, Span<byte> frame)
     {
         if (Address.Family == IpFamily.IPv4)
-            return ArpFrame.CreateRequest(mac, sourceAddress ?? new IpAddress(IpFamily.IPv4, 0), Address).Write(frame);
+        {
+            var request = ArpFrame.CreateRequest(mac, sourceAddress ?? new IpAddress(IpFamily.IPv4, 0), Address);
+            return (request with { Destination = Destination ?? MacAddress.Broadcast }).Write(frame);
+        }
+
+        // A unicast frame may carry a multicast packet (RFC 6085).
         var group = Ipv6Multicast.GetSolicitedNodeAddress(Address);
         return new NdpFrame(
             NdpType.Solicitation,
-            Ipv6Multicast.ToMacAddress(group),
+            Destination ?? Ipv6Multicast.ToMacAddress(group),
             EthernetSource: mac,
             Source: sourceAddress ?? new IpAddress(IpFamily.IPv6, 0),
             Destination: group,
