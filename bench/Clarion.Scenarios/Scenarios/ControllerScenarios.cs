@@ -16,7 +16,7 @@ internal static class ControllerScenarios
     /// <summary>
     /// How long to wait for the controller to write its Events and to report that the Services are not announced.
     /// </summary>
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(90);
 
     public static async Task<IEnumerable<BenchmarkResult>> MeasureStandbyAsync(CancellationToken cancellation)
     {

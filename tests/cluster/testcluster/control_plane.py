@@ -14,13 +14,18 @@ API_PORT = 6443
 
 
 def start(nodes, node_monitor_grace_period):
+    start_api_server(nodes)
+    _start_controllers(node_monitor_grace_period)
+    _start_dns()
+
+
+def start_api_server(nodes):
+    """Starts only etcd and the API server, with credentials for the given nodes."""
     _create_certificates()
     _create_credentials(nodes)
     _start_etcd()
-    _start_api_server()
+    _start_kube_apiserver()
     wait_until("the API server is ready", lambda: _get("/readyz") == "ok", 120)
-    _start_controllers(node_monitor_grace_period)
-    _start_dns()
 
 
 def get_kubeconfig_path(user):
@@ -89,18 +94,19 @@ def _create_credentials(nodes):
     for name, (user, group) in identities.items():
         lines.append(f"{name}-token,{user},{name},{group}\n")
         server = layout.MANAGEMENT_REMOTE_IP if name == "admin" else lan_ipv4("cp")
-        _write_kubeconfig(name, f"https://{server}:{API_PORT}")
+        write_kubeconfig(name, server, f"{name}-token")
     write_file(PKI / "tokens.csv", "".join(lines), 0o600)
 
 
-def _write_kubeconfig(name, server):
+def write_kubeconfig(name, server_ip, token):
+    server = f"https://{server_ip}:{API_PORT}"
     ca_certificate = base64.b64encode((PKI / "ca.crt").read_bytes()).decode()
     kubeconfig = {
         "apiVersion": "v1",
         "kind": "Config",
         "current-context": "test",
         "clusters": [{"name": "test", "cluster": {"server": server, "certificate-authority-data": ca_certificate}}],
-        "users": [{"name": name, "user": {"token": f"{name}-token"}}],
+        "users": [{"name": name, "user": {"token": token}}],
         "contexts": [{"name": "test", "context": {"cluster": "test", "user": name}}],
     }
     write_file(get_kubeconfig_path(name), json.dumps(kubeconfig), 0o600)
@@ -116,7 +122,7 @@ def _start_etcd():
         "--initial-cluster=default=http://127.0.0.1:2380"])
 
 
-def _start_api_server():
+def _start_kube_apiserver():
     start_process("apiserver", "cp", [
         TOOLS / "kube-apiserver", "--etcd-servers=http://127.0.0.1:2379",
         f"--advertise-address={lan_ipv4('cp')}", "--bind-address=::", f"--secure-port={API_PORT}",

@@ -1,0 +1,117 @@
+"""Reads and writes Kubernetes objects, through the API server or directly in etcd."""
+
+import base64
+import contextlib
+import http.client
+import itertools
+import json
+import re
+import ssl
+import threading
+import time
+import uuid
+
+from testcluster import control_plane, layout
+from testcluster.system import ClusterError, wait_until
+
+from . import lan
+
+NAMESPACE = "metallb-system"
+NODES = "/api/v1/nodes"
+PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
+SERVICES = "/api/v1/namespaces/default/services"
+SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
+CLUSTER_IPS = "/apis/networking.k8s.io/v1/ipaddresses"
+METALLB = f"/apis/metallb.io/v1beta1/namespaces/{NAMESPACE}"
+L2_STATUSES = f"{METALLB}/servicel2statuses"
+REPORTS = f"/apis/clarion-lb.dev/v1alpha1/namespaces/{NAMESPACE}/speakerreports"
+
+ETCD_FOLDERS = {
+    NODES: "minions",
+    PODS: f"pods/{NAMESPACE}",
+    SERVICES: "services/specs/default",
+    SLICES: "endpointslices/default",
+    CLUSTER_IPS: "ipaddresses",
+    L2_STATUSES: f"metallb.io/servicel2statuses/{NAMESPACE}",
+    REPORTS: f"clarion-lb.dev/speakerreports/{NAMESPACE}",
+}
+OBJECTS_PER_TRANSACTION = 50
+TIMEOUT_SECONDS = 300
+
+
+def get_uid(collection, name):
+    """Returns the UID that Api.load gives an object."""
+    return str(uuid.uuid5(uuid.NAMESPACE_URL, f"{collection}/{name}"))
+
+
+class Api(threading.local):
+    """An administrator's client, with one connection for each thread."""
+
+    def __init__(self):
+        context = ssl.create_default_context(cafile=control_plane.PKI / "ca.crt")
+        self._connection = http.client.HTTPSConnection(
+            layout.MANAGEMENT_REMOTE_IP, control_plane.API_PORT, context=context, timeout=TIMEOUT_SECONDS)
+
+    def get(self, path):
+        """Returns the object, or None if it does not exist."""
+        return json.loads(self._send("GET", path) or "null")
+
+    def create(self, path, body):
+        return json.loads(self._send("POST", path, body))
+
+    def patch(self, path, body):
+        return json.loads(self._send("PATCH", path, body))
+
+    def count_requests(self):
+        """Returns the number of requests from service accounts so far. Only the load balancer uses one."""
+        pattern = r'^apiserver_flowcontrol_dispatched_requests_total\{flow_schema="service-accounts".* (\S+)$'
+        return sum(int(float(count)) for count in re.findall(pattern, self._send("GET", "/metrics"), re.MULTILINE))
+
+    def load(self, collection, objects):
+        """Writes objects to etcd, which is much faster than creating them, and waits for the API server's cache."""
+        objects = iter(objects)
+        last_path = None
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 2379, timeout=TIMEOUT_SECONDS)) as etcd:
+            with lan.inside("cp"):
+                etcd.connect()
+            while batch := list(itertools.islice(objects, OBJECTS_PER_TRANSACTION)):
+                puts = [_create_put(collection, item) for item in batch]
+                etcd.request("POST", "/v3/kv/txn", json.dumps({"success": puts}))
+                if not (result := json.load(etcd.getresponse())).get("succeeded"):
+                    raise ClusterError(f"etcd rejected the objects of {collection}: {result}")
+                last_path = f"{collection}/{batch[-1]['metadata']['name']}?resourceVersion=0"
+        if last_path:
+            wait_until(f"the API server has cached {collection}", lambda: self.get(last_path), TIMEOUT_SECONDS)
+
+    def _send(self, method, path, body=None):
+        content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
+        headers = {"Authorization": f"Bearer {control_plane.ADMIN_TOKEN}", "Content-Type": content_type}
+
+        def exchange():
+            self._connection.request(method, path, body and json.dumps(body), headers)
+            return self._connection.getresponse()
+
+        try:
+            response = exchange()
+        except (ConnectionError, ssl.SSLError):
+            # The API server closes idle connections.
+            self._connection.close()
+            response = exchange()
+        text = response.read().decode()
+        if response.status == 429:
+            time.sleep(0.5)
+            return self._send(method, path, body)
+        if (method, response.status) == ("GET", 404):
+            return None
+        if response.status >= 300:
+            raise ClusterError(f"{method} {path} failed: {text}")
+        return text
+
+
+def _create_put(collection, item):
+    metadata = item["metadata"]
+    metadata.pop("resourceVersion", None)
+    metadata.setdefault("creationTimestamp", "2025-01-01T00:00:00Z")
+    metadata["uid"] = get_uid(collection, metadata["name"])
+    fields = {"key": f"/registry/{ETCD_FOLDERS[collection]}/{metadata['name']}", "value": json.dumps(item)}
+    return {"requestPut": {name: base64.b64encode(text.encode()).decode() for name, text in fields.items()}}

@@ -1,0 +1,26 @@
+"""Describes the load balancers that the scenarios compare."""
+
+import os
+from dataclasses import dataclass
+
+from testcluster.layout import REPOSITORY, TOOLS
+
+
+@dataclass(frozen=True)
+class Product:
+    """The manifests provide the arguments and the environment of the executables, which are listed by component."""
+
+    name: str
+    manifests: list
+    executables: dict
+
+
+CLARION = Product(
+    "Clarion",
+    [REPOSITORY / "deploy/manifests/namespace.yaml", REPOSITORY / "deploy/manifests/clarion.yaml"],
+    dict.fromkeys(["controller", "speaker", "cli"], os.environ["CLARION_EXECUTABLE"]))
+METALLB = Product(
+    "MetalLB",
+    [TOOLS / "metallb-native.yaml"],
+    {"controller": TOOLS / "metallb-controller", "speaker": TOOLS / "metallb-speaker"})
+PRODUCTS = {"clarion": CLARION, "metallb": METALLB}
