@@ -44,7 +44,8 @@ def add_announced_services(cluster, total):
 def add_simulated_speakers(cluster, template):
     """Gives every node a speaker pod and a report with its share of the IPs. The template is the report of w0."""
     count = cluster.node_count
-    ips = get_ips(cluster)
+    # The last IP is for the Service with which the start-up is measured.
+    ips = [*get_ips(cluster), str(lan.FIRST_POOL_IP + cluster.service_count)]
 
     def copy_report(index):
         report = objects.copy(template, {"w0": f"w{index}", _get_pod_uid("w0"): _get_pod_uid(f"w{index}"),

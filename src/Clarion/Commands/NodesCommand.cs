@@ -32,8 +32,9 @@ internal static class NodesCommand
 
     public static TableSection CreateTable(DryRun dryRun)
     {
-        var serviceCounts = dryRun.Services.SelectMany(service => service.Announcers).CountBy(node => node)
-            .ToDictionary();
+        var serviceCounts = CountServices(dryRun);
+        var problems = dryRun.Health.ClusterFindings.Where(finding => finding.Diagnostic.IsError)
+            .ToLookup(finding => finding.Node?.Value);
         var nodesByName = dryRun.Nodes.ToDictionary(node => node.Name.Value);
         var names = nodesByName.Keys
             .Concat(dryRun.Pods.Where(pod => pod.IsSpeaker).Select(pod => pod.Node).OfType<string>())
@@ -41,7 +42,8 @@ internal static class NodesCommand
         return new TableSection("nodes", Columns,
         [
             .. names.Select(name => CreateRow(
-                dryRun, name, nodesByName.GetValueOrDefault(name), serviceCounts.GetValueOrDefault(name))),
+                dryRun, name, nodesByName.GetValueOrDefault(name), serviceCounts.GetValueOrDefault(new NodeName(name)),
+                problems[name].FirstOrDefault())),
         ])
         {
             EmptyText = dryRun.Snapshot.Nodes.IsLoaded
@@ -68,7 +70,7 @@ internal static class NodesCommand
             hasProblem || findings.Exists(finding => finding.IsError));
     }
 
-    private static Cell[] CreateRow(DryRun dryRun, string name, NodeFacts? node, int serviceCount)
+    private static Cell[] CreateRow(DryRun dryRun, string name, NodeFacts? node, int serviceCount, HealthFinding? problem)
     {
         var speaker = dryRun.FindSpeaker(name);
         var snapshot = dryRun.Snapshot;
@@ -86,7 +88,7 @@ internal static class NodesCommand
             speaker?.Version,
             snapshot is { Reports.IsLoaded: true, CanComputePlacement: true } ? serviceCount : Cell.None,
             Cell.FromList(interfaces.Where(link => link.UnusableReason is null).Select(link => link.Name)),
-            CreateStateCell(dryRun, node, speaker),
+            CreateStateCell(dryRun, node, speaker, problem),
         ];
     }
 
@@ -98,7 +100,7 @@ internal static class NodesCommand
         return cell.WithTone(Tone.Warning);
     }
 
-    private static Cell CreateStateCell(DryRun dryRun, NodeFacts? node, ComponentPod? speaker)
+    private static Cell CreateStateCell(DryRun dryRun, NodeFacts? node, ComponentPod? speaker, HealthFinding? problem)
     {
         var snapshot = dryRun.Snapshot;
         var isNodeUnknown = node is null && !snapshot.Nodes.IsLoaded;
@@ -117,17 +119,32 @@ internal static class NodesCommand
             { IsExcluded: true } => ($"label {Labels.ExcludeFromLoadBalancers}: announces nothing", Tone.Warning),
             { IsOutOfService: true } => ("taint out-of-service: announces nothing", Tone.Warning),
             { IsCordoned: true } => ("cordoned: announces nothing", Tone.Warning),
-            _ when FindProblem(dryRun, node.Name) is { } problem => ($"degraded: {problem.Code}", Tone.Bad),
+            _ when problem is not null => ($"degraded: {problem.Code}", Tone.Bad),
             _ => ("available", Tone.Good),
         };
         return ((Cell)text).WithTone(tone);
     }
 
-    private static HealthFinding? FindProblem(DryRun dryRun, NodeName node) =>
-        dryRun.Health.ClusterFindings.FirstOrDefault(
-            finding => finding.Node == node && finding.Diagnostic.IsError);
+    /// <summary>Counts the Services that each node announces, without visiting every BGP node per Service.</summary>
+    private static Dictionary<NodeName, int> CountServices(DryRun dryRun)
+    {
+        // The IPs with the same BGP nodes share one array, and the key compares these arrays by reference.
+        var groups = dryRun.Services.Select(service => service.Health.Addresses).GroupBy(
+            addresses => new ValueArray<ImmutableArray<NodeName>>([.. addresses.Select(address => address.BgpNodes)]));
+        var counts = new Dictionary<NodeName, int>();
+        foreach (var services in groups)
+        {
+            var bgpNodes = services.Key.SelectMany(nodes => nodes).ToHashSet();
+            foreach (var node in bgpNodes)
+                counts[node] = counts.GetValueOrDefault(node) + services.Count();
+            var owners = services.SelectMany(addresses => addresses.SelectMany(item => item.Layer2Nodes).Distinct());
+            foreach (var node in owners.Where(owner => !bgpNodes.Contains(owner)))
+                counts[node] = counts.GetValueOrDefault(node) + 1;
+        }
+
+        return counts;
+    }
 
     private static bool IsSpeakerReady(DryRun dryRun, NodeFacts node, ComponentPod speaker) =>
-        dryRun.Snapshot.CanComputePlacement
-        ? dryRun.Planner.ClusterState.ReadyNodes.Contains(node.Name) : speaker.IsReady;
+        dryRun.Snapshot.CanComputePlacement ? dryRun.ReadyNodes.Contains(node.Name) : speaker.IsReady;
 }

@@ -116,7 +116,7 @@ internal static class StatusCommand
         var pending = services.Count(service => service.IsPending && !service.HasAddress);
         var allocated = services.Count(service => service.HasAddress);
         var unannounced = services.Count(service => service is
-            { HasAddress: true, Health.State: HealthState.Down, Announcers.Count: 0 });
+            { HasAddress: true, Health.State: HealthState.Down, IsAnnounced: false });
         var text = $"{services.Count} total, {allocated} with an address"
             + (pending > 0 ? $", {pending} pending" : "")
             + (unannounced > 0 ? $", {unannounced} not announced" : "");

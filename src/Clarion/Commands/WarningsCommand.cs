@@ -5,6 +5,9 @@ namespace Clarion.Commands;
 /// <summary>Implements <c>clarion warnings</c>, which lists all problems and notices with their fixes.</summary>
 internal static class WarningsCommand
 {
+    /// <summary>The row limit of the table, in which problems precede notices.</summary>
+    private const int MaxListedCauses = 100;
+
     private static readonly Column[] Columns =
     [
         new Column("LEVEL", "severity"), new Column("OBJECT", "object"), new Column("MESSAGE", "finding"),
@@ -39,6 +42,7 @@ internal static class WarningsCommand
             [.. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors)]);
         var table = CreateTable(findings) with
         {
+            Limit = (MaxListedCauses, "use -o yaml"),
             EmptyText = notChecked.IsEmpty
                 ? "No problems found."
                 : "No problems found, but some checks could not be run.",

@@ -32,12 +32,15 @@ internal sealed class DryRun
     private static readonly TimeSpan NoGracePeriod = TimeSpan.Zero;
 
     private readonly Dictionary<ServiceName, ServiceView> servicesByName;
-    private PlacementInput[] placementInputs = [];
+    private readonly ILookup<string?, ComponentPod> speakersByNode;
+    private readonly Lazy<PlacementInput[]> placementInputs;
+    private readonly Lazy<Planner> currentPlan;
 
     public DryRun(ClusterSnapshot snapshot)
     {
         Snapshot = snapshot;
         Pods = [.. snapshot.ClarionPods.Items.Select(pod => new ComponentPod(pod)).OrderBy(pod => pod.Name)];
+        speakersByNode = Speakers.ToLookup(pod => pod.Node);
         // Use the options that the components were started with, so that the CLI reaches the same decisions.
         LoadBalancerClass = snapshot.ClarionPods.Items
             .Select(pod => ComponentContainer.GetOption(pod, "--lb-class")).FirstOrDefault(value => value is not null)
@@ -50,8 +53,8 @@ internal sealed class DryRun
             .Select(service => (Object: service, Request: ServiceParser.Parse(service))).ToList();
         var outcomes = snapshot.CanComputeAllocation ? Allocate(requests) : [];
         Health = EvaluateHealth(outcomes.Values.OfType<AllocationOutcome>());
-        if (snapshot.CanComputePlacement)
-            ComputePlacement(new PlacementInputs(LoadBalancerClass, eligibility), requests);
+        placementInputs = new(() => ReadPlacementInputs(new PlacementInputs(LoadBalancerClass, eligibility), requests));
+        currentPlan = new(() => CreatePlanner(placementInputs.Value));
         var slices = snapshot.EndpointSlices.Items.ToLookup(slice => FactsReader.GetServiceName(slice));
         var statuses = snapshot.Layer2Statuses.Items.ToLookup(status => FactsReader.GetServiceName(status));
         var byIsManaged = requests.ToLookup(service => ServiceParser.IsManaged(service.Object, LoadBalancerClass));
@@ -62,12 +65,10 @@ internal sealed class DryRun
                let request = service.Request
                where request.IsLoadBalancer
                orderby request.Name
-               select new ServiceView(service.Object, request, Health.Services[request.Name])
+               select new ServiceView(service.Object, request, Health.Services[request.Name], this)
                {
                    Outcome = outcomes.GetValueOrDefault(request.Name),
-                   Placement = Planner.Placements.GetValueOrDefault(request.Name),
                    Statuses = [.. statuses[request.Name]],
-                   PlannedBgpNodes = GetAdvertisingNodes(request.Name),
                    Slices = snapshot.EndpointSlices.IsLoaded ? slices[request.Name] : null,
                },
         ];
@@ -85,9 +86,13 @@ internal sealed class DryRun
     public Allocator Allocator { get; } = new(NoGracePeriod);
 
     /// <summary>
-    /// The speakers' placement decisions. It is empty if the snapshot lacks the data to compute them.
+    /// The speakers' placement decisions. It is empty if the snapshot lacks the data to compute them. They are computed
+    /// on first use, because most commands do not need them.
     /// </summary>
-    public Planner Planner { get; } = new(NoGracePeriod);
+    public Planner Planner => currentPlan.Value;
+
+    /// <summary>The nodes that the planner regards as ready. Reading them does not place the Services.</summary>
+    public IReadOnlySet<NodeName> ReadyNodes => field ??= CreatePlanner([.. ReadNodeInputs()]).ClusterState.ReadyNodes;
 
     /// <summary>The LoadBalancer Services that Clarion manages, sorted by name.</summary>
     public IReadOnlyList<ServiceView> Services { get; }
@@ -141,8 +146,7 @@ internal sealed class DryRun
     /// <summary>Computes the placement that would result from draining a node.</summary>
     public Planner PlanWithout(NodeName node)
     {
-        var planner = new Planner(NoGracePeriod);
-        planner.Handle([.. placementInputs, CreateOwnersInput(Planner)], Instant.Zero, new Outbox<ServicePlacement>());
+        var planner = CreatePlanner([.. placementInputs.Value, CreateOwnersInput(Planner)]);
         if (!planner.ClusterState.Nodes.TryGetValue(node, out var facts))
             return planner;
         var failures = GetFailedNodes().Where(name => name != node)
@@ -177,8 +181,7 @@ internal sealed class DryRun
     }
 
     /// <summary>Returns the speaker pod on a node. If there are two, the Ready one is preferred.</summary>
-    public ComponentPod? FindSpeaker(string node) =>
-        Pods.Where(pod => pod.IsSpeaker && pod.Node == node).MaxBy(pod => pod.IsReady);
+    public ComponentPod? FindSpeaker(string node) => speakersByNode[node].MaxBy(pod => pod.IsReady);
 
     /// <summary>
     /// Creates the final output section, which lists the failed reads and queries so that partial results do not look
@@ -208,7 +211,8 @@ internal sealed class DryRun
         return [$"The health of {Cell.FormatCount(unknown.Count, "IP")} is unknown. {example}"];
     }
 
-    private string[] GetAdvertisingNodes(ServiceName name)
+    /// <summary>Returns the nodes that should advertise a Service over BGP, sorted.</summary>
+    public string[] GetAdvertisingNodes(ServiceName name)
     {
         if (Configuration.BgpRules.IsEmpty || !Planner.Placements.ContainsKey(name))
             return [];
@@ -279,21 +283,32 @@ internal sealed class DryRun
         return latestOutcomes;
     }
 
-    private void ComputePlacement(
+    private Planner CreatePlanner(PlacementInput[] inputs)
+    {
+        var planner = new Planner(NoGracePeriod);
+        if (Snapshot.CanComputePlacement)
+            planner.Handle(inputs, Instant.Zero, new Outbox<ServicePlacement>());
+        return planner;
+    }
+
+    private IEnumerable<PlacementInput> ReadNodeInputs() =>
+    [
+        .. Nodes.Select(node => new PlacementInput.NodeUpdated(node)),
+        .. Speakers.Select(pod => PlacementInputs.FromChange(ToAddedChange(pod.Object), Snapshot.Timestamp)),
+    ];
+
+    private PlacementInput[] ReadPlacementInputs(
         PlacementInputs inputFactory, IEnumerable<(Service Object, ServiceRequest Request)> services)
     {
         PlacementInput[] inputs =
         [
             new PlacementInput.ConfigurationUpdated(Configuration),
             ReportedNetwork.ToPlacementInput(Snapshot.Reports.Items),
-            .. Snapshot.Nodes.Items.Select(node => inputFactory.FromChange(ToAddedChange(node))),
-            .. Pods.Where(pod => pod.IsSpeaker).Select(
-                pod => PlacementInputs.FromChange(ToAddedChange(pod.Object), Snapshot.Timestamp)),
+            .. ReadNodeInputs(),
             .. Snapshot.EndpointSlices.Items.SelectMany(slice => PlacementInputs.FromChange(ToAddedChange(slice))),
             .. services.Select(service => inputFactory.FromService(service.Object, service.Request)),
         ];
-        placementInputs = [.. inputs, ReadAnnouncers(inputs)];
-        Planner.Handle(placementInputs, Instant.Zero, new Outbox<ServicePlacement>());
+        return [.. inputs, ReadAnnouncers(inputs)];
     }
 
     /// <summary>Returns the current layer 2 owners. ServiceL2Statuses cover the speakers that do not report.</summary>

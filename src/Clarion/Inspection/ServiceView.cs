@@ -13,7 +13,7 @@ namespace Clarion.Inspection;
 
 /// <summary>A Service that Clarion manages, with its request, its current status and the computed decisions.</summary>
 /// <param name="Health">The verdict, which is derived from the speakers' reports.</param>
-internal sealed record ServiceView(Service Object, ServiceRequest Request, ServiceHealth Health)
+internal sealed record ServiceView(Service Object, ServiceRequest Request, ServiceHealth Health, DryRun DryRun)
 {
     public ServiceName Name => Request.Name;
 
@@ -24,7 +24,7 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request, Servi
     /// The placement that the speakers would choose now, or null if the Service has no address or the placement cannot
     /// be computed.
     /// </summary>
-    public ServicePlacement? Placement { get; init; }
+    public ServicePlacement? Placement => DryRun.Planner.Placements.GetValueOrDefault(Name);
 
     /// <summary>The ServiceL2Status objects that speakers have written for the Service.</summary>
     public IReadOnlyList<ServiceL2Status> Statuses { get; init; } = [];
@@ -37,8 +37,11 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request, Servi
 
     public bool HasAddress => !Request.AssignedAddresses.IsEmpty;
 
+    /// <summary>Whether any node reports announcing one of the Service's IPs.</summary>
+    public bool IsAnnounced => Health.Addresses.Any(address => address.IsAnnounced);
+
     /// <summary>The nodes that should advertise the Service over BGP, sorted.</summary>
-    public IReadOnlyList<string> PlannedBgpNodes { get; init; } = [];
+    public IReadOnlyList<string> PlannedBgpNodes => DryRun.GetAdvertisingNodes(Name);
 
     /// <summary>The nodes that report having sent a BGP route for one of the Service's IPs, sorted.</summary>
     public IReadOnlyList<string> BgpNodes => GetNodeNames(address => address.BgpNodes);

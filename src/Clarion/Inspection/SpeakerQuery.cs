@@ -11,6 +11,11 @@ namespace Clarion.Inspection;
 internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type)
     where TView : SpeakerView
 {
+    /// <summary>The limit for concurrent requests. Thousands at once would all exceed their timeout.</summary>
+    private const int MaxConcurrency = 200;
+
+    private const int MaxListedFailures = 20;
+
     /// <summary>The timeout per request, so that an unreachable node does not hold up the command.</summary>
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
 
@@ -25,8 +30,11 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
         var tokenResult = await ViewerToken.GetAsync(session, QueryTimeout, cancellationToken);
         if (!tokenResult.TryGet(out var token, out var error))
             return ([], [$"The speakers were not queried: {error.Message}"]);
-        var results =
-            await Task.WhenAll(pods.Select(pod => QueryPodAsync(session.Client, pod, token, cancellationToken)));
+        var results = new (ComponentPod Pod, TView? View, ApiError? Error)[pods.Count];
+        await Parallel.ForAsync(
+            0, pods.Count,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken },
+            async (i, cancellation) => results[i] = await QueryPodAsync(session.Client, pods[i], token, cancellation));
         var views = results.Select(result => result.View).OfType<TView>().ToList();
         var omissions = views.Where(view => view.OmittedCount > 0).Select(view =>
             $"The speaker on {view.Node} omitted {view.OmittedCount} addresses, interfaces or decisions");
@@ -62,6 +70,10 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
             ];
         }
 
-        return failed.Select(result => $"The speaker on {result.Pod.Node} was not queried: {result.Error!.Message}");
+        var listed = failed.Take(MaxListedFailures)
+            .Select(result => $"The speaker on {result.Pod.Node} was not queried: {result.Error!.Message}");
+        return failed.Count > MaxListedFailures
+            ? listed.Append($"In total, {failed.Count} speakers were not queried")
+            : listed;
     }
 }

@@ -8,6 +8,9 @@ namespace Clarion.Output;
 /// <param name="Value">The value for JSON and YAML output. It is never modified and is cloned on use.</param>
 internal sealed record Cell(string Text, JsonNode? Value)
 {
+    /// <summary>The number of items in the text of a list. A list of nodes can have thousands.</summary>
+    private const int MaxListedItems = 20;
+
     /// <summary>The cell for a missing value.</summary>
     public static readonly Cell None = new("-", null);
 
@@ -51,7 +54,7 @@ internal sealed record Cell(string Text, JsonNode? Value)
     {
         var items = texts.ToArray();
         return new Cell(
-            items.Length == 0 ? None.Text : string.Join(", ", items),
+            items.Length == 0 ? None.Text : FormatList(items),
             new JsonArray([.. items.Select(text => JsonValue.Create(text))]));
     }
 
@@ -77,6 +80,13 @@ internal sealed record Cell(string Text, JsonNode? Value)
         {
             IsVolatile = true,
         };
+
+    /// <summary>Joins items with commas, and shortens a long list to text such as <c>a, b and 3 more</c>.</summary>
+    public static string FormatList(IReadOnlyList<string> items)
+    {
+        var listed = string.Join(", ", items.Take(MaxListedItems));
+        return items.Count > MaxListedItems ? $"{listed} and {items.Count - MaxListedItems} more" : listed;
+    }
 
     /// <summary>Formats a count with a noun, such as <c>1 node</c> or <c>2 nodes</c>.</summary>
     public static string FormatCount(int number, string noun) => $"{number} {noun}{(number == 1 ? "" : "s")}";

@@ -8,6 +8,9 @@ namespace Clarion.Output;
 internal sealed record TableSection(string Key, IReadOnlyList<Column> Columns, IReadOnlyList<Cell[]> Rows)
     : Section(Key)
 {
+    /// <summary>The <see cref="Limit"/> for a table in a report that can have a row for every node.</summary>
+    public static readonly (int Rows, string Hint) NodeLimit = (20, "use -o yaml");
+
     /// <summary>The sentence to show instead of the table if it has no rows.</summary>
     public string? EmptyText { get; init; }
 

@@ -47,8 +47,7 @@ internal static class BgpRoutesCommand
     /// <param name="filters">Includes only routes that overlap one of these prefixes. Null includes all routes.</param>
     public static TableSection CreateTable(DryRun dryRun, IReadOnlyList<Prefix>? filters)
     {
-        var routes = ReportedRoute.ReadAll(dryRun.Health.Nodes.Values).Where(route => filters?.Any(
-            filter => filter.Contains(route.Prefix.Network) || route.Prefix.Contains(filter.Network)) != false);
+        var routes = ReportedRoute.ReadAll(dryRun.Health.Nodes.Values, filters);
         var rows =
             from route in routes
             group route by (route.Prefix, route.Attributes) into sameRoutes

@@ -14,13 +14,15 @@ internal sealed record ReportedRoute(
     private const int MaxRangeSize = 65_536;
 
     /// <summary>Returns the routes in the current reports of the nodes.</summary>
-    public static IEnumerable<ReportedRoute> ReadAll(IEnumerable<ObservedNode> nodes) =>
+    /// <param name="filters">Includes only routes that overlap one of these prefixes. Null includes all routes.</param>
+    public static IEnumerable<ReportedRoute> ReadAll(
+        IEnumerable<ObservedNode> nodes, IReadOnlyList<Prefix>? filters = null) =>
         from node in nodes
         from session in node.Report?.Bgp.Sessions ?? []
         where session.State == BgpSessionReport.Established
         from routes in session.Routes
         let attributes = SentAttributes.Create(routes)
-        from prefix in routes.Prefixes.SelectMany(entry => Expand(entry).Take(MaxRangeSize))
+        from prefix in routes.Prefixes.SelectMany(entry => Expand(entry, filters).Take(MaxRangeSize))
         select new ReportedRoute(node.Name, session.Peer, prefix, routes.NextHop, attributes);
 
     /// <summary>Returns one sentence for each session with entries that <see cref="ReadAll"/> omits.</summary>
@@ -41,10 +43,19 @@ internal sealed record ReportedRoute(
             : null;
     }
 
-    private static IEnumerable<Prefix> Expand(string entry)
+    private static IEnumerable<Prefix> Expand(string entry, IReadOnlyList<Prefix>? filters)
     {
-        if (!PrefixList.TryParseEntry(entry, out var prefix, out var last))
-            yield break;
+        if (!PrefixList.TryParseEntry(entry, out var first, out var last))
+            return [];
+        var range = new IpRange(first.Network, last.Last);
+        var overlaps = (filters?.Select(IpRange.FromPrefix) ?? [range]).Where(range.Overlaps);
+        return overlaps.SelectMany(filter => Enumerate(
+            filter.First > range.First ? Prefix.Create(filter.First, first.Length) : first,
+            filter.Last < range.Last ? Prefix.Create(filter.Last, last.Length) : last));
+    }
+
+    private static IEnumerable<Prefix> Enumerate(Prefix prefix, Prefix last)
+    {
         yield return prefix;
         while (prefix != last)
         {

@@ -36,17 +36,29 @@ internal static class BgpSections
         var rules = GetApplicableRules(dryRun, service);
         var peers = dryRun.Configuration.Peers.Select(peer => peer.Name)
             .Where(name => rules.Exists(rule => rule.SelectsPeer(name))).ToList();
+        // If the table is cut off, the nodes with a problem come first.
+        var isCutOff = dryRun.Nodes.Count > TableSection.NodeLimit.Rows;
         var rows =
             from verdict in dryRun.ExplainRoutes(service.Name)?.Nodes ?? []
             let role = NodeRole.ForBgp(service, dryRun.Health.Nodes[verdict.Node], verdict.Reason, peers)
+            orderby isCutOff && role.Tone == Tone.Bad descending
             select new Cell[]
             {
                 verdict.Node.Value, role.CreateCodeCell(),
-                Cell.FromList((speakers.FirstOrDefault(view => view.Node == verdict.Node.Value)?.Sessions ?? [])
-                    .Select(session => $"{session.Peer} {session.State}")),
+                Cell.FromList(DescribeSessions(verdict.Node)),
                 role.CreateExplanationCell(dryRun.Snapshot),
             };
-        return new TableSection("bgpNodes", columns, [.. rows]) { Title = "BGP" };
+        return new TableSection("bgpNodes", columns, [.. rows]) { Title = "BGP", Limit = TableSection.NodeLimit };
+
+        // In a large cluster, only some speakers are queried. The reports cover the others.
+        IEnumerable<string> DescribeSessions(NodeName node)
+        {
+            if (speakers.FirstOrDefault(view => view.Node == node.Value) is { } speaker)
+                return speaker.Sessions.Select(session => $"{session.Peer} {session.State}");
+            var report = isCutOff ? dryRun.Health.Nodes[node].Report : null;
+            return (report?.Bgp.Sessions ?? [])
+                .Where(session => peers.Contains(session.Peer)).Select(session => $"{session.Peer} {session.State}");
+        }
     }
 
     /// <summary>Creates the table of the Service's routes with their communities, preferences and peers.</summary>

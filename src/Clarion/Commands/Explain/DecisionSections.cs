@@ -83,6 +83,7 @@ internal static class DecisionSections
         ])
     {
         Title = "Nodes",
+        Limit = TableSection.NodeLimit,
     };
 
     public static TableSection CreateL2AdvertisementsTable(DryRun dryRun, ServiceView service)

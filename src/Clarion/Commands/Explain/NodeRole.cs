@@ -13,14 +13,15 @@ namespace Clarion.Commands.Explain;
 internal sealed record NodeRole(ReasonText Reason, string? Detail, Tone Tone)
 {
     public static NodeRole ForLayer2(ServiceView service, ObservedNode node, NodeReason predicted) =>
-        FindRole(service.Layer2Owners, node, predicted) ?? CreateProblem(
+        FindRole(service.Layer2Owners.Contains(node.Name.Value), node, predicted) ?? CreateProblem(
             HealthReason.AnnouncementMissing, "The node is the expected owner, but does not reply for the IP");
 
     /// <param name="peers">The BGPPeers that the Service's advertisements select.</param>
     public static NodeRole ForBgp(
         ServiceView service, ObservedNode node, NodeReason predicted, IReadOnlyCollection<string> peers)
     {
-        if (FindRole(service.BgpNodes, node, predicted) is { } role)
+        var isAnnouncer = service.Health.Addresses.Any(address => address.BgpNodes.BinarySearch(node.Name) >= 0);
+        if (FindRole(isAnnouncer, node, predicted) is { } role)
             return role;
         var sessions = node.Report!.Bgp.Sessions.Where(session => peers.Contains(session.Peer)).ToList();
         return sessions.Count > 0 && sessions.TrueForAll(session => session.State == BgpSessionReport.Down)
@@ -36,9 +37,9 @@ internal sealed record NodeRole(ReasonText Reason, string? Detail, Tone Tone)
         isSuccess: Reason.Code is nameof(NodeReason.Owner) or nameof(NodeReason.Successor));
 
     /// <summary>Returns null if the node should announce the Service but its report shows that it does not.</summary>
-    private static NodeRole? FindRole(IReadOnlyList<string> announcers, ObservedNode node, NodeReason predicted)
+    private static NodeRole? FindRole(bool isAnnouncer, ObservedNode node, NodeReason predicted)
     {
-        if (announcers.Contains(node.Name.Value))
+        if (isAnnouncer)
             return new NodeRole(NodeReasons.Catalog[NodeReason.Owner], null, Tone.Good);
         if (predicted != NodeReason.Owner)
             return new NodeRole(NodeReasons.Catalog[predicted], null, Tone.Plain);

@@ -30,7 +30,7 @@ internal sealed record ServiceContext(
         var kubeProxyTask = KubeProxyStatus.ReadAsync(session, cancellationToken);
         var layer2Task = Layer2QueryResult.QueryAsync(session, GetLayer2Speakers(dryRun, service), cancellationToken);
         var bgpSpeakers = service.BgpNodes.Union(service.PlannedBgpNodes)
-            .Select(dryRun.FindSpeaker).OfType<ComponentPod>().ToList();
+            .Select(dryRun.FindSpeaker).OfType<ComponentPod>().Take(TableSection.NodeLimit.Rows).ToList();
         var bgpTask = BgpCommand.Query.QueryAsync(session, bgpSpeakers, cancellationToken);
         var eventsResult = await eventsTask;
         var kubeProxy = await kubeProxyTask;

@@ -59,7 +59,7 @@ internal static class TrafficSections
     {
         if (service.Endpoints is not { } counts)
             return new Cell("unknown", null);
-        var distribution = string.Join(", ", counts.ByNode.Select(node => $"{node.Value} on {node.Key}"));
+        var distribution = Cell.FormatList([.. counts.ByNode.Select(node => $"{node.Value} on {node.Key}")]);
         var byNode = counts.ByNode.Select(node => KeyValuePair.Create(node.Key, (JsonNode?)node.Value));
         return new Cell($"{counts} ready{(distribution.Length == 0 ? "" : $": {distribution}")}", new JsonObject
         {

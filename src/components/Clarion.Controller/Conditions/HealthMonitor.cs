@@ -73,10 +73,10 @@ internal sealed class HealthMonitor(
         while (true)
         {
             var start = Instant.Now(time);
+            var affectsAll = changes.ConsumeChanges();
             var error = GetReportsError();
             var configuration = configurations.Current;
-            var affectsAll = changes.ConsumeChanges() || !ReferenceEquals(configuration, evaluatedConfiguration)
-                || error != evaluatedError;
+            affectsAll |= !ReferenceEquals(configuration, evaluatedConfiguration) || error != evaluatedError;
             if (affectsAll && configuration is not null)
                 ReplaceTracker(configuration, error);
             evaluatedConfiguration = configuration;
@@ -169,13 +169,18 @@ internal sealed class HealthMonitor(
     private bool TryUpdateReport(SpeakerReport? report) =>
         report is not null && tracker?.TryUpdateReport(report, changedServices) == true;
 
-    /// <summary>Ignores the periodic status updates of the kubelets.</summary>
-    private static bool IsRelevant(ObjectChange<Node> change)
+    /// <summary>Ignores the periodic status updates of the kubelets, and labels that no selector uses.</summary>
+    private bool IsRelevant(ObjectChange<Node> change)
     {
-        if (change is not { Before: { } before, After: { } after })
+        if (change is not { Before: { } before, After: { } after } || configurations.Current is not { } current)
             return true;
         var eligibility = new EligibilityOptions(DrainsOnCordon: true);
-        return FactsReader.Read(before, eligibility) != FactsReader.Read(after, eligibility)
+        var oldFacts = FactsReader.Read(before, eligibility);
+        var newFacts = FactsReader.Read(after, eligibility);
+        return (oldFacts with { Labels = newFacts.Labels }) != newFacts
+            || current.L2Rules.Any(rule => rule.SelectsNode(oldFacts.Labels) != rule.SelectsNode(newFacts.Labels))
+            || current.BgpRules.Any(rule => rule.SelectsNode(oldFacts.Labels) != rule.SelectsNode(newFacts.Labels))
+            || current.Peers.Any(peer => peer.SelectsNode(oldFacts.Labels) != peer.SelectsNode(newFacts.Labels))
             || !(before.Status.Addresses ?? []).SequenceEqual(after.Status.Addresses ?? []);
     }
 }
