@@ -41,7 +41,7 @@ internal sealed class BgpRules : HealthRules
         {
             Subject = new ObjectId("BGPPeer", peer),
             Node = nodes is [var node] ? node : null,
-            Affects = address => address.UsesBgp && AppliesTo(problem, address.Address.Family)
+            Affects = address => address.CanBeAdvertised && AppliesTo(problem, address.Address.Family)
                 && nodes.Exists(name => AnnouncementRules.ShouldAdvertise(address, name, peer, cluster)),
         };
     }

@@ -24,6 +24,9 @@ public sealed record AddressFacts(
     /// <summary>Whether a BGPAdvertisement selects one of the Services, or a node has sent a route.</summary>
     public bool UsesBgp => Routes.Count > 0 || Services.Any(service => !service.Eligibility.BgpRules.IsEmpty);
 
+    /// <summary>Whether any node with a speaker may advertise the IP over BGP.</summary>
+    internal bool CanBeAdvertised => Services.Any(service => service.Eligibility.HasBgpSpeaker());
+
     /// <summary>Returns whether a node announces the IP with either protocol.</summary>
     public bool IsAnnouncedBy(NodeName node) => Layer2Nodes.Contains(node) || BgpNodes.BinarySearch(node) >= 0;
 }

@@ -4,13 +4,14 @@ using Clarion.Model.Hosts;
 using Clarion.Model.Peers;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
+using Clarion.Placement.Layer2;
 
 namespace Clarion.Health.Facts;
 
 /// <summary>The input of the evaluator, indexed for the health rules.</summary>
 internal sealed class ObservedCluster
 {
-    private readonly ImmutableArray<NodeFacts> nodeFacts;
+    private readonly Lazy<NodeClasses> nodeClasses;
 
     public ObservedCluster(HealthInput input)
     {
@@ -28,7 +29,7 @@ internal sealed class ObservedCluster
         SessionsByState = sessions.ToLookup(entry => entry.Session.State);
         ImpairedSessions =
             sessions.FindAll(entry => entry.Session is { OmittedPrefixes: > 0 } or { Problems.Count: > 0 });
-        nodeFacts = [.. State.Nodes.Values];
+        nodeClasses = new(() => new NodeClasses(State, DescribeReport));
     }
 
     public HealthInput Input { get; }
@@ -99,9 +100,13 @@ internal sealed class ObservedCluster
     public List<ObservedService> ObserveServices(IEnumerable<ManagedService> services, ClusterState state)
     {
         var withReadyNodes = state.WithReadyNodes(State.ReadyNodes, []);
-        var observed = services.Select(service => new ObservedService(service, withReadyNodes, nodeFacts));
+        var observed = services.Select(service => new ObservedService(service, withReadyNodes, nodeClasses));
         return [.. observed.OrderBy(service => service.Name)];
     }
+
+    /// <summary>Returns the same text for the nodes whose reports are equal evidence that an IP has no owner.</summary>
+    private string DescribeReport(NodeName name) =>
+        $"{NodesByName[name].MayOwnUnlistedAddresses} {Lag.Describe(NodesByName[name])}";
 
     private List<IpAddress> FindRouters()
     {

@@ -21,6 +21,9 @@ public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastRe
     public bool IsUnobserved => State is ReportState.Missing or ReportState.Outdated or ReportState.SpeakerNotReady
         or ReportState.NodeNotReady or ReportState.Stale;
 
+    /// <summary>Whether the node may own IPs on layer 2 that no current report lists.</summary>
+    internal bool MayOwnUnlistedAddresses => IsUnobserved || Report?.Layer2.OmittedAddresses > 0;
+
     /// <summary>
     /// Whether the kernel of a dead node was observed to stop replying. Otherwise, the node blocks ICMP, and only its
     /// speaker may have failed.

@@ -2,11 +2,12 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
+using Clarion.Placement.Layer2;
 
 namespace Clarion.Health.Facts;
 
 /// <summary>A managed LoadBalancer Service, as the health rules see it.</summary>
-public sealed class ObservedService(ManagedService service, ClusterState cluster, ImmutableArray<NodeFacts> nodes)
+public sealed class ObservedService(ManagedService service, ClusterState cluster, Lazy<NodeClasses> nodes)
 {
     public ServiceName Name => service.Request.Name;
 

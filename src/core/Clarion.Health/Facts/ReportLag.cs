@@ -47,6 +47,14 @@ internal sealed class ReportLag
             .Any(owner => !GetPeers(node).Any(peer => peer.Node == owner.Name.Value));
     }
 
+    /// <summary>Returns the same text for the nodes for which <see cref="MayHideTakeover"/> always agrees.</summary>
+    public string Describe(ObservedNode node)
+    {
+        var listedOwners = GetPeers(node).Select(peer => peer.Node)
+            .Where(peer => failed.GetValueOrDefault(peer)?.LastReport?.Layer2.Addresses.Count > 0);
+        return $"{node.Report is null} {nodesListingFailedPeer.Contains(node.Name)} {string.Join(',', listedOwners)}";
+    }
+
     private static bool HasStopped(ObservedNode node) => node.Report?.Speaker.NotReadyReason is not null
         || node.State is ReportState.NodeDead or ReportState.SpeakerStopped or ReportState.NoSpeaker;
 

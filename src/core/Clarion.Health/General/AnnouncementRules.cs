@@ -28,7 +28,7 @@ internal sealed class AnnouncementRules : HealthRules
         {
             Subject = new ObjectId("BGPPeer", sessions.Key.Peer),
             Node = nodes is [var node] ? node : null,
-            Affects = address => address.UsesBgp
+            Affects = address => address.CanBeAdvertised
                 && nodes.Exists(name => ShouldAdvertise(address, name, sessions.Key.Peer, cluster)),
         };
 
@@ -87,16 +87,13 @@ internal sealed class AnnouncementRules : HealthRules
             return finding.WithCause(cause, owner.Node.Name) with { Node = owner.Node.Name };
         }
 
-        var eligible = address.Services.SelectMany(service => service.Eligibility.Layer2Nodes).ToList();
-        var unobserved = cluster.Nodes.FirstOrDefault(
-            node => (node.IsUnobserved || node.Report?.Layer2.OmittedAddresses > 0) && eligible.Contains(node.Name));
-        if (unobserved is not null)
+        var eligible = address.Services.SelectMany(service => service.Eligibility.Layer2Nodes).Order()
+            .Select(name => cluster.NodesByName[name]).ToList();
+        if (eligible.Find(node => node.MayOwnUnlistedAddresses) is { } unobserved)
             return SpeakerRules.CreateDataMissing(address, unobserved, cluster);
         if (eligible.Count == 0)
             return null;
-        var lagging = eligible.Select(name => cluster.NodesByName[name])
-            .FirstOrDefault(node => cluster.Lag.MayHideTakeover(node, address.Address));
-        if (lagging is not null)
+        if (eligible.Find(node => cluster.Lag.MayHideTakeover(node, address.Address)) is { } lagging)
             return SpeakerRules.CreateTakeoverUnreported(address, lagging);
         var silence = $"No node replies to {(address.Address.Family == IpFamily.IPv4 ? "ARP" : "NDP")} requests";
         return HealthReason.AnnouncementMissing

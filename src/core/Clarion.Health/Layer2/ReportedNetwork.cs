@@ -5,6 +5,7 @@ using Clarion.Model.Advertisements;
 using Clarion.Model.Services;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Placement.Cluster;
+using Clarion.Placement.Layer2;
 
 namespace Clarion.Health.Layer2;
 
@@ -66,7 +67,7 @@ public sealed class ReportedNetwork
         if (target.Report is null || !target.Network.IsKnown)
             return null;
 
-        var rules = new ServiceEligibility(cluster, service, [.. cluster.Nodes.Values]).Layer2Rules;
+        var rules = new ServiceEligibility(cluster, service, new(() => new NodeClasses(cluster))).Layer2Rules;
         var listed = L2Rule.GetInterfaces(rules, cluster.Nodes[target.Name].Labels);
         var selected = target.Network.Interfaces
             .Where(item => item.IsUsable && (listed.IsEmpty || listed.Contains(item.Name)));

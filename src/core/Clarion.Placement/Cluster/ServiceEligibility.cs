@@ -18,8 +18,8 @@ public sealed class ServiceEligibility
     private readonly Lazy<GroupEligibility> layer2;
 
     /// <param name="name">A Service that is in the snapshot.</param>
-    /// <param name="nodes">All nodes of the snapshot, so that thousands of Services can share one array.</param>
-    public ServiceEligibility(ClusterState cluster, ServiceName name, ImmutableArray<NodeFacts> nodes)
+    /// <param name="nodes">The classes of the snapshot's nodes, which thousands of Services share.</param>
+    public ServiceEligibility(ClusterState cluster, ServiceName name, Lazy<NodeClasses> nodes)
     {
         this.cluster = cluster;
         this.name = name;
@@ -28,7 +28,7 @@ public sealed class ServiceEligibility
         Layer2Rules = cluster.L2Rules.GetRules(service, pool);
         BgpRules = cluster.BgpRules.GetRules(service, pool);
         bgp = new(() => BgpEligibility.Compute(cluster, service, out _));
-        layer2 = new(() => GroupEligibility.Compute(cluster, cluster.GetGroup(name), nodes));
+        layer2 = new(() => nodes.Value.ComputeEligibility(cluster, cluster.GetGroup(name), self: null));
     }
 
     /// <summary>The L2Advertisements that select the Service and its pool.</summary>
@@ -37,7 +37,9 @@ public sealed class ServiceEligibility
     /// <summary>The BGPAdvertisements that select the Service and its pool.</summary>
     public ImmutableArray<BgpRule> BgpRules { get; }
 
-    /// <summary>The nodes that may announce the Service on layer 2, whether or not their speakers are ready.</summary>
+    /// <summary>
+    /// At least one node of each class that may announce the Service on layer 2, whether or not its speaker is ready.
+    /// </summary>
     public IEnumerable<NodeName> Layer2Nodes => Layer2Rules.IsEmpty || layer2.Value.Excluded.ContainsKey(name)
         ? []
         : layer2.Value.Group.Eligible.Select(node => node.Node);
@@ -53,10 +55,10 @@ public sealed class ServiceEligibility
         {
             if (reason == PlacementReason.AnnouncedByBgp)
                 return null;
-            return cluster.ReadyNodes.Any(IsEligibleForBgp) ? null : reason;
+            return HasBgpSpeaker() ? null : reason;
         }
 
-        var hasSpeaker = Layer2Nodes.Any(cluster.ReadyNodes.Contains) || cluster.ReadyNodes.Any(IsEligibleForBgp);
+        var hasSpeaker = Layer2Nodes.Any(cluster.ReadyNodes.Contains) || HasBgpSpeaker();
         return hasSpeaker ? null : PlacementReason.NoSpeaker;
     }
 
@@ -65,4 +67,7 @@ public sealed class ServiceEligibility
         && bgp.Value is { } eligibility
         && cluster.Nodes.TryGetValue(node, out var facts)
         && eligibility.FindIneligibilityReason(facts) is null;
+
+    /// <summary>Returns whether any ready node may advertise the Service over BGP.</summary>
+    public bool HasBgpSpeaker() => bgp.Value?.FindEligible(cluster, cluster.ReadyNodes).Any() == true;
 }

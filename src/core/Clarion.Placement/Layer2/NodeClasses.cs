@@ -12,15 +12,19 @@ namespace Clarion.Placement.Layer2;
 /// are on the same subnets of the pools. One node stands for its whole class, so the cost of planning a Service depends
 /// on the number of classes and not on the number of nodes. An instance is valid for one configuration.
 /// </summary>
-internal sealed class NodeClasses
+public sealed class NodeClasses
 {
     private readonly List<L2Rule> rules;
+    private readonly Func<NodeName, string>? getCustomTrait;
     private readonly List<IpRange> ranges;
     private readonly Dictionary<ClassTraits, NodeClass> classes = [];
     private readonly Dictionary<NodeName, NodeClass> classesByNode = [];
 
-    public NodeClasses(ClusterState cluster)
+    /// <summary>Classifies all nodes of a snapshot.</summary>
+    /// <param name="getCustomTrait">Describes what else the caller must be able to tell nodes apart by.</param>
+    public NodeClasses(ClusterState cluster, Func<NodeName, string>? getCustomTrait = null)
     {
+        this.getCustomTrait = getCustomTrait;
         rules = [.. cluster.L2Rules.Configured.Union(cluster.L2Rules.Orphans.Values.SelectMany(kept => kept))];
         ranges = [.. cluster.Configuration.Pools.SelectMany(pool => pool.Ranges)];
         Update(cluster, cluster.Nodes.Keys);
@@ -28,7 +32,7 @@ internal sealed class NodeClasses
 
     /// <summary>Classifies the nodes that were added, changed or removed, or whose readiness changed.</summary>
     /// <returns>Whether a class appeared or disappeared, which can change the eligibility of any other node.</returns>
-    public bool Update(ClusterState cluster, IEnumerable<NodeName> changedNodes)
+    internal bool Update(ClusterState cluster, IEnumerable<NodeName> changedNodes)
     {
         var haveClassesChanged = false;
         foreach (var name in changedNodes)
@@ -56,7 +60,7 @@ internal sealed class NodeClasses
     /// result equals that for all nodes, except that its lists of nodes are incomplete. See <see cref="Expand"/>.
     /// </summary>
     /// <param name="self">The node of the calling speaker, if any.</param>
-    public GroupEligibility ComputeEligibility(
+    internal GroupEligibility ComputeEligibility(
         ClusterState cluster, ImmutableSortedSet<ServiceName> services, NodeName? self)
     {
         var names = classes.Values.Select(nodeClass => nodeClass.Members.Min).ToHashSet();
@@ -83,7 +87,7 @@ internal sealed class NodeClasses
     /// The number of members to take from a larger class. The group's address selects them, so every speaker takes the
     /// same members.
     /// </param>
-    public AddressGroup Expand(ClusterState cluster, GroupEligibility eligibility, int maxPerClass)
+    internal AddressGroup Expand(ClusterState cluster, GroupEligibility eligibility, int maxPerClass)
     {
         var group = eligibility.Group;
         if (eligibility.Included.Any(entry => IsLocal(entry.Service) || !AreClassesValidFor(cluster, entry.Service)))
@@ -130,7 +134,7 @@ internal sealed class NodeClasses
 
     private ClassTraits GetTraits(ClusterState cluster, NodeFacts node)
     {
-        var matches = new StringBuilder();
+        var matches = new StringBuilder(getCustomTrait?.Invoke(node.Name));
         foreach (var rule in rules)
         {
             matches.Append(rule.SelectsNode(node.Labels));
