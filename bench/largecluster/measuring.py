@@ -29,8 +29,8 @@ class Results:
         self._rows.setdefault((self.stage, measurement), {})[self._products[-1]] = value
         self.log(f"{self.stage}: {measurement}: {value}")
 
-    def add_by_component(self, measurement, values, template):
-        self.add(measurement, ", ".join(f"{name} {template.format(value)}" for name, value in values.items()))
+    def add_by_component(self, measurement, values, template, note=""):
+        self.add(measurement, ", ".join(f"{name} {template.format(value)}" for name, value in values.items()) + note)
 
     def print_table(self):
         print(f"| Cluster | Measurement | {' | '.join(self._products)} |")

@@ -49,9 +49,9 @@ def _measure_with_simulated_speakers(cluster, results, report):
     growth.add_simulated_speakers(cluster, report)
     results.stage = f"{cluster.node_count:,} simulated speakers"
     steps.measure_startup(cluster, results, speakers=[])
-    idle_usage = steps.measure_idle(cluster, results)
+    baseline = steps.measure_idle(cluster, results)
     steps.measure_cli(cluster, results)
-    steps.measure_changes(cluster, results, idle_usage)
+    steps.measure_changes(cluster, results, baseline)
 
     results.stage = f"1 real speaker, {cluster.node_count - 1:,} unreachable peers"
     cluster.kill_all()

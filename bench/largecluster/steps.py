@@ -21,6 +21,9 @@ FOLLOW_UP_SECONDS = 4
 SAMPLE_SIZE = 200
 FAILOVER_SAMPLE_SIZE = 20
 
+# The share of a core that each idle component uses, and a note for the results if the processes were not quiet.
+Baseline = collections.namedtuple("Baseline", ["usage", "note"])
+
 
 def measure_startup(cluster, results, speakers):
     conditions = {}
@@ -45,7 +48,7 @@ def measure_creation(cluster, results, count):
 
 
 def measure_idle(cluster, results):
-    """Waits until the processes are quiet and measures them. Returns the share of a core that each component uses."""
+    """Waits until the processes are quiet and measures them. Returns the baseline for measure_changes."""
     note = "" if _wait_until_quiet(cluster) else " (still busy)"
     requests = cluster.api.count_requests()
     stopwatch = Stopwatch(cluster)
@@ -53,12 +56,12 @@ def measure_idle(cluster, results):
     usage = {name: seconds / stopwatch.get_seconds() for name, seconds in stopwatch.get_cpu_seconds().items()}
     request_rate = (cluster.api.count_requests() - requests) / stopwatch.get_seconds()
     results.add_by_component("Private memory", read_private_megabytes(cluster), "{:.0f} MB")
-    results.add_by_component("Idle CPU usage, of one core", usage, "{:.1%}")
+    results.add_by_component("Idle CPU usage, of one core", usage, "{:.1%}", note)
     results.add("Idle API requests per second, all processes", f"{request_rate:.1f}{note}")
-    return usage
+    return Baseline(usage, note)
 
 
-def measure_changes(cluster, results, idle_usage):
+def measure_changes(cluster, results, baseline):
     def remove_endpoint(number):
         endpoints = cluster.api.get(f"{api.SLICES}/s{number}")["endpoints"]
         remaining = endpoints[1:] or [{**endpoints[0], "nodeName": f"w{cluster.node_count - 1}"}]
@@ -77,9 +80,9 @@ def measure_changes(cluster, results, idle_usage):
             time.sleep(CHANGE_INTERVAL_SECONDS)
         time.sleep(FOLLOW_UP_SECONDS)
         milliseconds = {
-            component: max(0, seconds - idle_usage[component] * stopwatch.get_seconds()) * 1000 / CHANGE_COUNT
+            component: max(0, seconds - baseline.usage[component] * stopwatch.get_seconds()) * 1000 / CHANGE_COUNT
             for component, seconds in stopwatch.get_cpu_seconds().items()}
-        results.add_by_component(f"CPU time per {name}", milliseconds, "{:.1f} ms")
+        results.add_by_component(f"CPU time per {name}", milliseconds, "{:.1f} ms", baseline.note)
     results.add_by_component("Private memory after the changes", read_private_megabytes(cluster), "{:.0f} MB")
 
 
