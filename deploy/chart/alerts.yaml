@@ -50,9 +50,9 @@ addressConflict:
     runbook_url: RUNBOOK#ip-address-conflict
 speakerGone:
   alert: ClarionSpeakerGone
-  expr: clarion_members{status="SpeakerGone"} > 0
+  expr: clarion_members{status=~"SpeakerGone|SpeakerUnheard"} > 0
   annotations:
-    description: "A node responds to pings, but its speaker has been unreachable from {{ $labels.pod }} for 15s. Run `clarion nodes` for details."
+    description: "A node responds to pings, but its speaker is unreachable from {{ $labels.pod }}. Run `clarion nodes` for details."
     runbook_url: RUNBOOK#clarion-pod-is-not-ready
 nodesUnheard:
   alert: ClarionNodesUnheard

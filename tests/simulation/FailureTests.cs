@@ -121,6 +121,9 @@ public sealed class FailureTests
 
         cluster.Partition([isolatedNode]);
         cluster.SetConnected(isolatedNode, true);
+        cluster.GatewayProbes.Clear();
+        while (cluster.GatewayProbes.Count == 0)
+            cluster.Run(0.01);
         AssertSilentUntilConnected(isolatedNode);
     }
 

@@ -38,8 +38,7 @@ public sealed class ServedNetworkTests
         // Without probes, the speaker's silence is the only evidence, and it does not prove that the kernel is dead.
         owner.PowerOff();
         cluster.Run(8);
-        if (hasGateway || nodeCount > 2)
-            Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
+        Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
         Assert.DoesNotContain(cluster.Nodes, node => node != owner && node.GetReachability(owner).IsKernelDead);
     }
 

@@ -79,7 +79,7 @@ public sealed class SilenceTests
     [Theory]
     [InlineData(3)]
     [InlineData(12)]
-    public void Speaker_that_is_silent_for_15_s_on_a_live_node_is_replaced_when_the_API_server_is_unavailable(
+    public void Speaker_that_is_silent_for_6_s_on_a_live_node_is_replaced_when_the_API_server_is_unavailable(
         int nodeCount)
     {
         var cluster = new VirtualCluster(seed: 3, nodeCount, addressCount: 12);
@@ -88,9 +88,9 @@ public sealed class SilenceTests
         var silentNode = cluster.GetOwner(cluster.Addresses[0]);
         var startTime = cluster.Now;
         silentNode.Kill();
-        cluster.Run(14);
+        cluster.Run(5);
         Assert.Equal(0, cluster.History.CountMoves(startTime));
-        cluster.Run(4);
+        cluster.Run(2);
         Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
         Assert.All(cluster.Nodes.Where(node => node != silentNode), node =>
             Assert.Equal(MemberStatus.SpeakerGone, node.Membership!.Members[silentNode.Name]));
@@ -119,17 +119,6 @@ public sealed class SilenceTests
             Assert.All(cluster.Nodes.Skip(1), node =>
                 Assert.Equal(MemberStatus.Gone, node.Membership!.Members[sendOnlyNode.Name]));
         }
-    }
-
-    [Fact]
-    public void Silent_speaker_keeps_its_addresses_while_the_API_server_reports_its_pod_as_Ready()
-    {
-        var cluster = new VirtualCluster(seed: 3, nodeCount: 3, addressCount: 12);
-        cluster.Start();
-        var startTime = cluster.Now;
-        cluster.GetOwner(cluster.Addresses[0]).Kill();
-        cluster.Run(30);
-        Assert.Equal(0, cluster.History.CountMoves(startTime));
     }
 
     [Fact]

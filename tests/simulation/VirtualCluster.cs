@@ -75,6 +75,9 @@ internal sealed class VirtualCluster
     /// <summary>Whether a gateway replies to probes.</summary>
     public bool HasGateway { get; set; } = true;
 
+    /// <summary>The gateway probes that have been sent, in order.</summary>
+    public List<(VirtualNode From, Instant At)> GatewayProbes { get; } = [];
+
     /// <summary>Whether rebalancing is enabled: speakers take over addresses from nodes with a higher load.</summary>
     public bool IsRebalancingEnabled { get; set; }
 
@@ -166,6 +169,8 @@ internal sealed class VirtualCluster
         SentCount++;
         if (transmission.Kind == TransmissionKind.GatewayProbe)
         {
+            GatewayProbes.Add((from, Now));
+
             // Both the request and the reply can be lost.
             if (HasGateway && IsConnected(from, NodeInterface) && !IsLost() && !IsLost())
                 Schedule(Now + NextDelay(), () => from.Handle(new MembershipInput.GatewayReplied(NodeInterface)));

@@ -83,7 +83,8 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
     public IEnumerable<IpAddress> DisputedAddresses => protocol!.DisputedAddresses.Items.ToArray();
 
     /// <summary>Returns this node's probe statistics for a peer.</summary>
-    public PingStatistics GetPingStatistics(VirtualNode peer) => protocol!.Pings[peer.Name];
+    public PingStatistics GetPingStatistics(VirtualNode peer) =>
+        protocol!.Pings.GetValueOrDefault(peer.Name) ?? new PingStatistics();
 
     /// <summary>Returns this node's view of a peer, or the default value if it does not watch the peer.</summary>
     public PeerReachability GetReachability(VirtualNode peer) =>

@@ -69,6 +69,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch]
+  # A stopping speaker checks whether its DaemonSet replaces it. If not, it hands its IPs over.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [get]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [config, metallb-excludel2]

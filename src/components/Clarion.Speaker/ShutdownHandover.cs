@@ -27,7 +27,13 @@ internal sealed class ShutdownHandover(IGossip gossip, SpeakerOptions options, T
     /// <param name="getOwnedCount">Returns the number of Services that this node owns.</param>
     public async Task RunAsync(StopReason reason, Func<int> getOwnedCount)
     {
-        if (getOwnedCount() == 0 || !HasOtherSpeakers || reason == StopReason.Restarting)
+        if (reason == StopReason.Restarting)
+        {
+            gossip.Post(new MembershipInput.AnnounceRestart());
+            return;
+        }
+
+        if (getOwnedCount() == 0 || !HasOtherSpeakers)
             return;
         Log.HandingOver(logger, getOwnedCount());
         gossip.Post(new MembershipInput.Leave());

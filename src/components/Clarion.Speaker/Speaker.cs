@@ -37,7 +37,6 @@ public sealed class Speaker : IDisposable
     private readonly ILogger logger;
     private readonly ConfigurationView configurations;
     private readonly ShutdownHandover handover;
-    private readonly ApiServerProbe apiServerProbe;
     private readonly ProbeEndpoint probes;
     private readonly List<HostedLoop> loops = [];
     private SpeakerLoop? planningLoop;
@@ -61,8 +60,6 @@ public sealed class Speaker : IDisposable
         this.logger = logger;
         protocols = [.. planConsumers.OfType<IAnnouncementProtocol>()];
         handover = new ShutdownHandover(gossip, options, time, logger);
-        apiServerProbe = new ApiServerProbe(gossip, client, options.Node, time);
-        AddLoop("API server probe", apiServerProbe.RunAsync);
         probes = new ProbeEndpoint(
             () => informers.Services.Store.Objects.Where(service => service.Spec.Type == "LoadBalancer"
                 && ServiceParser.IsManaged(service, options.LoadBalancerClass)),
@@ -81,9 +78,7 @@ public sealed class Speaker : IDisposable
             });
         }
 
-        AddLoop(
-            new HostedLoop(
-                "plan", RunPlanningLoopAsync) { LastIteration = () => Volatile.Read(ref planningLoop)?.LastIteration });
+        AddLoop(new HostedLoop("plan", RunPlanningLoopAsync) { LastIteration = () => LastPlanIteration });
         loops.AddRange(planConsumers.SelectMany(consumer => consumer.Loops));
         InformerMetrics.AddTo(Meter, informers.All);
         ProcessMetrics.AddTo(Meter);
@@ -98,6 +93,9 @@ public sealed class Speaker : IDisposable
 
     /// <summary>The effective configuration, or null before the initial sync.</summary>
     internal Configuration? Configuration => configurations.IsSynced ? configurations.Current : null;
+
+    /// <summary>When the planning loop last iterated, or null if it has not started.</summary>
+    internal Instant? LastPlanIteration => Volatile.Read(ref planningLoop)?.LastIteration;
 
     /// <summary>Whether this node's kube-proxy reports that its rules are out of date.</summary>
     internal bool IsKubeProxyUnhealthy => Volatile.Read(ref health)?.IsKubeProxyUnhealthy == true;
@@ -235,7 +233,6 @@ public sealed class Speaker : IDisposable
             {
                 GetHealth = () => Volatile.Read(ref health),
                 OnMembershipChanged = OnMembershipChanged,
-                GetApiProbeError = () => apiServerProbe.Error,
             };
             Volatile.Write(ref planningLoop, speakerLoop);
             await speakerLoop.RunAsync(cancellationToken);

@@ -105,6 +105,9 @@ public static class SpeakerFactory
             LastIteration = () => gossip.LastIteration,
             StopsLast = true,
         });
+        var stallMonitor = new StallMonitor(() => speaker.LastPlanIteration, layer2, gossip, options.Node, time);
+        gossip.IsLoopStalled = stallMonitor.IsStalled;
+        speaker.AddLoop("stall monitor", stallMonitor.RunAsync);
         var servedInterfaces = new ServedInterfaceMonitor(
             gossip, informers, () => layer2.AnnouncerView.Interfaces, () => speaker.Configuration, options.Node, time);
         speaker.AddLoop("served interfaces", servedInterfaces.RunAsync);
@@ -121,7 +124,7 @@ public static class SpeakerFactory
         var healthMonitor = new NodeHealthMonitor(layer2, gossip, speaker.SetHealth, time, logger);
         speaker.GetKubeProxyState = () => healthMonitor.KubeProxyState;
         speaker.AddLoop("node health", healthMonitor.RunAsync);
-        var membershipSection = new MembershipSectionBuilder(gossip, informers, options);
+        var membershipSection = new MembershipSectionBuilder(gossip, options);
         var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, time);
         var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger)
         {

@@ -86,9 +86,6 @@ internal sealed class SpeakerLoop : IDisposable
     /// <summary>Called after a new membership snapshot has been applied. It must not block.</summary>
     public Action? OnMembershipChanged { get; init; }
 
-    /// <summary>Returns <see cref="ApiServerProbe.Error"/>.</summary>
-    public Func<string?> GetApiProbeError { get; init; } = () => null;
-
     /// <summary>Whether the first plan has been computed from the initial sync.</summary>
     public bool HasInitialPlan => Volatile.Read(ref hasInitialPlan);
 
@@ -243,7 +240,7 @@ internal sealed class SpeakerLoop : IDisposable
 
     private void CheckApiConnectivity(Instant now)
     {
-        if (connectivity.Check(GetApiProbeError(), now) is not { } change)
+        if (connectivity.Check(now) is not { } change)
             return;
         inputs.Add(change);
         if (connectivity.Error is { } error)

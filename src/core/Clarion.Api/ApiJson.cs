@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Clarion.Api.Apps;
 using Clarion.Api.Admission;
 using Clarion.Api.Authentication;
 using Clarion.Api.Authorization;
@@ -25,6 +26,7 @@ namespace Clarion.Api;
 [JsonSerializable(typeof(ObjectList<Node>))]
 [JsonSerializable(typeof(ObjectList<Namespace>))]
 [JsonSerializable(typeof(ObjectList<Pod>))]
+[JsonSerializable(typeof(ObjectList<DaemonSet>))]
 [JsonSerializable(typeof(ObjectList<ConfigMap>))]
 [JsonSerializable(typeof(ObjectList<Secret>))]
 [JsonSerializable(typeof(ObjectList<Event>))]

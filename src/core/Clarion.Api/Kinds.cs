@@ -1,3 +1,4 @@
+using Clarion.Api.Apps;
 using Clarion.Api.Admission;
 using Clarion.Api.Authentication;
 using Clarion.Api.Authorization;
@@ -38,6 +39,9 @@ public static class Kinds
 
     public static ObjectKind<Pod> Pod => field ??=
         new ObjectKind<Pod>("", "v1", "Pod", "pods", true, ApiJson.Default.Pod, ApiJson.Default.ObjectListPod);
+
+    public static ObjectKind<DaemonSet> DaemonSet => field ??= new ObjectKind<DaemonSet>(
+        "apps", "v1", "DaemonSet", "daemonsets", true, ApiJson.Default.DaemonSet, ApiJson.Default.ObjectListDaemonSet);
 
     public static ObjectKind<ConfigMap> ConfigMap => field ??=
         new ObjectKind<ConfigMap>(

@@ -18,9 +18,9 @@ namespace Clarion.Membership;
 /// <list type="number">
 /// <item><see cref="BeginProbeRound"/> probes every watched peer. The probe timeout is one round.</item>
 /// <item>After <see cref="MembershipTiming.MaxMissedProbes"/> consecutive timeouts, the node becomes suspect. A speaker
-/// becomes suspect after 15s of silence, or 5s if its node blocks ICMP.</item>
+/// becomes suspect when its <see cref="SpeakerSilence"/> times out.</item>
 /// <item>The detector sends a suspect query to the suspect and its watchers, four times within
-/// <see cref="MembershipTiming.SuspicionTimeout"/>.</item>
+/// <see cref="MembershipTiming.SuspicionTimeout"/>. Poor <see cref="LocalHealth"/> extends that time.</item>
 /// <item>The suspect, or any watcher that can still reach it, refutes the suspicion
 /// (<see cref="OnRefutation"/>).</item>
 /// <item>Without a refutation, <see cref="AdvanceSuspicions"/> declares the node or the speaker dead.</item>
@@ -29,8 +29,8 @@ namespace Clarion.Membership;
 /// </list>
 /// Invariants:
 /// <list type="bullet">
-/// <item>A node that gets no response from any peer or gateway starts no suspicion based on its own probes. It may be
-/// the isolated one, and taking over addresses would cause a split brain.</item>
+/// <item>A node that gets no response from any peer or gateway may be the isolated one. It waits until the speakers
+/// time out, and its verdicts are provisional (<see cref="AreFailuresProvisional"/>).</item>
 /// <item>A dead report never changes a peer to dead directly. It only starts a suspicion.</item>
 /// <item>The caller delivers all pending input before it runs a round, and a late round counts as a single round. A
 /// stall of this node therefore does not make peers look dead.</item>
@@ -43,14 +43,9 @@ internal sealed class FailureDetector(
     /// <summary>The query is repeated so that a lost query or refutation does not get a node declared dead.</summary>
     private const int QueriesPerSuspicion = 4;
 
-    /// <summary>The timeout for a peer that blocks ICMP: five missed digests at one per second.</summary>
-    private static readonly TimeSpan IcmpBlockedTimeout = TimeSpan.FromSeconds(5);
-
-    /// <summary>The timeout for a speaker on a live node. It is longer than a restart or an image upgrade.</summary>
-    private static readonly TimeSpan SpeakerTimeout = TimeSpan.FromSeconds(15);
-
     private readonly RingSweep sweep = new(self, peers, timing, challenger);
 
+    private readonly GatewayProbeSchedule gateway = new(timing);
     /// <summary>Whether any peer or gateway responded in the current round.</summary>
     private bool hasResponseInRound;
     private bool hasWatchedAckInRound;
@@ -58,6 +53,11 @@ internal sealed class FailureDetector(
     private bool hasMembershipChanged;
     private Instant roundStartedAt;
 
+    private TimeSpan roundInterval;
+    private TimeSpan timeWithoutResponse;
+
+    /// <summary>How much longer this node must be connected before its verdicts are final.</summary>
+    private TimeSpan provisionalTimeLeft;
     /// <summary>The number of the current round, which probes carry as their ICMP sequence number.</summary>
     public ushort Round { get; private set; }
 
@@ -67,10 +67,24 @@ internal sealed class FailureDetector(
     /// <summary>Whether any peer has ever acked a probe.</summary>
     public bool HasEverReceivedAck { get; private set; }
 
+    /// <summary>Whether a gateway has ever replied.</summary>
+    public bool HasEverReachedGateway { get; private set; }
+
+    /// <summary>Whether the current round began with a gateway probe.</summary>
+    public bool HasProbedGateway { get; private set; }
+
+    /// <summary>Whether no peer or gateway has responded for so long that this node may count as dead.</summary>
+    public bool IsIsolated => timeWithoutResponse >= timing.LivenessWindow + Health.GracePeriod;
+
     /// <summary>
-    /// The time when this node became isolated, or null if a peer or gateway responded in the last round.
+    /// Whether a failure was declared during an isolation, and the peers have not had time to refute it since.
     /// </summary>
-    public Instant? IsolatedSince { get; private set; }
+    public bool AreFailuresProvisional => provisionalTimeLeft > TimeSpan.Zero;
+
+    /// <summary>Whether messages can also be sent in frames, which bypass IP firewalls.</summary>
+    public bool HasServedNetwork { get; set; }
+
+    public LocalHealth Health { get; } = new();
 
     /// <summary>The time of the next probe round or the next step of a suspicion, whichever is earlier.</summary>
     public Instant NextDeadline
@@ -80,8 +94,8 @@ internal sealed class FailureDetector(
             var next = NextRoundAt;
             foreach (var peer in peers.Active)
             {
-                if (peer.Suspicion is { } suspicion && GetNextStepTime(suspicion) < next)
-                    next = GetNextStepTime(suspicion);
+                if (peer.Suspicion is { } suspicion && suspicion.NextStepAt < next)
+                    next = suspicion.NextStepAt;
             }
 
             return next;
@@ -120,7 +134,12 @@ internal sealed class FailureDetector(
     }
 
     /// <summary>Records a reply from a gateway, which shows that this node is not isolated.</summary>
-    public void OnGatewayReply() => hasResponseInRound = true;
+    public void OnGatewayReply()
+    {
+        HasEverReachedGateway = true;
+        gateway.OnReply();
+        OnResponse();
+    }
 
     /// <summary>Records a probe ack.</summary>
     /// <returns>The peer that sent the ack, or null if the sender is unknown or the ack is too old.</returns>
@@ -131,7 +150,7 @@ internal sealed class FailureDetector(
             return null;
 
         HasEverReceivedAck = true;
-        hasResponseInRound = true;
+        OnResponse();
         hasWatchedAckInRound |= peer.IsWatched;
 
         // The age comes from the wall clock, which may have been stepped since the ack arrived.
@@ -169,6 +188,9 @@ internal sealed class FailureDetector(
         if (peers.Find(report.Node) is not { } peer)
             return;
 
+        // Only the failure of a speaker that has gossiped is reported.
+        peer.Silence.HasGossiped |= report.Subject == SuspicionSubject.Speaker;
+
         // The report also matters for a watched peer: this node may have started to watch it only a moment ago, in
         // place of a neighbor that died at the same time.
         var isUnresponsive = !peer.HasRecentAck(timing, now) && !peer.BlocksIcmp(timing);
@@ -189,15 +211,16 @@ internal sealed class FailureDetector(
 
         Round++;
         SendProbes(isIsolated, outbox);
+        ProbeGateway(now, outbox);
         hasResponseInRound = false;
         hasWatchedAckInRound = false;
         roundStartedAt = now;
 
         // Keep a fixed rate, but skip any rounds that were missed.
-        var interval = isIsolated ? timing.RetryInterval : timing.PingInterval;
-        NextRoundAt += interval;
+        roundInterval = isIsolated ? timing.RetryInterval : timing.PingInterval;
+        NextRoundAt += roundInterval;
         if (NextRoundAt <= now)
-            NextRoundAt = now + interval;
+            NextRoundAt = now + roundInterval;
     }
 
     /// <summary>Repeats the suspect queries that are due, and confirms the suspicions that have timed out.</summary>
@@ -205,37 +228,49 @@ internal sealed class FailureDetector(
     {
         foreach (var peer in peers.Active)
         {
-            if (peer.Suspicion is not { } suspicion || now < GetNextStepTime(suspicion))
+            if (peer.Suspicion is not { } suspicion || now < suspicion.NextStepAt)
                 continue;
             if (suspicion.QueriesSent < QueriesPerSuspicion)
             {
-                SendSuspectQuery(peer, suspicion, outbox);
+                SendSuspectQuery(peer, suspicion, now, outbox);
                 continue;
             }
 
             peer.ConfirmSuspicion(timing);
             MarkMembershipChanged();
-            if (suspicion.Origin == SuspicionOrigin.Local && peers.Ring.IsPartial)
+            if (IsIsolated)
+                provisionalTimeLeft = Peer.DigestTimeout;
+
+            var isConclusive = peer.IsDead || peer.Silence.HasGossiped;
+            if (suspicion.Origin == SuspicionOrigin.Local && peers.Ring.IsPartial && isConclusive)
                 SendDeadReport(peer, outbox);
         }
     }
 
     private void SendProbes(bool isIsolated, Outbox<Transmission> outbox)
     {
-        var liveWatchedCount = 0;
         foreach (var peer in peers.Active)
         {
             if (peer.IsSweepTarget && (isIsolated || peer.BlocksIcmp(timing)))
                 peer.ResetMissedProbes();
-            if (peer.IsWatched && !peer.IsDead)
-                liveWatchedCount++;
             if (peer.BeginProbeRound())
                 outbox.Add(Transmission.CreatePing(peer.Endpoint, Round));
         }
+    }
 
-        // With one peer left, a failure of that peer looks the same as a failure of this node's link. Probing the
-        // gateway distinguishes the two cases.
-        if (!hasWatchedAckInRound || liveWatchedCount <= 1)
+    private void ProbeGateway(Instant now, Outbox<Transmission> outbox)
+    {
+        var isNeeded = !hasWatchedAckInRound && peers.All.Length > 0;
+        foreach (var peer in peers.Active)
+        {
+            if (peer.BlocksIcmp(timing) && !peer.Paths.IsDatagramOverdue(now))
+                isNeeded = false;
+        }
+
+        if (!isNeeded)
+            gateway.Reset();
+        HasProbedGateway = isNeeded && gateway.OnSilentRound(now);
+        if (HasProbedGateway)
             outbox.Add(Transmission.CreateGatewayProbe());
     }
 
@@ -244,12 +279,15 @@ internal sealed class FailureDetector(
         roundsWithoutWatchedAck = hasWatchedAckInRound
             ? 0
             : Math.Min(roundsWithoutWatchedAck + 1, timing.MaxMissedProbes);
-        hasResponseInRound |= IsAnyIcmpBlockedPeerReachable(now);
-        if (hasResponseInRound)
-            IsolatedSince = null;
-        else
-            IsolatedSince ??= roundStartedAt;
+        if (gateway.IsReachable || peers.All.Length == 0 || IsAnyIcmpBlockedPeerReachable(now))
+            OnResponse();
+        if (!hasResponseInRound)
+            timeWithoutResponse += roundInterval;
+        else if (AreFailuresProvisional)
+            provisionalTimeLeft -= roundInterval;
 
+        var delay = roundInterval == TimeSpan.Zero ? TimeSpan.Zero : now - NextRoundAt;
+        var silence = Health.OnRoundEnded(roundInterval, delay, now);
         foreach (var peer in peers.Active)
         {
             if (!peer.WasProbed || peer.IsDead)
@@ -257,8 +295,9 @@ internal sealed class FailureDetector(
             if (peer.IsAwaitingAck)
                 peer.OnProbeTimeout(roundStartedAt);
 
-            // If no peer or gateway responded, this node may be the isolated one, so it suspects no peer.
-            if (hasResponseInRound && GetSuspectedSubject(peer, now) is { } subject)
+            if (peer.IsWatched)
+                peer.Silence.Advance(silence);
+            if (GetSuspectedSubject(peer, now) is { } subject)
                 Suspect(peer, subject, SuspicionOrigin.Local, now, outbox);
         }
     }
@@ -283,14 +322,22 @@ internal sealed class FailureDetector(
     /// </summary>
     private SuspicionSubject? GetSuspectedSubject(Peer peer, Instant now)
     {
+        // An isolated node of a large cluster does not know the state of most nodes, so it cannot replace them.
+        if (!hasResponseInRound && (peers.Ring.IsPartial || !IsIsolated))
+            return null;
+
+        var silence = peer.Silence;
         if (peer.BlocksIcmp(timing))
-            return now - peer.LastProofOfLifeAt >= IcmpBlockedTimeout ? SuspicionSubject.Speaker : null;
-        if (peer.MissedProbes >= timing.MaxMissedProbes)
+            return silence.SinceProofOfLife >= silence.GetTimeout(timing) ? SuspicionSubject.Speaker : null;
+
+        if (hasResponseInRound && peer.MissedProbes >= timing.MaxMissedProbes)
             return MayBeLossBurst ? null : SuspicionSubject.Node;
 
-        // If no speaker at all is reachable, a firewall is the more likely cause than a dead speaker.
-        var hasSpeakerTimedOut = peer.IsWatched && now - peer.SpeakerSilentSince >= SpeakerTimeout;
-        return hasSpeakerTimedOut && peers.IsAnySpeakerReachable(now) ? SuspicionSubject.Speaker : null;
+        if (!peer.IsWatched || silence.SinceHeartbeat < silence.GetTimeout(timing))
+            return null;
+
+        var isFirewallRuledOut = (silence.HasGossiped && HasServedNetwork) || peers.IsAnySpeakerReachable(now);
+        return isFirewallRuledOut ? SuspicionSubject.Speaker : null;
     }
 
     private void Suspect(
@@ -299,28 +346,43 @@ internal sealed class FailureDetector(
         if (!peer.CanSuspect(subject, now))
             return;
 
-        var suspicion = new Suspicion(nonces.Next(), subject, origin, now);
+        var suspicion = new Suspicion(nonces.Next(), subject, origin, now) { NextStepAt = now };
         peer.BeginSuspicion(suspicion);
         peers.Activate(peer);
-        SendSuspectQuery(peer, suspicion, outbox);
+        SendSuspectQuery(peer, suspicion, now, outbox);
     }
 
-    private void SendSuspectQuery(Peer suspect, Suspicion suspicion, Outbox<Transmission> outbox)
+    private void SendSuspectQuery(Peer suspect, Suspicion suspicion, Instant now, Outbox<Transmission> outbox)
     {
-        suspect.OnSuspectQuerySent();
+        // Keep a fixed rate, but leave time for a response after a stall.
+        var step = (timing.SuspicionTimeout + Health.GracePeriod) / QueriesPerSuspicion;
+        var nextStepAt = suspicion.NextStepAt + step;
+        suspect.OnSuspectQuerySent(nextStepAt > now ? nextStepAt : now + step);
 
         // The suspect is queried too, because it may still be reachable although its acks were lost.
         var query = new GossipMessage.SuspectQuery(self, suspicion.Nonce, suspect.Node, suspicion.Subject);
         outbox.Add(Transmission.CreatePing(suspect.Endpoint, Round));
         outbox.Add(Transmission.CreateMessage(suspect.Endpoint, query));
-        if (suspicion.Origin != SuspicionOrigin.Local)
-            return;
-
-        foreach (var watcher in peers.Ring.GetNeighbors(suspect.Node))
+        foreach (var watcher in GetWitnesses(suspect, suspicion))
         {
             if (watcher != suspect && !watcher.IsDead && !watcher.IsSweepTarget)
                 outbox.Add(Transmission.CreateMessage(watcher.Endpoint, query));
         }
+    }
+
+    private IEnumerable<Peer> GetWitnesses(Peer suspect, Suspicion suspicion)
+    {
+        if (suspicion is { Origin: SuspicionOrigin.DeadReport, Subject: SuspicionSubject.Node })
+            return [];
+
+        var watchers = peers.Ring.GetNeighbors(suspect.Node);
+        if (suspicion.Origin == SuspicionOrigin.Local)
+            return watchers;
+
+        // A briefly paused speaker cannot refute a replayed report, but its watchers can. Every node verifies the
+        // report, so each query goes to only one of them.
+        var index = (suspicion.Nonce + (ulong)suspicion.QueriesSent) % (ulong)watchers.Count;
+        return [watchers.ElementAt((int)index)];
     }
 
     /// <summary>Reports a failure to the rest of a large cluster, where most nodes do not watch the peer.</summary>
@@ -341,7 +403,9 @@ internal sealed class FailureDetector(
         }
     }
 
-    /// <summary>Returns the time of the next query or, after the last query, the suspicion timeout.</summary>
-    private Instant GetNextStepTime(Suspicion suspicion) =>
-        suspicion.StartedAt + (timing.SuspicionTimeout * suspicion.QueriesSent / QueriesPerSuspicion);
+    private void OnResponse()
+    {
+        hasResponseInRound = true;
+        timeWithoutResponse = TimeSpan.Zero;
+    }
 }

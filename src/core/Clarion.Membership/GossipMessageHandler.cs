@@ -17,19 +17,14 @@ internal sealed class GossipMessageHandler(
     private readonly InterfaceExchange interfaces = subprotocols.Interfaces;
     private readonly Heartbeats heartbeats = subprotocols.Heartbeats;
 
-    /// <summary>
-    /// Revives a dead peer and fetches its claims. The peer may not know that it was declared dead, or both sides of a
-    /// network partition may have taken over each other's addresses (split brain).
-    /// </summary>
-    public void Revive(Peer peer, Instant now, Outbox<Transmission> outbox)
+    /// <summary>Handles a probe ack, which shows that the peer's kernel is alive and the network works.</summary>
+    public void OnProbeAck(Peer peer, Instant now, Outbox<Transmission> outbox)
     {
-        peer.Revive(now);
-        detector.MarkMembershipChanged();
-        peer.ClaimSync.ReconnectedAt = now;
-        if (local.Sync is null)
-            peer.ClaimSync.Reset();
-        claims.Pull(peer, now, outbox);
-        heartbeats.OnPeerRevived(now);
+        if (peer.IsDead)
+            Revive(peer, now, outbox);
+        else if (peer.HasFailed && detector.AreFailuresProvisional)
+            challenger.Challenge(peer, detector.Round, now, outbox);
+        local.OnNetworkReachable(now, outbox);
     }
 
     /// <summary>Handles a message that arrived in a datagram or in a frame.</summary>
@@ -58,10 +53,12 @@ internal sealed class GossipMessageHandler(
                 break;
             case GossipMessage.Digest digest when sender is not null:
                 sender.IsReportStale = digest.IsReportStale;
+                sender.Silence.IsRestarting = digest.IsRestarting;
+                sender.Silence.OnHeartbeat(now);
                 OnDigest(sender, digest.Value, now, outbox);
                 break;
-            case GossipMessage.Pull { Nonce: var nonce }:
-                claims.RespondToPull(sender, nonce, from, local.ShareableClaims, now, outbox);
+            case GossipMessage.Pull pull:
+                claims.RespondToPull(sender, pull, from, local.CanShareClaims, now, outbox);
                 break;
             case GossipMessage.ClaimUpdate update:
                 claims.OnClaimsReceived(update, now, outbox);
@@ -70,6 +67,21 @@ internal sealed class GossipMessageHandler(
                 local.UpdateState(now);
                 break;
         }
+    }
+
+    /// <summary>
+    /// Revives a dead peer and fetches its claims. The peer may not know that it was declared dead, or both sides of a
+    /// network partition may have taken over each other's addresses (split brain).
+    /// </summary>
+    private void Revive(Peer peer, Instant now, Outbox<Transmission> outbox)
+    {
+        peer.Revive();
+        detector.MarkMembershipChanged();
+        peer.ClaimSync.ReconnectedAt = now;
+        if (local.Sync is null)
+            peer.ClaimSync.Reset();
+        claims.Pull(peer, now, outbox);
+        heartbeats.OnPeerRevived(now);
     }
 
     /// <summary>Refutes a suspicion if this node has evidence against it. Otherwise, no response is sent.</summary>
@@ -84,15 +96,16 @@ internal sealed class GossipMessageHandler(
 
     private bool CanRefute(GossipMessage.SuspectQuery query, Instant now)
     {
-        // During a sync, this speaker confirms only that its own node is alive.
+        // During a sync or a stall, this speaker confirms only that its own node is alive.
         var isAboutNode = query.Subject == SuspicionSubject.Node;
         if (query.Node == self)
-            return isAboutNode || local.Sync is null;
+            return isAboutNode || (local.Sync is null && !detector.Health.IsLoopStalled);
         if (local.Sync is not null)
             return false;
         if (isAboutNode)
             return detector.IsNodeReachable(query.Node, now);
-        return peers.Find(query.Node) is { } peer && peer.IsSpeakerReachable(now);
+        return peers.Find(query.Node) is { } peer
+            && (peer.IsSpeakerReachable(now) || peer.Silence.IsAwaitingRestart(now));
     }
 
     private void OnRefutation(Peer? sender, ulong nonce, Instant now, Outbox<Transmission> outbox)

@@ -11,8 +11,11 @@ namespace Clarion.Membership;
 internal sealed class Heartbeats(
     NodeName self, Peers peers, ClaimExchange claims, InterfaceExchange interfaces, Challenger challenger)
 {
-    /// <summary>The number of dead, unwatched peers that are challenged per digest, in round-robin order.</summary>
-    private const int MaxDeadPeerChallenges = 8;
+    /// <summary>
+    /// The number of dead, unwatched peers that are challenged per digest, in round-robin order. Each challenge makes
+    /// the kernel send three ARP requests.
+    /// </summary>
+    private const int MaxDeadPeerChallenges = 1;
 
     private static readonly TimeSpan DigestInterval = TimeSpan.FromSeconds(1);
 
@@ -33,6 +36,8 @@ internal sealed class Heartbeats(
     /// <inheritdoc cref="GossipMessage.Digest.IsReportStale"/>
     public bool IsReportStale { get; set; }
 
+    /// <inheritdoc cref="GossipMessage.Digest.IsRestarting"/>
+    public bool IsRestarting { get; set; }
     public void OnDigestReceived(Instant now) => lastDigestReceivedAt = now;
 
     /// <summary>Returns whether digests arrive, which shows that unsolicited messages reach this speaker.</summary>
@@ -71,10 +76,12 @@ internal sealed class Heartbeats(
     {
         NextDeadline = now + DigestInterval;
         var digest = interfaces.AddHash(claims.Digest, sendNextDigestToAll);
-        if (IsReportStale)
-            digest = digest with { IsReportStale = true };
-        if (!sendNextDigestToAll && interfaces.GetNextUnwatchedPeer() is { } unwatchedPeer)
-            outbox.Add(Transmission.CreateMessage(unwatchedPeer.Endpoint, digest));
+        if (IsReportStale || IsRestarting)
+            digest = digest with { IsReportStale = IsReportStale, IsRestarting = IsRestarting };
+        if (sendNextDigestToAll)
+            interfaces.OnBroadcast();
+        else if (interfaces.GetNextUnwatchedPeer() is { } unwatchedPeer)
+            outbox.Add(Transmission.CreateMessage(unwatchedPeer.Endpoint, digest with { IsBroadcast = true }));
         foreach (var peer in sendNextDigestToAll ? peers.All : peers.Active)
         {
             if (!peer.IsDead && (peer.IsWatched || sendNextDigestToAll))
@@ -88,8 +95,8 @@ internal sealed class Heartbeats(
 
         // While the previous speaker on this node still holds the gossip port, this speaker receives only responses to
         // its own requests, so it must poll for claims.
-        if (!IsReceivingDigests(now) && Array.Find(peers.All, peer => peer.IsWatched && !peer.IsDead) is { } pullSource)
-            claims.Pull(pullSource, now, outbox);
+        if (!IsReceivingDigests(now) && Array.Find(peers.Active, peer => peer.IsWatched && !peer.IsDead) is { } source)
+            claims.Pull(source, now, outbox);
     }
 
     private static bool NeedsChallenge(Peer peer, Instant now)

@@ -1,4 +1,4 @@
-using Clarion.Membership.Wire;
+using Clarion.Membership.Claims;
 
 namespace Clarion.Membership;
 
@@ -7,7 +7,7 @@ namespace Clarion.Membership;
 /// sync ends, because a peer may have taken its addresses over.
 /// </summary>
 internal sealed class InitialSync(
-    NodeName self, Peers peers, MembershipTiming timing, NonceSource nonces, Instant startedAt)
+    ClaimExchange claims, Peers peers, MembershipTiming timing, NonceSource nonces, Instant startedAt)
 {
     /// <summary>
     /// The number of additional peers that are queried per round in a large cluster. At this rate, claims spread from
@@ -43,7 +43,7 @@ internal sealed class InitialSync(
             if (!peer.IsWatched || peer.ClaimSync.IsComplete || now < peer.ClaimSync.NextPullAt)
                 continue;
             peer.ClaimSync.NextPullAt = now + (timing.PingInterval * 2);
-            SendPull(peer, outbox);
+            claims.SendPull(peer, Nonce, outbox);
         }
 
         if (!MustQueryMorePeers || firstResponseAt is null)
@@ -51,7 +51,7 @@ internal sealed class InitialSync(
 
         // Nonces count up from a random seed, so each node walks the member list from a different position.
         for (var i = 0; i < FanOut; i++)
-            SendPull(peers.All[nonces.Next() % (ulong)peers.All.Length], outbox);
+            claims.SendPull(peers.All[nonces.Next() % (ulong)peers.All.Length], Nonce, outbox);
     }
 
     /// <summary>
@@ -101,7 +101,4 @@ internal sealed class InitialSync(
         var haveLivePeersSynced = haveLivePeersAcked && pendingCount == 0;
         return haveLivePeersSynced || now - respondedAt >= PartialSyncTimeout;
     }
-
-    private void SendPull(Peer peer, Outbox<Transmission> outbox) =>
-        outbox.Add(Transmission.CreateMessage(peer.Endpoint, new GossipMessage.Pull(self, Nonce)));
 }

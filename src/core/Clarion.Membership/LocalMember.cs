@@ -26,13 +26,12 @@ internal sealed class LocalMember(
     private readonly InterfaceExchange interfaces = subprotocols.Interfaces;
     private readonly Heartbeats heartbeats = subprotocols.Heartbeats;
     private readonly PathMonitor paths = subprotocols.Paths;
-    private readonly MemberStatusTracker statuses = new(self, peers);
+    private readonly MemberStatusTracker statuses = new(self, peers, timing, subprotocols.Detector.Health);
 
     /// <summary>The end of the first initial sync, or null if it has not ended.</summary>
     private Instant? joinedAt;
     private Instant? discoveryStartedAt;
     private Instant? carrierLostAt;
-    private bool hadGatewayBeforeIsolation;
     private bool hasDiscoveredSpeakers;
 
     /// <inheritdoc cref="MembershipProtocol.State"/>
@@ -48,12 +47,11 @@ internal sealed class LocalMember(
     public bool IsLeaving { get; set; }
 
     /// <summary>
-    /// The claims to send in response to a pull. A speaker that has just started withholds its partial table.
+    /// Whether a pull gets any claims. A speaker that has just started withholds its partial table.
     /// Otherwise, a neighbor that has also just started would treat the table as complete and the missing addresses as
     /// unclaimed.
     /// </summary>
-    public IEnumerable<Claim> ShareableClaims =>
-        joinedAt is null && Sync is { MustQueryMorePeers: true } ? [] : claims.SharedClaims;
+    public bool CanShareClaims => joinedAt is not null || Sync is not { MustQueryMorePeers: true };
 
     /// <summary>
     /// Returns whether peers must take over this node's addresses. A node cannot serve clients while its announcing
@@ -107,8 +105,7 @@ internal sealed class LocalMember(
     {
         if (State.Phase == MembershipPhase.Isolated)
         {
-            // Peers may have declared this node dead and taken over its addresses.
-            if (peers.All.Length > 1 || hadGatewayBeforeIsolation || paths.HasGateway == true)
+            if (CanPeersHaveTakenOver())
                 BeginInitialSync(now, outbox);
             else
                 ReconnectWithoutSync(now, outbox);
@@ -136,9 +133,6 @@ internal sealed class LocalMember(
             heartbeats.ScheduleBroadcast(now);
         }
 
-        if (phase == MembershipPhase.Isolated && State.Phase != phase)
-            hadGatewayBeforeIsolation = paths.HasGateway == true;
-
         hasDiscoveredSpeakers |= HasEverReachedSpeaker && IsDiscoveryFinished(now);
         var hasMembershipChanged = detector.ConsumeMembershipChange();
         if (hasMembershipChanged)
@@ -146,9 +140,13 @@ internal sealed class LocalMember(
 
         var hasEverReachedPeer = HasEverReachedSpeaker || detector.HasEverReceivedAck;
         var hasStatusChanged = statuses.Update(hasEverReachedPeer, hasDiscoveredSpeakers, joinedAt, now);
-        var isReceivingClaims = heartbeats.IsReceivingDigests(now);
+
+        // Digests are irregular during an overload, and each change of this value replans all Services.
+        var isOverloaded = detector.Health.IsOverloaded;
+        var isReceivingClaims = heartbeats.IsReceivingDigests(now) || (isOverloaded && State.IsReceivingClaims);
         var hasLocalStateChanged = phase != State.Phase
             || hasDiscoveredSpeakers != State.HasDiscoveredSpeakers
+            || isOverloaded != State.IsOverloaded
             || isReceivingClaims != State.IsReceivingClaims;
         if (hasMembershipChanged || hasStatusChanged || hasLocalStateChanged)
             State = statuses.CreateSnapshot(phase, hasDiscoveredSpeakers, isReceivingClaims);
@@ -160,13 +158,20 @@ internal sealed class LocalMember(
     private bool IsLinkDown(Instant now) => now - carrierLostAt >= CarrierLossDelay;
 
     /// <summary>
-    /// Ends the isolation in a two-node cluster without a gateway. The peer was isolated too, so it has taken over only
-    /// if the API server marked this node NotReady. This node keeps announcing while it fetches the peer's claims.
+    /// Returns whether other nodes may have claimed this node's addresses during its isolation. Nodes that were dead
+    /// before have not. Neither has an only peer without a gateway, because it was isolated too.
     /// </summary>
+    private bool CanPeersHaveTakenOver()
+    {
+        var isLastNode = !detector.AreFailuresProvisional && Array.TrueForAll(peers.All, peer => peer.IsDead);
+        return !isLastNode && (peers.All.Length > 1 || detector.HasEverReachedGateway);
+    }
+
+    /// <summary>Ends the isolation. This node keeps announcing while it fetches its neighbors' claims.</summary>
     private void ReconnectWithoutSync(Instant now, Outbox<Transmission> outbox)
     {
         State = State with { Phase = MembershipPhase.Connected };
-        foreach (var peer in peers.All)
+        foreach (var peer in peers.Active.Where(peer => peer.IsWatched))
         {
             peer.ClaimSync.ReconnectedAt = now;
             peer.ClaimSync.Reset();
@@ -176,7 +181,7 @@ internal sealed class LocalMember(
 
     private void BeginInitialSync(Instant now, Outbox<Transmission> outbox)
     {
-        Sync = new InitialSync(self, peers, timing, nonces, now);
+        Sync = new InitialSync(claims, peers, timing, nonces, now);
         foreach (var peer in peers.All)
         {
             if (!peer.BlocksIcmp(timing))
@@ -195,7 +200,7 @@ internal sealed class LocalMember(
             return Sync.GetNextPhase(hasCarrier: carrierLostAt is null, now);
         if (peers.All.Length == 0 && State.Phase == MembershipPhase.Isolated)
             return MembershipPhase.Connected;
-        var isIsolated = peers.All.Length > 0 && now - detector.IsolatedSince >= timing.LivenessWindow;
+        var isIsolated = peers.All.Length > 0 && detector.IsIsolated;
         return isIsolated ? MembershipPhase.Isolated : State.Phase;
     }
 

@@ -1,7 +1,7 @@
 namespace Clarion.Membership;
 
 /// <summary>Derives the published <see cref="MemberStatus"/> of each node from the state of its peer.</summary>
-internal sealed class MemberStatusTracker(NodeName self, Peers peers)
+internal sealed class MemberStatusTracker(NodeName self, Peers peers, MembershipTiming timing, LocalHealth health)
 {
     private readonly ImmutableSortedDictionary<NodeName, MemberStatus>.Builder members =
         ImmutableSortedDictionary.CreateBuilder<NodeName, MemberStatus>();
@@ -37,7 +37,7 @@ internal sealed class MemberStatusTracker(NodeName self, Peers peers)
             {
                 PeerLiveness.Dead => hasEverReachedPeer ? MemberStatus.Gone : MemberStatus.Unheard,
                 PeerLiveness.Left => MemberStatus.Leaving,
-                PeerLiveness.SpeakerDead => MemberStatus.SpeakerGone,
+                PeerLiveness.SpeakerDead when !peer.Silence.HasRecentHeartbeat(now) => GetDeadSpeakerStatus(peer),
                 _ => GetLivePeerStatus(peer, isStarting, canDetectSilence, now),
             };
             if (peer.UpdateReportedStatus(status))
@@ -50,22 +50,37 @@ internal sealed class MemberStatusTracker(NodeName self, Peers peers)
         return hasChanged;
     }
 
-    /// <summary>Creates a snapshot of all nodes. This node counts as present if any peer is present.</summary>
+    /// <summary>
+    /// Creates a snapshot of all nodes. This node counts as present unless gossip has yielded nothing about its peers,
+    /// in which case all nodes must judge it by the API server's data.
+    /// </summary>
     public MembershipState CreateSnapshot(MembershipPhase phase, bool hasDiscoveredSpeakers, bool isReceivingClaims)
     {
-        var isAnyPeerPresent = Array.Exists(peers.Active, peer => peer.ReportedStatus == MemberStatus.Present);
-        members[self] = isAnyPeerPresent ? MemberStatus.Present : MemberStatus.Unknown;
+        var isPresent = peers.All.Length == 0 || Array.Exists(
+            peers.Active,
+            peer => peer.ReportedStatus == MemberStatus.Present || (peer.HasFailed && peer.Silence.HasGossiped));
+        members[self] = isPresent ? MemberStatus.Present : MemberStatus.Unknown;
         return new MembershipState(phase, members.ToImmutable(), hasDiscoveredSpeakers)
         {
             IsReceivingClaims = isReceivingClaims,
+            IsOverloaded = health.IsOverloaded,
         };
     }
 
-    private static MemberStatus GetLivePeerStatus(Peer peer, bool isStarting, bool canDetectSilence, Instant now)
+    private MemberStatus GetDeadSpeakerStatus(Peer peer)
+    {
+        if (!peer.Silence.HasGossiped)
+            return MemberStatus.SpeakerUnheard;
+        return peer.MissedProbes >= timing.MaxMissedProbes ? MemberStatus.Gone : MemberStatus.SpeakerGone;
+    }
+
+    private MemberStatus GetLivePeerStatus(Peer peer, bool isStarting, bool canDetectSilence, Instant now)
     {
         if (!peer.IsWatched)
             return MemberStatus.Unknown;
         if (peer.IsSpeakerReachable(now) || (isStarting && peer.LastSpeakerMessageAt is null))
+            return MemberStatus.Present;
+        if (health.IsOverloaded && peer.ReportedStatus == MemberStatus.Present)
             return MemberStatus.Present;
         return canDetectSilence ? MemberStatus.Silent : MemberStatus.Unknown;
     }

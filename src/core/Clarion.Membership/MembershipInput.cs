@@ -29,7 +29,9 @@ public abstract record MembershipInput
 
     /// <summary>Reports which addresses Services use. Claims on other addresses are not passed on.</summary>
     /// <param name="IsInUse">A thread-safe function whose results never change.</param>
-    public sealed record AddressesInUseChanged(Func<IpAddress, bool> IsInUse) : MembershipInput;
+    /// <param name="Changed">The addresses whose use may have changed since the last report, or null for all.</param>
+    public sealed record AddressesInUseChanged(
+        Func<IpAddress, bool> IsInUse, IReadOnlyCollection<IpAddress>? Changed = null) : MembershipInput;
 
     /// <summary>Reports a key rotation, after which nothing that a holder of an old key sent may persist.</summary>
     public sealed record KeysChanged : MembershipInput;
@@ -54,6 +56,14 @@ public abstract record MembershipInput
     /// </summary>
     public sealed record Leave : MembershipInput;
 
+    /// <summary>Reports that another speaker is about to replace this one, so peers must wait longer for it.</summary>
+    public sealed record AnnounceRestart : MembershipInput;
+
+    /// <summary>
+    /// Reports whether a loop that announcements depend on makes no progress. The speaker sends no heartbeats
+    /// meanwhile, so that its peers treat it like a hung process.
+    /// </summary>
+    public sealed record LoopStallChanged(bool IsStalled) : MembershipInput;
     /// <summary>Delivers a message from another speaker.</summary>
     /// <param name="Message">The decoded message.</param>
     /// <param name="From">The source of the datagram. Responses are sent to this endpoint.</param>

@@ -61,7 +61,7 @@ public sealed class MembershipProtocol
     /// </summary>
     public Outbox<IpAddress> DisputedAddresses => claims.DisputedAddresses;
 
-    /// <summary>The probe statistics of each peer. The instance changes with the member list.</summary>
+    /// <inheritdoc cref="Peers.Pings"/>
     public ImmutableSortedDictionary<NodeName, PingStatistics> Pings => peers.Pings;
 
     /// <summary>The time at which the next probe round is due.</summary>
@@ -76,9 +76,7 @@ public sealed class MembershipProtocol
         if (detector.OnProbeAck(reply, now) is not { } peer)
             return;
         paths.OnProbeAck();
-        if (peer.IsDead)
-            messages.Revive(peer, now, outbox);
-        local.OnNetworkReachable(now, outbox);
+        messages.OnProbeAck(peer, now, outbox);
     }
 
     /// <summary>Handles any input other than a probe ack.</summary>
@@ -113,6 +111,13 @@ public sealed class MembershipProtocol
                 local.IsLeaving = true;
                 heartbeats.ScheduleNow(now);
                 break;
+            case MembershipInput.AnnounceRestart:
+                heartbeats.IsRestarting = true;
+                heartbeats.ScheduleNow(now);
+                break;
+            case MembershipInput.LoopStallChanged { IsStalled: var isStalled }:
+                detector.Health.IsLoopStalled = isStalled;
+                break;
             case MembershipInput.MessageReceived { Message: var message, From: var from }:
                 paths.OnDatagram(message, now);
                 messages.OnMessageReceived(message, from, now, outbox);
@@ -122,9 +127,10 @@ public sealed class MembershipProtocol
                 break;
             case MembershipInput.ServedInterfacesChanged { Interfaces: var interfaces }:
                 paths.SetInterfaces(interfaces);
+                detector.HasServedNetwork = !interfaces.IsEmpty;
                 break;
-            case MembershipInput.AddressesInUseChanged { IsInUse: var isInUse }:
-                claims.SetAddressesInUse(isInUse);
+            case MembershipInput.AddressesInUseChanged change:
+                claims.SetAddressesInUse(change.IsInUse, change.Changed);
                 break;
             case MembershipInput.ReportStalenessChanged { IsStale: var isStale }:
                 heartbeats.IsReportStale = isStale;
@@ -132,6 +138,7 @@ public sealed class MembershipProtocol
             case MembershipInput.KeysChanged:
                 claims.OnKeysChanged(now);
                 paths.OnKeysChanged();
+                peers.OnKeysChanged();
                 break;
         }
     }
@@ -140,8 +147,14 @@ public sealed class MembershipProtocol
     /// <param name="from">The source address, which is not authenticated.</param>
     /// <param name="cause">The cause to report if no valid datagram arrives from that address either.</param>
     /// <param name="now">The current time.</param>
-    public void OnDatagramRejected(IpAddress from, GossipReachability cause, Instant now) =>
-        peers.Find(from)?.Paths.OnDatagramRejected(cause, now);
+    public void OnDatagramRejected(IpAddress from, GossipReachability cause, Instant now)
+    {
+        if (peers.Find(from) is not { } peer)
+            return;
+
+        peer.Paths.OnDatagramRejected(cause, now);
+        peer.Silence.OnHeartbeat(now);
+    }
 
     /// <summary>
     /// Decides whether a message must also be sent in Ethernet frames on the served networks, because the path between
@@ -158,6 +171,7 @@ public sealed class MembershipProtocol
         if (now >= detector.NextRoundAt)
             BeginProbeRound(now, outbox);
         detector.AdvanceSuspicions(now, outbox);
+        claims.ResolveProvisionalClaims(now, outbox);
         claims.Retransmit(now, outbox);
         if (paths.ConsumeInterfaceChange() is { } published && interfaces.SetLocal(published))
             heartbeats.ScheduleBroadcast(now);
@@ -175,6 +189,8 @@ public sealed class MembershipProtocol
         interfaces.BeginProbeRound(outbox);
         paths.BeginProbeRound(now, outbox);
         detector.BeginProbeRound(now, isIsolated: State.Phase == MembershipPhase.Isolated, outbox);
+        if (detector.HasProbedGateway)
+            paths.OnGatewayProbe();
         local.BeginProbeRound(now, outbox);
     }
 
@@ -186,7 +202,7 @@ public sealed class MembershipProtocol
             return;
         if (local.IsLeaving || hasLostLink)
             heartbeats.SendLeave(isShuttingDown: local.IsLeaving, now, outbox);
-        else
+        else if (!detector.Health.IsLoopStalled)
             heartbeats.SendDigests(detector.Round, now, outbox);
     }
 }

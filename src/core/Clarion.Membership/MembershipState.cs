@@ -33,11 +33,8 @@ public sealed record MembershipState(
     /// <summary>The peers that are no longer received on a served network, sorted by interface and name.</summary>
     public ImmutableArray<SilentLink> SilentLinks { get; init; } = [];
 
-    /// <summary>
-    /// Whether a default gateway replies to ARP or NDP requests, or null if that is not known yet. The value is kept up
-    /// to date only in a two-node cluster, where the gateway is the tiebreaker.
-    /// </summary>
-    public bool? HasGateway { get; init; }
+    /// <summary>Whether this speaker lacks CPU time, and must therefore give the other speakers more time.</summary>
+    public bool IsOverloaded { get; init; }
 
     /// <summary>
     /// The usable interfaces of each node that has published them, including this node. The instance is reused while
@@ -63,7 +60,7 @@ public enum MemberStatus
     Silent,
 
     /// <summary>
-    /// The node acks probes, but its speaker has been silent for 15s and no other speaker refuted the suspicion.
+    /// The node acks probes, but its speaker has stopped gossiping and no other speaker refuted the suspicion.
     /// </summary>
     SpeakerGone,
 
@@ -77,6 +74,12 @@ public enum MemberStatus
     /// A gateway responds, but no other node ever has. Either all of them are dead or a firewall drops their packets.
     /// </summary>
     Unheard,
+
+    /// <summary>
+    /// The node has acked probes for 15s, but its speaker has never been reachable. The speaker may be MetalLB's, so
+    /// the readiness of its pod decides whether it keeps its addresses.
+    /// </summary>
+    SpeakerUnheard,
 }
 
 /// <summary>The connection of this node to the rest of the cluster.</summary>
@@ -92,8 +95,8 @@ public enum MembershipPhase
     Connected,
 
     /// <summary>
-    /// No peer or gateway responds. The node keeps its addresses, because it may be the last live node. It does not
-    /// take over other addresses, because that would cause a split brain if only this node is cut off.
+    /// No peer or gateway responds. The node keeps its addresses, because it may be the last live node. For the same
+    /// reason, it provisionally takes over the addresses of the speakers that time out.
     /// </summary>
     Isolated,
 }

@@ -31,6 +31,12 @@ public sealed record MembershipTiming
     public TimeSpan LivenessWindow => PingInterval * (MaxMissedProbes - 1);
 
     /// <summary>
+    /// The silence after which a speaker is suspected, 6.2s by default. It covers a pause of 5s that begins just before
+    /// a digest is due.
+    /// </summary>
+    internal TimeSpan SpeakerTimeout => TimeSpan.FromSeconds(6) + (PingInterval * 4);
+
+    /// <summary>
     /// The probe interval of an isolated node, which must notice quickly that its link is back. It also limits the
     /// rate of challenges and of pull responses per peer.
     /// </summary>

@@ -41,8 +41,6 @@ internal sealed class Peer(Member member)
     private SpeakerState speakerState = SpeakerState.Running;
     private ProbeState probeState = ProbeState.NotSent;
     private bool wasRefutedByWitness;
-    private Instant? firstAckAt;
-    private Instant? revivedAt;
     private Instant nextSpeakerSuspicionAt = new(long.MinValue);
 
     /// <summary>The state of the speaker process. The state is retained while the node is dead.</summary>
@@ -68,6 +66,8 @@ internal sealed class Peer(Member member)
 
     public GossipEndpoint Endpoint => member.Endpoint;
 
+    /// <summary>The peer's position on the <see cref="WatchRing"/>.</summary>
+    public ulong RingPosition { get; } = WatchRing.GetPosition(member.Node);
     public PeerLiveness State { get; private set; } = PeerLiveness.Alive;
 
     /// <summary>The suspicion in progress, or null. A dead peer has none.</summary>
@@ -75,6 +75,8 @@ internal sealed class Peer(Member member)
 
     public bool IsDead => State == PeerLiveness.Dead;
 
+    /// <summary>Whether the node or its speaker has been declared dead.</summary>
+    public bool HasFailed => State is PeerLiveness.Dead or PeerLiveness.SpeakerDead;
     /// <summary>Whether the peer is dead because a kernel that used to ack probes has stopped doing so.</summary>
     public bool IsKernelDead { get; private set; }
 
@@ -115,15 +117,8 @@ internal sealed class Peer(Member member)
     /// <summary>The last time that the speaker echoed a fresh nonce, which a replayed message cannot do.</summary>
     public Instant? LastProofOfLifeAt { get; private set; }
 
-    /// <summary>The time when the speaker fell silent, or null if the peer never responded.</summary>
-    public Instant? SpeakerSilentSince
-    {
-        get
-        {
-            var since = LastSpeakerMessageAt ?? firstAckAt;
-            return since < revivedAt ? revivedAt : since;
-        }
-    }
+    /// <summary>The duration of the speaker's silence.</summary>
+    public SpeakerSilence Silence { get; } = new();
 
     /// <summary>The status that was last published in <see cref="MembershipState.Members"/>.</summary>
     public MemberStatus ReportedStatus { get; private set; }
@@ -188,7 +183,6 @@ internal sealed class Peer(Member member)
     {
         if (probeState == ProbeState.AwaitingAck)
             probeState = ProbeState.Acked;
-        firstAckAt ??= receivedAt;
         LastAckAt = receivedAt;
         ResetMissedProbes();
 
@@ -246,10 +240,10 @@ internal sealed class Peer(Member member)
         UpdateState();
     }
 
-    public void OnSuspectQuerySent()
+    public void OnSuspectQuerySent(Instant nextStepAt)
     {
         if (Suspicion is { } suspicion)
-            Suspicion = suspicion with { QueriesSent = suspicion.QueriesSent + 1 };
+            Suspicion = suspicion with { QueriesSent = suspicion.QueriesSent + 1, NextStepAt = nextStepAt };
     }
 
     /// <summary>Ends the suspicion without declaring a failure.</summary>
@@ -303,11 +297,11 @@ internal sealed class Peer(Member member)
     }
 
     /// <summary>Takes the peer out of the dead state because its kernel or its speaker responded.</summary>
-    public void Revive(Instant now)
+    public void Revive()
     {
         State = GetStateOfLiveNode();
         IsKernelDead = false;
-        revivedAt = now;
+        Silence.OnNodeRevived();
         ResetMissedProbes();
     }
 
@@ -316,6 +310,8 @@ internal sealed class Peer(Member member)
     public bool OnSpeakerMessage(Instant now)
     {
         var previousState = speakerState;
+        Silence.HasGossiped = true;
+        Silence.OnHeartbeat(now);
         LastSpeakerMessageAt = now;
         ClearSpeakerDeath();
         UpdateState();
@@ -323,7 +319,11 @@ internal sealed class Peer(Member member)
     }
 
     /// <summary>Records that the speaker echoed a fresh nonce.</summary>
-    public void OnProofOfLife(Instant now) => LastProofOfLifeAt = now;
+    public void OnProofOfLife(Instant now)
+    {
+        LastProofOfLifeAt = now;
+        Silence.OnProofOfLife();
+    }
 
     /// <summary>Records that the speaker responded to a fresh nonce with a leave message.</summary>
     public void OnLeaveConfirmed(Instant now)
@@ -335,6 +335,7 @@ internal sealed class Peer(Member member)
             _ => speakerState,
         };
         LastSpeakerMessageAt = now;
+        Silence.OnHeartbeat(now);
         UpdateState();
     }
 

@@ -27,9 +27,10 @@ internal sealed class PeerClaimSync
         IsComplete = false;
     }
 
-    /// <summary>
-    /// Records one part of a response. Parts from different responses are combined if their part counts match.
-    /// </summary>
+    /// <summary>Forgets the parts of an incomplete response, because the next response has other parts.</summary>
+    public void OnPullSent() => receivedParts.Clear();
+
+    /// <summary>Records one part of a response.</summary>
     /// <returns>True if all parts have arrived.</returns>
     public bool RecordPart(int part, int partCount)
     {

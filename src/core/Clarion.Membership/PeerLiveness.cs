@@ -28,7 +28,11 @@ internal enum PeerLiveness
 /// <param name="StartedAt">The time of the first query.</param>
 /// <param name="QueriesSent">The number of times that the query has been sent.</param>
 internal readonly record struct Suspicion(
-    ulong Nonce, SuspicionSubject Subject, SuspicionOrigin Origin, Instant StartedAt, int QueriesSent = 0);
+    ulong Nonce, SuspicionSubject Subject, SuspicionOrigin Origin, Instant StartedAt, int QueriesSent = 0)
+{
+    /// <summary>The time of the next query or, after the last query, of the verdict.</summary>
+    public Instant NextStepAt { get; init; }
+}
 
 /// <summary>The source of a <see cref="Suspicion"/>.</summary>
 internal enum SuspicionOrigin
@@ -36,6 +40,6 @@ internal enum SuspicionOrigin
     /// <summary>This node noticed the failure. It queries the suspect and the suspect's watchers.</summary>
     Local,
 
-    /// <summary>Another node reported the failure after querying the watchers. Only the suspect is queried.</summary>
+    /// <summary>Another node reported the failure after querying the watchers.</summary>
     DeadReport,
 }

@@ -5,9 +5,11 @@ namespace Clarion.Membership;
 /// <summary>Holds all other nodes that run a speaker.</summary>
 internal sealed class Peers(NodeName self)
 {
+    private static readonly Comparer<Peer> NameComparer =
+        Comparer<Peer>.Create((left, right) => left.Node.CompareTo(right.Node));
+
     private readonly Dictionary<NodeName, Peer> byName = [];
     private readonly Dictionary<IpAddress, Peer> byAddress = [];
-    private ImmutableSortedDictionary<NodeName, PingStatistics>? pings;
 
     /// <summary>All peers, sorted by name.</summary>
     public Peer[] All { get; private set; } = [];
@@ -23,9 +25,9 @@ internal sealed class Peers(NodeName self)
     /// <summary>Whether <see cref="Replace"/> has been called at least once.</summary>
     public bool HasMemberList { get; private set; }
 
-    /// <summary>The probe statistics of each peer. The instance changes with the member list.</summary>
-    public ImmutableSortedDictionary<NodeName, PingStatistics> Pings =>
-        pings ??= All.ToImmutableSortedDictionary(peer => peer.Node, peer => peer.Pings);
+    /// <summary>The probe statistics of the peers that are or have been <see cref="Active"/>.</summary>
+    public ImmutableSortedDictionary<NodeName, PingStatistics> Pings { get; private set; } =
+        ImmutableSortedDictionary<NodeName, PingStatistics>.Empty;
 
     /// <summary>
     /// Whether every live peer has sent all its claims. In a large cluster, claims are pulled from only some peers.
@@ -56,12 +58,28 @@ internal sealed class Peers(NodeName self)
 
         HasMemberList = true;
         Ring = new WatchRing(All);
-        pings = null;
+        Active = Array.FindAll(Active, peer => Find(peer.Node) == peer);
+        Pings = Pings.RemoveRange(Pings.Keys.Where(node => Find(node)?.Pings != Pings[node]));
         SelectWatchedPeers();
     }
 
-    public bool IsAnySpeakerReachable(Instant now) =>
-        ContainsReachableSpeaker(Active, now) || ContainsReachableSpeaker(All, now);
+    /// <summary>Makes silence inconclusive until gossip has worked with the remaining keys.</summary>
+    public void OnKeysChanged()
+    {
+        foreach (var peer in All.Where(peer => !peer.HasFailed))
+            peer.Silence.HasGossiped = false;
+    }
+
+    public bool IsAnySpeakerReachable(Instant now)
+    {
+        foreach (var peer in Active)
+        {
+            if (peer.IsSpeakerReachable(now))
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Selects the peers that this node watches. Call it after a peer has died or recovered.</summary>
     public void SelectWatchedPeers()
@@ -69,25 +87,30 @@ internal sealed class Peers(NodeName self)
         foreach (var peer in Active)
             peer.StopWatching();
         foreach (var peer in Ring.GetNeighbors(self))
+        {
             peer.StartWatching();
-        RebuildActive();
+            Activate(peer);
+        }
+
+        PruneActive();
     }
 
     /// <summary>Updates <see cref="Active"/> after a peer may have stopped being passive.</summary>
     public void Activate(Peer peer)
     {
-        if (Array.IndexOf(Active, peer) < 0)
-            RebuildActive();
-    }
+        var index = Array.BinarySearch(Active, peer, NameComparer);
+        if (index >= 0 || peer.IsPassive)
+            return;
 
-    /// <summary>Updates <see cref="Active"/> after any number of peers have changed.</summary>
-    public void RebuildActive() => Active = Array.FindAll(All, peer => !peer.IsPassive);
+        Active = [.. Active.AsSpan(0, ~index), peer, .. Active.AsSpan(~index)];
+        Pings = Pings.SetItem(peer.Node, peer.Pings);
+    }
 
     /// <summary>Removes passive peers from <see cref="Active"/>. It does not allocate if there are none.</summary>
     public void PruneActive()
     {
         if (Array.Exists(Active, peer => peer.IsPassive))
-            RebuildActive();
+            Active = Array.FindAll(Active, peer => !peer.IsPassive);
     }
 
     /// <summary>Sends a message to every peer that is not dead.</summary>
@@ -98,17 +121,6 @@ internal sealed class Peers(NodeName self)
             if (!peer.IsDead)
                 outbox.Add(Transmission.CreateMessage(peer.Endpoint, message));
         }
-    }
-
-    private static bool ContainsReachableSpeaker(Peer[] candidates, Instant now)
-    {
-        foreach (var peer in candidates)
-        {
-            if (peer.IsSpeakerReachable(now))
-                return true;
-        }
-
-        return false;
     }
 
     private Peer GetOrCreatePeer(Member member) =>

@@ -34,7 +34,6 @@ internal sealed class RingSweep(NodeName self, Peers peers, MembershipTiming tim
         RemoveTargetsBeyondLivePeers(sides);
         foreach (var side in sides)
             AddTargets(side, now);
-        peers.RebuildActive();
     }
 
     private bool IsSweepNeeded()
@@ -81,6 +80,7 @@ internal sealed class RingSweep(NodeName self, Peers peers, MembershipTiming tim
             if (peer.IsWatched || peer.IsSweepTarget || peer.HasRecentAck(timing, now))
                 return;
             peer.AssumeMissedProbes(inheritedMisses, lastToFail.FirstMissedProbeAt);
+            peers.Activate(peer);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class WatchRing
     public WatchRing(Peer[] peers)
     {
         ring = [.. peers];
-        positions = Array.ConvertAll(peers, peer => GetPosition(peer.Node));
+        positions = Array.ConvertAll(peers, peer => peer.RingPosition);
         Array.Sort(positions, ring);
     }
 
@@ -50,19 +50,19 @@ internal sealed class WatchRing
         return [Walk(predecessor, step: -1), Walk(successor, step: 1)];
     }
 
+    /// <summary>Returns a node's position on the ring, which every node computes identically.</summary>
+    public static ulong GetPosition(NodeName node)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(Encoding.UTF8.GetBytes(node.Value), hash);
+        return BinaryPrimitives.ReadUInt64BigEndian(hash);
+    }
+
     private static IEnumerable<Peer> TakeNeighbors(IEnumerable<Peer> side)
     {
         var nearest = side.Take(NeighborsPerSide);
         var nearestLive = side.Where(peer => !peer.IsDead).Take(NeighborsPerSide);
         return nearest.Concat(nearestLive);
-    }
-
-    /// <summary>Returns a node's position on the ring, which every node computes identically.</summary>
-    private static ulong GetPosition(NodeName node)
-    {
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(Encoding.UTF8.GetBytes(node.Value), hash);
-        return BinaryPrimitives.ReadUInt64BigEndian(hash);
     }
 
     private IEnumerable<Peer> Walk(int start, int step) =>

@@ -7,9 +7,9 @@ namespace Clarion.Tests.E2E.Failures;
 public sealed class SpeakerKilledTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>
-    /// How long a node keeps its IPs without a speaker. On an idle machine, the speaker restarts within 5 s.
+    /// How long to wait for the restart. On an idle machine, it takes less than the 5 s for which a node keeps its IPs.
     /// </summary>
-    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(15);
 
     [Fact]
     public async Task Resumed_speaker_keeps_its_IPs_and_replies_to_ARP_while_the_other_speakers_are_paused()
@@ -46,7 +46,7 @@ public sealed class SpeakerKilledTests(ClusterFixture fixture) : InstalledCluste
         var addresses = await GetAddresses("page");
 
         await LabCluster.KillContainerAsync(speakerBefore.ContainerId, Cancellation);
-        var speakerAfter = await Clarion.WaitForRestartAsync(speakerBefore, GracePeriod.TotalSeconds, Cancellation);
+        var speakerAfter = await Clarion.WaitForRestartAsync(speakerBefore, RestartTimeout.TotalSeconds, Cancellation);
 
         Assert.Equal(speakerBefore.Restarts + 1, speakerAfter.Restarts);
         Assert.Equal(node, await GetAnnouncer(FirstAddress));

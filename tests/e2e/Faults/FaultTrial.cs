@@ -13,10 +13,7 @@ namespace Clarion.Tests.E2E.Faults;
 /// </remarks>
 internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> faults, CancellationToken cancellation)
 {
-    /// <summary>
-    /// The limit for each wait. The slowest failover is that of a hung speaker, which takes about 46 s: three readiness
-    /// probes time out, and the grace period for the speaker's restart follows.
-    /// </summary>
+    /// <summary>The limit for each wait. Kubernetes takes up to 50 s to mark a node NotReady.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
     /// <summary>The time that a speaker gets to report an announcement that the client has already used.</summary>

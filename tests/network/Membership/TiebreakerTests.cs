@@ -1,5 +1,3 @@
-using Clarion.Speaker.Observers;
-
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests a two-node cluster without an IPv4 gateway.</summary>
@@ -12,13 +10,15 @@ public sealed class TiebreakerTests
         await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: TwoNodeCluster.HubLinkLocalAddress);
         var owner = await cluster.WaitForSingleOwnerAsync();
         var survivor = owner == 1 ? 2 : 1;
-        await cluster.WaitForReportAsync(survivor, section => section.Tiebreaker == "Gateway");
         await cluster.GetNode(owner).RunIpAsync("link set eth0 down");
         Assert.Equal(survivor, await cluster.WaitForSingleOwnerAsync());
+
+        // Only a node that reaches its gateway declares a kernel dead.
+        await cluster.WaitForReportAsync(survivor, section => section.Peers is [{ IsKernelDead: true }]);
     }
 
     [Fact]
-    public async Task Survivor_takes_over_when_the_API_server_marks_the_owner_NotReady()
+    public async Task Survivor_takes_over_from_a_Ready_node_without_a_gateway()
     {
         await using var cluster = new TwoNodeCluster();
         await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: null);
@@ -26,13 +26,7 @@ public sealed class TiebreakerTests
         var survivor = owner == 1 ? 2 : 1;
         await cluster.GetNode(owner).RunIpAsync("link set eth0 down");
         await cluster.WaitForReportAsync(
-            survivor, section => section is { Phase: "Isolated", Tiebreaker: "ApiServer" });
-
-        // Wait until the speaker would have concluded that the API server is unreachable too.
-        await Task.Delay(
-            ApiConnectivityMonitor.OutageTimeout * 1.5, TimeProvider.System, TestContext.Current.CancellationToken);
-        await cluster.SetNodeReadyAsync(owner, isReady: false);
+            survivor, section => section is { Phase: "Isolated", Peers: [{ Status: "Gone" }] });
         Assert.Equal(survivor, await cluster.WaitForSingleOwnerAsync());
-        Assert.Equal(0, cluster.GetSpeaker(survivor).CountLines("The API server is unreachable"));
     }
 }

@@ -4,7 +4,7 @@ using static Clarion.Tests.Unit.Health.FindingAssert;
 
 namespace Clarion.Tests.Unit.Health;
 
-/// <summary>Tests the findings about blocked traffic between nodes, tiebreakers and served networks.</summary>
+/// <summary>Tests the findings about blocked traffic between nodes, isolation and served networks.</summary>
 public sealed class MembershipRuleTests
 {
     private const string Ip = "192.0.2.100";
@@ -73,20 +73,8 @@ public sealed class MembershipRuleTests
         Assert.Equal("Degraded GossipKeyMissing", cluster.Summarize(Ip));
     }
 
-    [Theory]
-    [InlineData("Gateway", "Healthy")]
-    [InlineData("ApiServer", "Healthy NoTiebreaker")]
-    [InlineData("None", "Degraded NoTiebreaker")]
-    public void Two_node_cluster_is_degraded_only_without_any_tiebreaker(string tiebreaker, string expected)
-    {
-        var cluster = CreateCluster("a", "b");
-        Change(cluster, "b", section => section with { Tiebreaker = tiebreaker });
-
-        Assert.Equal(expected, cluster.Summarize(Ip));
-    }
-
     [Fact]
-    public void IP_is_degraded_while_an_isolated_node_waits_for_its_owner_to_become_NotReady()
+    public void IP_is_degraded_while_an_isolated_node_waits_for_its_owner_to_time_out()
     {
         var cluster = CreateCluster("a", "b").ReportPeer("b", CreatePeer("a", "Unknown", "NoReply", "Unknown"));
         Change(cluster, "b", section => section with { Phase = "Isolated" });

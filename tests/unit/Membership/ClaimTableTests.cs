@@ -30,6 +30,32 @@ public sealed class ClaimTableTests
     }
 
     [Fact]
+    public void Change_in_a_large_table_checks_one_address_and_transfers_one_bucket()
+    {
+        var addresses = Enumerable.Range(0, 10_000).Select(i => new IpAddress(IpFamily.IPv4, (UInt128)i)).ToList();
+        var table = new ClaimTable();
+        table.SetAddressesInUse(_ => true);
+        table.Merge(table.CreateClaims(addresses, new NodeName("a"), minEpoch: 1));
+        var peerHashes = table.Shared.GetBucketHashes();
+        var peerDigest = table.Digest;
+
+        var checkCount = 0;
+        table.SetAddressesInUse(IsInUse, changed: [addresses[0]]);
+        Assert.NotEqual(peerDigest, table.Digest);
+        Assert.Equal(99, table.Shared.GetDifference(peerHashes).Count());
+        Assert.Equal(1, checkCount);
+
+        table.SetAddressesInUse(_ => true, changed: [addresses[0]]);
+        Assert.Equal(peerDigest, table.Digest);
+
+        bool IsInUse(IpAddress address)
+        {
+            checkCount++;
+            return address != addresses[0];
+        }
+    }
+
+    [Fact]
     public void Full_table_makes_room_by_removing_the_claims_on_unused_addresses()
     {
         var table = new ClaimTable();

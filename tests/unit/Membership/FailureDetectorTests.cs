@@ -25,7 +25,7 @@ public sealed class FailureDetectorTests
     }
 
     [Fact]
-    public void Round_with_one_peer_sends_a_ping_and_a_gateway_probe()
+    public void First_round_sends_a_ping_and_a_gateway_probe()
     {
         RunRound();
         Assert.Equal(
@@ -63,7 +63,7 @@ public sealed class FailureDetectorTests
         for (var i = 0; i < 100; i++)
             RunRound();
         Assert.Equal(PeerLiveness.Alive, peer.State);
-        Assert.NotNull(detector.IsolatedSince);
+        Assert.True(detector.IsIsolated);
     }
 
     [Fact]

@@ -35,6 +35,19 @@ public sealed class GossipCodecTests
     }
 
     [Fact]
+    public void Restart_flag_and_bucket_hashes_round_trip()
+    {
+        Message_round_trips(new GossipMessage.Digest(Sender, 1) { IsRestarting = true });
+
+        var claims = new SharedClaims();
+        claims.Set(new Claim(IpAddress.ParseOrThrow("10.0.0.1"), Sender, 1));
+        var longestName = new NodeName(new string('n', 253));
+        var pull = new GossipMessage.Pull(longestName, 1) { BucketHashes = claims.GetBucketHashes() };
+        Assert.True(GossipReader.TryRead(Write(pull), out var decoded, out _));
+        Assert.Equal(pull.BucketHashes.ToList(), Assert.IsType<GossipMessage.Pull>(decoded).BucketHashes.ToList());
+    }
+
+    [Fact]
     public void Test_data_covers_every_message_kind() => Assert.Equal(
         Enum.GetValues<GossipKind>().Except([GossipKind.ClaimUpdate]), Messages.Select(row => row.Data.Kind).Order());
 

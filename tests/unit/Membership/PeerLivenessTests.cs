@@ -77,7 +77,7 @@ public sealed class PeerLivenessTests
         Assert.Equal(PeerLiveness.Dead, peer.State);
         Assert.False(peer.IsSpeakerReachable(Now));
 
-        peer.Revive(Now);
+        peer.Revive();
         Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
@@ -110,7 +110,7 @@ public sealed class PeerLivenessTests
 
         peer.ConfirmSuspicion(Timing);
         Assert.Equal(PeerLiveness.Dead, peer.State);
-        peer.Revive(Now);
+        peer.Revive();
         Assert.Equal(PeerLiveness.Alive, peer.State);
     }
 
@@ -142,7 +142,7 @@ public sealed class PeerLivenessTests
         DeclareDead(SuspicionSubject.Node);
         Assert.Equal(PeerLiveness.Dead, peer.State);
 
-        peer.Revive(Now);
+        peer.Revive();
         Assert.Equal(PeerLiveness.Left, peer.State);
     }
 

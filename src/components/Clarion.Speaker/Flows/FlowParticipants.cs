@@ -78,7 +78,7 @@ internal sealed class FlowParticipants(NodeName localNode)
         bool IsStopped(NodeName node) => membership.Members.GetValueOrDefault(node) switch
         {
             MemberStatus.Present or MemberStatus.Gone => false,
-            MemberStatus.SpeakerGone or MemberStatus.Unheard => true,
+            MemberStatus.SpeakerGone or MemberStatus.SpeakerUnheard or MemberStatus.Unheard => true,
             _ => unreadySince.TryGetValue(node.Value, out var since)
                 && (lastSeen?.ContainsKey(node.Value) != true || now - since >= StartGracePeriod),
         };

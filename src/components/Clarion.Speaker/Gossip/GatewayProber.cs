@@ -12,18 +12,26 @@ namespace Clarion.Speaker.Gossip;
 /// <param name="readAddresses">Returns the current addresses of this node's interfaces.</param>
 internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAddresses) : IDisposable
 {
-    /// <summary>After this long without a reply, the gateways are looked up again in case a route changed.</summary>
-    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>
+    /// The limit on probed gateways. VLANs can share a switch port, and the protocol sends up to four probes per
+    /// second, so the node stays below ten ARP packets per second including the kernel's request for a dead peer.
+    /// </summary>
+    private const int MaxGateways = 2;
+
+    /// <summary>The minimum time between two lookups of the gateways. An unanswered probe causes a lookup.</summary>
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
     private readonly byte[] buffer = new byte[PacketSocket.MaxFrameLength];
     private readonly List<GatewayLink> links = [];
     private Instant? refreshAt;
 
+    private bool isAwaitingReply;
     /// <summary>Sends a probe to every gateway.</summary>
     public void SendRequests(Instant now)
     {
-        if (refreshAt is null || refreshAt <= now)
+        if (refreshAt is null || (isAwaitingReply && refreshAt <= now))
             ReopenSockets(now);
+        isAwaitingReply = true;
         foreach (var link in links)
         {
             var length = link.Probe.Write(link.LocalMac, link.LocalAddress, buffer);
@@ -36,7 +44,7 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
     /// The name of an interface on which a frame came from the gateway, or null if no such frame is left. Both
     /// requests and replies count.
     /// </returns>
-    public string? ReceiveFrames(Instant now)
+    public string? ReceiveFrames()
     {
         foreach (var link in links)
         {
@@ -51,7 +59,7 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
 
             if (isGatewayAlive)
             {
-                refreshAt = now + RefreshTimeout;
+                isAwaitingReply = false;
                 return link.Interface;
             }
         }
@@ -72,11 +80,11 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
     private void ReopenSockets(Instant now)
     {
         CloseSockets();
-        refreshAt = now + RefreshTimeout;
+        refreshAt = now + RefreshInterval;
         var addresses = readAddresses();
         foreach (var (name, gateway) in DefaultGateway.ReadAll())
         {
-            if (links.Exists(link => link.Interface == name))
+            if (links.Count == MaxGateways || links.Exists(link => link.Interface == name))
                 continue;
             if (FindSource(addresses, name, gateway.Family) is not { Mac: { } mac } source)
                 continue;

@@ -19,9 +19,9 @@ internal sealed class GossipLoop : IDisposable
 {
     /// <summary>
     /// The maximum number of ping replies that one iteration reads per IP family. The same limit applies to datagrams.
-    /// It exceeds the traffic of one round in a 1,000-node cluster, and it keeps a flood from delaying the timers.
+    /// It exceeds the traffic of one round in a 5,000-node cluster, and it keeps a flood from delaying the timers.
     /// </summary>
-    private const int MaxPacketsPerIteration = 2_000;
+    private const int MaxPacketsPerIteration = 6_000;
 
     private const int MaxWaitMilliseconds = 1_000;
 
@@ -188,7 +188,7 @@ internal sealed class GossipLoop : IDisposable
 
         foreach (var port in frameSockets.Ports)
             ReceiveFrames(port, now);
-        for (var i = 0; i < MaxPacketsPerIteration && gatewayProber.ReceiveFrames(now) is { } interfaceName; i++)
+        for (var i = 0; i < MaxPacketsPerIteration && gatewayProber.ReceiveFrames() is { } interfaceName; i++)
             Protocol.Handle(new MembershipInput.GatewayReplied(interfaceName), now, outbox);
         if (hasNewSocket)
             WatchSockets();

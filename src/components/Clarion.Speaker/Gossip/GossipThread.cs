@@ -43,6 +43,8 @@ internal sealed class GossipThread(
 
     public Action<ImmutableArray<IpAddress>>? OnAddressesDisputed { get; set; }
 
+    public Func<bool> IsLoopStalled { get; set; } = () => false;
+
     public Instant? LastIteration => loop.LastIteration;
 
     public void Post(MembershipInput input)
@@ -71,13 +73,23 @@ internal sealed class GossipThread(
         foreach (var setting in lastSettings.Values)
             inputs.Enqueue(setting);
 
+        var isLoopStalled = false;
         while (!cancellationToken.IsCancellationRequested)
         {
             loop.BeginIteration();
+            if (IsLoopStalled() != isLoopStalled)
+            {
+                isLoopStalled = !isLoopStalled;
+                inputs.Enqueue(new MembershipInput.LoopStallChanged(isLoopStalled));
+            }
+
             gossip.RunIteration(readKeys(), hasCarrier(), inputs);
             PublishChanges(gossip.Protocol);
             poller.Wait(gossip.MillisecondsUntilDeadline);
         }
+
+        // The announcement of a restart is posted just before the cancellation.
+        gossip.RunIteration(readKeys(), hasCarrier(), inputs);
     }
 
     private void PublishChanges(MembershipProtocol protocol)

@@ -31,6 +31,9 @@ internal interface IGossip
     /// </summary>
     Action<ImmutableArray<IpAddress>>? OnAddressesDisputed { get; set; }
 
+    /// <summary>Returns the value for <see cref="MembershipInput.LoopStallChanged"/>. It must not block.</summary>
+    Func<bool> IsLoopStalled { get; set; }
+
     /// <summary>The start of the loop's last iteration, or null if the loop has not started.</summary>
     Instant? LastIteration { get; }
 

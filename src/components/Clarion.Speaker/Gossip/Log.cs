@@ -10,8 +10,7 @@ internal static partial class Log
 {
     [LoggerMessage(1309, LogLevel.Warning,
         "No other node or gateway is reachable. This node keeps announcing its IPs, and takes over the IPs of another "
-        + "node only when Kubernetes marks that node NotReady. If other nodes are running, check this node's network "
-        + "connection")]
+        + "node that stays silent for 6s. If other nodes are running, check this node's network connection")]
     public static partial void Isolated(ILogger logger);
 
     [LoggerMessage(1310, LogLevel.Warning,
@@ -33,12 +32,11 @@ internal static partial class Log
 
     [LoggerMessage(1320, LogLevel.Warning,
         "ICMP echo from node {LocalNode} to node {Node} gets no reply although the speaker on {Node} is reachable, so "
-        + "a failover from that node takes 5s instead of 0.5s. Allow ICMP echo between nodes in the firewall")]
+        + "a failover from that node takes 6s instead of 0.5s. Allow ICMP echo between nodes in the firewall")]
     public static partial void IcmpBlocked(ILogger logger, NodeName localNode, NodeName node);
 
     [LoggerMessage(1321, LogLevel.Warning,
-        "Node {Node} replies to pings, but its speaker has been unreachable for 15s. If the API server is unreachable "
-        + "too, other nodes take over its IPs")]
+        "Node {Node} replies to pings, but its speaker is unreachable. Check the speaker pod on that node")]
     public static partial void SpeakerDead(ILogger logger, NodeName node);
 
     [LoggerMessage(1322, LogLevel.Warning,

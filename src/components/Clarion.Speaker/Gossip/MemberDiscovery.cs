@@ -1,5 +1,4 @@
 using Clarion.Api.Core;
-using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
 using Clarion.Membership;
 using Clarion.Speaker.Observers;
@@ -41,10 +40,12 @@ internal sealed class MemberDiscovery : IDisposable
         secretChanges = [informers.UserGossipSecret.Subscribe(notify), informers.ManagedGossipSecret.Subscribe(notify)];
     }
 
-    /// <summary>Posts the member list after the initial sync and whenever a speaker pod has changed.</summary>
+    /// <summary>Posts the member list after the initial sync and whenever the address of a pod changes.</summary>
     public void Update()
     {
-        var havePodsChanged = Drain(podChanges);
+        var havePodsChanged = false;
+        while (podChanges.TryTake(out var change))
+            havePodsChanged |= ToMember(change.Before) != ToMember(change.After);
         if (hasPostedMembers && !havePodsChanged)
             return;
         if (!podChanges.IsSynced || IsWaitingForSecrets())
@@ -68,33 +69,26 @@ internal sealed class MemberDiscovery : IDisposable
     private bool IsWaitingForSecrets()
     {
         foreach (var subscription in secretChanges)
-            Drain(subscription);
+        {
+            while (subscription.TryTake(out _))
+            {
+                // A subscription is synced once its initial changes have been taken.
+            }
+        }
+
         var areSynced = Array.TrueForAll(secretChanges, subscription => subscription.IsSynced);
         return !areSynced && Instant.Now(time) - startedAt < SecretSyncTimeout;
     }
 
-    private ImmutableArray<Member> GetOtherMembers()
-    {
-        var members = ImmutableArray.CreateBuilder<Member>();
-        foreach (var pod in pods.Store.Objects)
-        {
-            var node = pod.Spec.NodeName;
-            if (string.IsNullOrEmpty(node) || node == options.Node.Value)
-                continue;
-            if (IpAddress.TryParse(pod.Status.PodIP, out var address))
-                members.Add(new Member(new NodeName(node), new GossipEndpoint(address, options.GossipPort)));
-        }
+    private ImmutableArray<Member> GetOtherMembers() => [.. pods.Store.Objects.Select(ToMember).OfType<Member>()];
 
-        return members.DrainToImmutable();
-    }
-
-    /// <summary>Discards the queued changes and returns whether there were any.</summary>
-    private static bool Drain<T>(Subscription<T> subscription)
-        where T : class, IObject
+    /// <summary>Returns the member for a pod, or null if the pod runs on this node or has no address yet.</summary>
+    private Member? ToMember(Pod? pod)
     {
-        var hadChanges = false;
-        while (subscription.TryTake(out _))
-            hadChanges = true;
-        return hadChanges;
+        if (pod?.Spec.NodeName is not { Length: > 0 } node || node == options.Node.Value)
+            return null;
+        return IpAddress.TryParse(pod.Status.PodIP, out var address)
+            ? new Member(new NodeName(node), new GossipEndpoint(address, options.GossipPort))
+            : null;
     }
 }

@@ -21,8 +21,12 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
         if (ReferenceEquals(current, previous))
             return;
 
-        foreach (var (node, status) in current.Members)
-            LogStatusChange(node, previous.Members.GetValueOrDefault(node), status);
+        if (!ReferenceEquals(current.Members, previous.Members))
+        {
+            foreach (var (node, status) in current.Members)
+                LogStatusChange(node, previous.Members.GetValueOrDefault(node), status);
+        }
+
         LogFirewallProblems(current);
         if (current.Phase != previous.Phase)
             LogPhase(current);
@@ -38,8 +42,14 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
             Log.NodeDead(logger, node);
         else if (before == MemberStatus.Gone)
             LogRecovery(node);
-        if (after == MemberStatus.SpeakerGone)
+        if (after is MemberStatus.SpeakerGone or MemberStatus.SpeakerUnheard)
             Log.SpeakerDead(logger, node);
+
+        if (after == MemberStatus.Unheard && !hasLoggedNoPeers)
+        {
+            hasLoggedNoPeers = true;
+            Log.NoPeerEverReached(logger, options.GossipPort);
+        }
     }
 
     private void LogRecovery(NodeName node)
@@ -53,12 +63,6 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
 
     private void LogFirewallProblems(MembershipState state)
     {
-        if (!hasLoggedNoPeers && state.Members.ContainsValue(MemberStatus.Unheard))
-        {
-            hasLoggedNoPeers = true;
-            Log.NoPeerEverReached(logger, options.GossipPort);
-        }
-
         foreach (var peer in state.Reachability)
             LogReachabilityChange(previous.Reachability.FirstOrDefault(before => before.Node == peer.Node), peer);
         foreach (var link in state.SilentLinks)

@@ -1,13 +1,11 @@
-using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
 using Clarion.Membership;
 using Clarion.Membership.Paths;
-using Clarion.Speaker.Observers;
 
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>Builds the membership section of the speaker's report.</summary>
-internal sealed class MembershipSectionBuilder(IGossip gossip, ClusterInformers informers, SpeakerOptions options)
+internal sealed class MembershipSectionBuilder(IGossip gossip, SpeakerOptions options)
 {
     /// <summary>The maximum number of peers in a report. A speaker normally probes far fewer nodes.</summary>
     private const int MaxPeers = 100;
@@ -24,7 +22,6 @@ internal sealed class MembershipSectionBuilder(IGossip gossip, ClusterInformers 
             GossipPort = options.GossipPort,
             IsKeyMissing = !gossip.Statistics.HasKey
                 && state.Reachability.Any(peer => peer.Gossip == GossipReachability.Silent),
-            Tiebreaker = FindTiebreaker(state)?.ToString(),
             ServedInterfaces = [.. state.ServedInterfaces.Select(served => served.Name)],
             SilentLinks = [.. state.SilentLinks.Select(ToReport)],
         };
@@ -46,8 +43,9 @@ internal sealed class MembershipSectionBuilder(IGossip gossip, ClusterInformers 
     {
         var watched = state.Reachability.ToDictionary(peer => peer.Node);
         var peers = new List<MembershipPeer>();
-        foreach (var (node, status) in state.Members)
+        foreach (var node in gossip.Statistics.Pings.Keys.Union(watched.Keys).Order())
         {
+            var status = state.Members.GetValueOrDefault(node);
             var wasProbed = gossip.Statistics.Pings.GetValueOrDefault(node)?.SentCount > 0;
             if (!watched.TryGetValue(node, out var reachability) && !(wasProbed && status == MemberStatus.Gone))
                 continue;
@@ -63,18 +61,5 @@ internal sealed class MembershipSectionBuilder(IGossip gossip, ClusterInformers 
         }
 
         return peers;
-    }
-
-    private Tiebreaker? FindTiebreaker(MembershipState state)
-    {
-        if (state.Members.Count != 2 || state.HasGateway is not { } hasGateway)
-            return null;
-        if (hasGateway)
-            return Tiebreaker.Gateway;
-
-        informers.EndpointSlices.Store.TryGet(EndpointSlice.ApiServerSliceKey, out var apiServers);
-        return ApiServerLocation.IsIndependent(state.Members.Keys, informers.Nodes.Store.Objects, apiServers)
-            ? Tiebreaker.ApiServer
-            : Tiebreaker.None;
     }
 }

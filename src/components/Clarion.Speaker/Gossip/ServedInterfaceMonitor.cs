@@ -1,3 +1,4 @@
+using Clarion.Api.Meta;
 using Clarion.Linux.Links;
 using Clarion.Membership;
 using Clarion.Model.Selectors;
@@ -50,7 +51,7 @@ internal sealed class ServedInterfaceMonitor(
         var interfaces = getInterfaces();
         if (getConfiguration() is not { } configuration)
             return;
-        var node = informers.Nodes.Store.Objects.FirstOrDefault(candidate => candidate.Metadata.Name == self.Value);
+        informers.Nodes.Store.TryGet(new ObjectKey("", self.Value), out var node);
         var labels = LabelSet.From(node?.Metadata.Labels);
         var isUnchanged = ReferenceEquals(configuration, lastConfiguration) && interfaces.SequenceEqual(lastInterfaces)
             && labels.Equals(lastLabels);

@@ -24,7 +24,7 @@ internal sealed class Takeovers
     public static TakeoverCause GetCause(MemberStatus previousOwnerStatus) => previousOwnerStatus switch
     {
         MemberStatus.Gone => TakeoverCause.NodeGone,
-        MemberStatus.SpeakerGone => TakeoverCause.SpeakerGone,
+        MemberStatus.SpeakerGone or MemberStatus.SpeakerUnheard => TakeoverCause.SpeakerGone,
         MemberStatus.Leaving => TakeoverCause.NodeLeft,
         _ => TakeoverCause.Other,
     };

@@ -89,6 +89,9 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     /// <summary>Whether at least one interface is in use, or the announcer has not been created yet.</summary>
     public bool HasLink => announcer.HasLink;
 
+    /// <inheritdoc cref="AnnouncerRunner.LastIteration"/>
+    public Instant? LastIteration => announcer.LastIteration;
+
     public void AddMetrics(Meter meter) => Layer2Metrics.Register(meter, this);
 
     public void ApplyPlan(NodePlan plan)
@@ -100,6 +103,18 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
         announcer.Announce(plan.Owned?.GetAddresses() ?? []);
         if (plan.Owned is { } owned)
             reporter.SetOwnedServices(owned);
+    }
+
+    /// <summary>Announces the current plan without some addresses, until the next plan. It is thread-safe.</summary>
+    public void AnnounceExcept(Func<IpAddress, bool> isExcluded)
+    {
+        // A plan that arrives during the call must not be overwritten by its predecessor.
+        LocalAnnouncements? applied = null;
+        while (!ReferenceEquals(applied, Volatile.Read(ref announcements)))
+        {
+            applied = Volatile.Read(ref announcements);
+            announcer.Announce(applied?.GetAddresses().RemoveAll(entry => isExcluded(entry.Address)) ?? []);
+        }
     }
 
     /// <inheritdoc cref="IAnnouncer.Reannounce"/>

@@ -11,7 +11,7 @@ namespace Clarion.Speaker.Lifecycle;
 /// </summary>
 public enum StopReason
 {
-    /// <summary>The node is being rebooted, shut down or deleted, or the reason is unknown.</summary>
+    /// <summary>The node is being shut down or deleted, it gets no new speaker, or the reason is unknown.</summary>
     Leaving,
 
     /// <summary>Another pod is replacing this one on the same node.</summary>
@@ -24,7 +24,7 @@ public static class StopReasons
     /// <summary>
     /// The timeout for the lookup. The pod has 10 s to terminate and may need that time for a handover.
     /// </summary>
-    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The taints that administrators, cloud providers, the Cluster Autoscaler and Karpenter set before removing a
@@ -52,8 +52,12 @@ public static class StopReasons
         {
             var podTask = client.GetAsync(Kinds.Pod, pod, timeoutSource.Token);
             var nodeTask = client.GetAsync(Kinds.Node, new ObjectKey("", node.Value), timeoutSource.Token);
-            return (await podTask).TryGet(out var foundPod, out _) && (await nodeTask).TryGet(out var foundNode, out _)
-                ? Determine(foundPod, foundNode) : StopReason.Leaving;
+            if (!(await podTask).TryGet(out var foundPod, out _) || !(await nodeTask).TryGet(out var foundNode, out _))
+                return StopReason.Leaving;
+
+            var isReplaced = Determine(foundPod, foundNode) == StopReason.Restarting
+                && !await IsRemovedByDaemonSetAsync(client, foundPod, foundNode, timeoutSource.Token);
+            return isReplaced ? StopReason.Restarting : StopReason.Leaving;
         }
         catch (OperationCanceledException)
         {
@@ -73,6 +77,19 @@ public static class StopReasons
 
         var hasLeavingTaint = (node.Spec.Taints ?? []).Any(taint => IsLeavingTaint(pod, taint));
         return hasLeavingTaint ? StopReason.Leaving : StopReason.Restarting;
+    }
+
+    /// <summary>Returns whether the pod's DaemonSet no longer selects the node, or cannot be read.</summary>
+    private static async Task<bool> IsRemovedByDaemonSetAsync(
+        KubernetesClient client, Pod pod, Node node, CancellationToken cancellationToken)
+    {
+        var owner = pod.Metadata.OwnerReferences?.FirstOrDefault(reference => reference.Kind == Kinds.DaemonSet.Kind);
+        if (owner is null)
+            return false;
+
+        var key = new ObjectKey(pod.Metadata.Key.Namespace, owner.Name);
+        var result = await client.GetAsync(Kinds.DaemonSet, key, cancellationToken);
+        return !result.TryGet(out var daemonSet, out _) || !DaemonSetScheduling.ReplacesPod(daemonSet, pod, node);
     }
 
     private static bool IsLeavingTaint(Pod pod, Taint taint) => ShutdownTaints.Contains(taint.Key)

@@ -23,12 +23,9 @@ internal sealed class ApiConnectivityMonitor(IReadOnlyCollection<IInformer> info
     /// Checks connectivity. Returns a placement input if the API server has become unreachable or has recovered since
     /// the last call. Otherwise returns null.
     /// </summary>
-    /// <param name="probeError">The value of <see cref="ApiServerProbe.Error"/>.</param>
-    /// <param name="now">The current time.</param>
-    public PlacementInput? Check(string? probeError, Instant now)
+    public PlacementInput? Check(Instant now)
     {
-        Error = probeError
-            ?? informers.Select(informer => informer.ErrorMessage).FirstOrDefault(error => error is not null);
+        Error = informers.Select(informer => informer.ErrorMessage).FirstOrDefault(error => error is not null);
         failingSince = Error is null ? null : failingSince ?? now;
         hasEverConnected |= informers.All(informer => informer.ListCount > 0);
         var wasUnreachable = isUnreachable;

@@ -18,12 +18,6 @@ public sealed record MembershipSection
     /// <summary>Whether the speaker cannot exchange gossip with its peers because it has no encryption key.</summary>
     public bool IsKeyMissing { get; init; }
 
-    /// <summary>
-    /// How the node distinguishes a failure of its only peer from a local link failure: Gateway, ApiServer or None. It
-    /// is absent unless the cluster has exactly two speakers.
-    /// </summary>
-    public string? Tiebreaker { get; init; }
-
     /// <summary>The interfaces on which the speaker exchanges gossip frames, sorted by name.</summary>
     public IReadOnlyList<string> ServedInterfaces { get; init => field = value ?? []; } = [];
 
@@ -38,8 +32,8 @@ public sealed record MembershipPeer
     public string Node { get; init => field = value ?? ""; } = "";
 
     /// <summary>
-    /// The membership status: Unknown, Present, Silent, SpeakerGone, Leaving, Gone or Unheard. Gone means that the node
-    /// is dead.
+    /// The membership status: Unknown, Present, Silent, SpeakerGone, SpeakerUnheard, Leaving, Gone or Unheard. Gone
+    /// means that the node is dead.
     /// </summary>
     public string Status { get; init => field = value ?? ""; } = "";
 

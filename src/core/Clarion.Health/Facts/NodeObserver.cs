@@ -95,7 +95,8 @@ public static class NodeObserver
 
     /// <summary>Returns whether a membership status means that other nodes take over the peer's IPs.</summary>
     internal static bool IsFailure(string status) =>
-        status is nameof(MemberStatus.Gone) or nameof(MemberStatus.SpeakerGone) or nameof(MemberStatus.Leaving);
+        status is nameof(MemberStatus.Gone) or nameof(MemberStatus.SpeakerGone) or nameof(MemberStatus.Leaving)
+            or nameof(MemberStatus.SpeakerUnheard);
 
     internal static bool IsReady(IReadOnlyList<Condition>? conditions) =>
         conditions?.Any(condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True }) == true;

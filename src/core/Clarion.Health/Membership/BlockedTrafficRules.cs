@@ -113,7 +113,7 @@ internal sealed class BlockedTrafficRules : HealthRules
         return reason switch
         {
             MembershipHealthReason.IcmpBlocked =>
-                $"ICMP echo {outbound} gets no reply although the speakers respond, so a failover takes 5s",
+                $"ICMP echo {outbound} gets no reply although the speakers respond, so a failover takes 6s",
             MembershipHealthReason.GossipBlocked =>
                 $"Gossip on UDP port {port} does not arrive {inbound}, although the speakers are running",
             MembershipHealthReason.NodeNetworkUnreachable =>

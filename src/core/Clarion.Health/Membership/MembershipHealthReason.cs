@@ -10,7 +10,6 @@ public enum MembershipHealthReason
     GossipKeyMissing,
     GossipIncompatible,
     NodeIsolated,
-    NoTiebreaker,
     ServedNetworkUnreachable,
 }
 
@@ -46,13 +45,8 @@ public static class MembershipHealthReasons
             "Another program or an incompatible speaker version uses the gossip port of a node.",
             "Finish the upgrade or the migration, so that all nodes run the same version of Clarion."),
         MembershipHealthReason.NodeIsolated => (
-            "A node reaches no other node and no gateway, so it takes over IPs only from a node that is NotReady.",
+            "A node reaches no other node and no gateway, so either its own link or all other nodes have failed.",
             "Check the other nodes and this node's network. To move the IPs of a failed node now, run clarion drain."),
-        MembershipHealthReason.NoTiebreaker => (
-            "A two-node cluster has no gateway, so IPs fail over only when Kubernetes marks a node NotReady. If the "
-            + "API server runs on one of the nodes, they may not fail over at all.",
-            "For sub-second failover, give both nodes a default gateway that replies to ARP or NDP, or add a third "
-            + "node."),
         MembershipHealthReason.ServedNetworkUnreachable => (
             "A node has lost contact with other nodes on a served network, although its interface has a carrier.",
             "Check the switch port and the VLAN of the interface. To move the node's IPs now, run clarion drain."),

@@ -1,7 +1,6 @@
 using Clarion.Api.Reports;
 using Clarion.Health.Facts;
 using Clarion.Membership;
-using Clarion.Membership.Paths;
 
 namespace Clarion.Health.Membership;
 
@@ -12,12 +11,12 @@ internal sealed class MembershipRules : HealthRules
     {
         if (cluster.Configuration.L2Rules.IsEmpty)
             return [];
-        return [.. CheckServedNetworks(cluster), .. CheckIsolation(cluster), .. CheckTiebreaker(cluster)];
+        return [.. CheckServedNetworks(cluster), .. CheckIsolation(cluster)];
     }
 
     /// <summary>
     /// Reports an isolated node whose peers still count as running. A peer that has died leaves a report that looks
-    /// current until Kubernetes marks the node NotReady.
+    /// current until its speaker times out.
     /// </summary>
     private static IEnumerable<HealthFinding> CheckIsolation(ObservedCluster cluster)
     {
@@ -32,43 +31,11 @@ internal sealed class MembershipRules : HealthRules
             if (peers.Count == 0)
                 continue;
 
-            var detail = $"Node {node.Name} reaches neither {NameList.FormatNodes(peers)} nor a gateway, so IPs fail "
-                + "over only when Kubernetes marks a node NotReady";
+            var detail = $"Node {node.Name} reaches neither {NameList.FormatNodes(peers)} nor a gateway";
             var finding = MembershipHealthReason.NodeIsolated.ToFinding(
                 DiagnosticEffect.Degraded, CauseRank.Membership, detail);
-            var cause = "The node reaches neither another node nor a gateway, so IPs fail over only when Kubernetes "
-                + "marks a node NotReady";
+            var cause = "The node reaches neither another node nor a gateway";
             yield return finding.WithCause(cause) with { Node = node.Name, Affects = address => address.UsesLayer2 };
-        }
-    }
-
-    private static IEnumerable<HealthFinding> CheckTiebreaker(ObservedCluster cluster)
-    {
-        var nodes = cluster.Reporting.ToLookup(entry => entry.Report.Membership.Tiebreaker, entry => entry.Node.Name);
-        if (nodes[nameof(Tiebreaker.None)].ToList() is [var first, ..] withoutTiebreaker)
-        {
-            var detail = $"No gateway replies to {NameList.FormatNodes(withoutTiebreaker)} and the API server runs on "
-                + "one of the two nodes, so no IP fails over if that node fails";
-            var finding = MembershipHealthReason.NoTiebreaker.ToFinding(
-                DiagnosticEffect.Degraded, CauseRank.Membership, detail);
-            yield return finding with
-            {
-                Subject = new ObjectId("Node", first.Value),
-                Affects = address => address.UsesLayer2,
-            };
-        }
-
-        if (nodes[nameof(Tiebreaker.ApiServer)].ToList() is [var firstSlow, ..] withoutGateway)
-        {
-            var detail = $"No gateway replies to {NameList.FormatNodes(withoutGateway)}, so in this two-node cluster "
-                + "IPs fail over only when Kubernetes marks a node NotReady";
-            var finding = MembershipHealthReason.NoTiebreaker.ToFinding(
-                DiagnosticEffect.None, CauseRank.Membership, detail);
-            yield return finding with
-            {
-                Subject = new ObjectId("Node", firstSlow.Value),
-                Affects = address => address.UsesLayer2,
-            };
         }
     }
 

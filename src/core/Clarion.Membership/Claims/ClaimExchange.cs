@@ -10,7 +10,7 @@ namespace Clarion.Membership.Claims;
 /// Three mechanisms make the tables converge despite packet loss:
 /// <list type="bullet">
 /// <item>A new claim is broadcast immediately and retransmitted twice.</item>
-/// <item>A node pulls a peer's whole table when the peer's digest differs from its own (anti-entropy).</item>
+/// <item>A node pulls the differences when a peer's digest differs from its own (anti-entropy).</item>
 /// <item>A node pulls its neighbors' tables after it has stalled or a neighbor was unreachable. Until the response
 /// arrives, an address may have two owners.</item>
 /// </list>
@@ -41,6 +41,10 @@ internal sealed class ClaimExchange(
 
     private readonly ClaimTable table = new();
     private readonly List<PendingBroadcast> pendingBroadcasts = [];
+
+    /// <summary>The addresses that this node announces without a claim, by their provisionally failed owner.</summary>
+    private readonly Dictionary<NodeName, HashSet<IpAddress>> provisionalClaims = [];
+
     private GossipMessage.Digest cachedDigest = new(self, 0);
     private Instant nextGlobalPullAt = new(long.MinValue);
     private Instant nextResponseToUnknownNodeAt = new(long.MinValue);
@@ -50,9 +54,6 @@ internal sealed class ClaimExchange(
 
     /// <summary>The owner of each claimed address. Every change produces a new instance.</summary>
     public SnapshotMap<IpAddress, NodeName> Owners => table.Owners;
-
-    /// <inheritdoc cref="ClaimTable.Shared"/>
-    public IEnumerable<Claim> SharedClaims => table.Shared;
 
     /// <summary>The digest message for the current table. It is reused until the table changes.</summary>
     public GossipMessage.Digest Digest
@@ -74,9 +75,42 @@ internal sealed class ClaimExchange(
     /// <summary>When <see cref="Retransmit"/> is due, or null if no broadcast is pending.</summary>
     public Instant? NextDeadline { get; private set; }
 
-    /// <summary>Claims addresses for this node, regardless of their current owner.</summary>
-    public void Claim(ImmutableArray<IpAddress> addresses, Instant now, Outbox<Transmission> outbox) =>
-        Publish(table.CreateClaims(addresses, self, GetMinEpoch(now)), now, outbox);
+    /// <summary>
+    /// Claims addresses for this node, regardless of their current owner. A claim that rests on a provisional failure
+    /// is held back. Otherwise, a node that was merely disconnected would take all addresses when it returns.
+    /// </summary>
+    public void Claim(ImmutableArray<IpAddress> addresses, Instant now, Outbox<Transmission> outbox)
+    {
+        var finalAddresses = new List<IpAddress>();
+        foreach (var address in addresses)
+        {
+            if (Owners.TryGetValue(address, out var owner) && detector.AreFailuresProvisional
+                && peers.Find(owner) is { HasFailed: true })
+            {
+                provisionalClaims.TryAdd(owner, []);
+                provisionalClaims[owner].Add(address);
+            }
+            else
+            {
+                finalAddresses.Add(address);
+            }
+        }
+
+        Publish(table.CreateClaims(finalAddresses, self, GetMinEpoch(now)), now, outbox);
+    }
+
+    /// <summary>Publishes the held-back claims once a failure is final, and drops them if the owner returns.</summary>
+    public void ResolveProvisionalClaims(Instant now, Outbox<Transmission> outbox)
+    {
+        foreach (var (owner, addresses) in provisionalClaims)
+        {
+            if (detector.AreFailuresProvisional && peers.Find(owner) is { HasFailed: true })
+                continue;
+
+            provisionalClaims.Remove(owner);
+            ResolveProvisionalClaims(owner, addresses, now, outbox);
+        }
+    }
 
     /// <summary>Releases this node's claims on addresses, so that they are placed from scratch when reused.</summary>
     public void Release(ImmutableArray<IpAddress> addresses, Instant now, Outbox<Transmission> outbox) =>
@@ -91,7 +125,8 @@ internal sealed class ClaimExchange(
     }
 
     /// <inheritdoc cref="ClaimTable.SetAddressesInUse"/>
-    public void SetAddressesInUse(Func<IpAddress, bool> isInUse) => table.SetAddressesInUse(isInUse);
+    public void SetAddressesInUse(Func<IpAddress, bool> isInUse, IEnumerable<IpAddress>? changed) =>
+        table.SetAddressesInUse(isInUse, changed);
 
     /// <summary>Removes what a holder of a previous key may have left in the table.</summary>
     public void OnKeysChanged(Instant now)
@@ -142,11 +177,19 @@ internal sealed class ClaimExchange(
         Pull(peer, now, outbox);
     }
 
-    /// <summary>Requests all claims from a peer.</summary>
+    /// <summary>Requests the claims that this node lacks from a peer.</summary>
     public void Pull(Peer peer, Instant now, Outbox<Transmission> outbox)
     {
         peer.ClaimSync.NextPullAt = now + PeerPullInterval;
-        outbox.Add(Transmission.CreateMessage(peer.Endpoint, new GossipMessage.Pull(self, nonces.Next())));
+        SendPull(peer, nonces.Next(), outbox);
+    }
+
+    /// <summary>Sends a pull with the given nonce. The caller limits the rate.</summary>
+    public void SendPull(Peer peer, ulong nonce, Outbox<Transmission> outbox)
+    {
+        peer.ClaimSync.OnPullSent();
+        var pull = new GossipMessage.Pull(self, nonce) { BucketHashes = table.Shared.GetBucketHashes() };
+        outbox.Add(Transmission.CreateMessage(peer.Endpoint, pull));
     }
 
     /// <summary>
@@ -154,12 +197,12 @@ internal sealed class ClaimExchange(
     /// would otherwise allow an amplification attack.
     /// </summary>
     /// <param name="sender">The requesting peer, or null if it is not in the member list yet.</param>
-    /// <param name="claims">The claims to send: either <see cref="SharedClaims"/> or none.</param>
+    /// <param name="canShareClaims">False to respond as if the table were empty.</param>
     public void RespondToPull(
         Peer? sender,
-        ulong nonce,
+        GossipMessage.Pull pull,
         GossipEndpoint destination,
-        IEnumerable<Claim> claims,
+        bool canShareClaims,
         Instant now,
         Outbox<Transmission> outbox)
     {
@@ -171,7 +214,12 @@ internal sealed class ClaimExchange(
             nextResponseToUnknownNodeAt = now + timing.RetryInterval;
         else
             sender.ClaimSync.NextResponseAt = now + timing.RetryInterval;
-        Send(destination, nonce, claims, outbox);
+
+        // An empty response means that this node has no claims, so a peer that lacks none still gets one.
+        var claims = canShareClaims ? table.Shared.GetDifference(pull.BucketHashes).ToList() : [];
+        if (canShareClaims && claims.Count == 0)
+            claims.AddRange(table.Shared.Take(1));
+        Send(destination, pull.Nonce, claims, outbox);
     }
 
     /// <summary>Ends the catch-up after a stall, because a peer has sent its complete table.</summary>
@@ -243,6 +291,22 @@ internal sealed class ClaimExchange(
     /// </summary>
     private long GetMinEpoch(Instant now) =>
         catchUpRoundsLeft > 0 || detector.HasStalled(now) ? 0 : epochs.GetClockEpoch(now);
+
+    private void ResolveProvisionalClaims(
+        NodeName owner, HashSet<IpAddress> addresses, Instant now, Outbox<Transmission> outbox)
+    {
+        addresses.RemoveWhere(address => Owners.GetValueOrDefault(address) != owner);
+        if (peers.Find(owner) is { HasFailed: false, HasLeft: false } peer)
+        {
+            // A losing claim makes the owner announce the address again, which corrects the clients' caches.
+            var losingClaims = addresses.Order().Select(address => new Claim(address, self, Epoch: 0));
+            Send(peer.Endpoint, nonce: 0, losingClaims, outbox);
+        }
+        else
+        {
+            Publish(table.CreateClaims(addresses, self, GetMinEpoch(now)), now, outbox);
+        }
+    }
 
     private void Publish(ImmutableArray<Claim> claims, Instant now, Outbox<Transmission> outbox)
     {

@@ -37,16 +37,12 @@ internal sealed class ClaimTable
     /// </summary>
     internal const int MaxAddresses = 100_000;
 
-    private const ulong FnvOffsetBasis = 14695981039346656037;
-    private const ulong FnvPrime = 1099511628211;
-
     private readonly Dictionary<IpAddress, Claim> claims = [];
     private long highestEpoch;
-    private Func<IpAddress, bool> isInUse = _ => true;
-    private ulong? cachedDigest;
+    private Func<IpAddress, bool>? isInUse;
 
     /// <summary>The XOR of the hashes of the <see cref="Shared"/> claims. Equal tables have equal digests.</summary>
-    public ulong Digest => cachedDigest ??= Shared.Aggregate(0UL, (digest, claim) => digest ^ ComputeHash(claim));
+    public ulong Digest => Shared.Digest;
 
     /// <summary>The owner of each address whose claim is not released.</summary>
     public SnapshotMap<IpAddress, NodeName> Owners { get; private set; } =
@@ -56,13 +52,17 @@ internal sealed class ClaimTable
     /// The claims that peers can pull, including released ones, in no particular order. Claims on unused addresses are
     /// omitted, so that they end with this process instead of passing from each speaker to its successor.
     /// </summary>
-    public IEnumerable<Claim> Shared => claims.Values.Where(claim => isInUse(claim.Address));
+    public SharedClaims Shared { get; } = new();
 
     /// <summary>Sets the addresses that Services use. Until the first call, every address counts as used.</summary>
-    public void SetAddressesInUse(Func<IpAddress, bool> isAddressInUse)
+    /// <param name="isAddressInUse">Returns whether a Service uses an address.</param>
+    /// <param name="changed">The addresses whose use may have changed since the last call, or null for all.</param>
+    public void SetAddressesInUse(Func<IpAddress, bool> isAddressInUse, IEnumerable<IpAddress>? changed = null)
     {
+        var affected = isInUse is null || changed is null ? claims.Keys : changed;
         isInUse = isAddressInUse;
-        cachedDigest = null;
+        foreach (var address in affected)
+            UpdateShared(address);
     }
 
     /// <summary>Returns whether a claim is the current one for its address.</summary>
@@ -89,8 +89,8 @@ internal sealed class ClaimTable
             if (!isAccepted)
                 continue;
 
-            cachedDigest = null;
             claims[claim.Address] = claim;
+            UpdateShared(claim.Address);
             Owners = claim.IsReleased ? Owners.Remove(claim.Address) : Owners.SetItem(claim.Address, claim.Owner);
             highestEpoch = Math.Max(highestEpoch, claim.Epoch);
         }
@@ -99,7 +99,7 @@ internal sealed class ClaimTable
     /// <summary>Removes the claims on addresses that no Service uses.</summary>
     public void RemoveUnused()
     {
-        var unused = claims.Keys.Where(address => !isInUse(address)).ToList();
+        var unused = claims.Keys.Where(address => !IsInUse(address)).ToList();
         foreach (var address in unused)
             claims.Remove(address);
         Owners = Owners.RemoveRange(unused);
@@ -109,10 +109,13 @@ internal sealed class ClaimTable
     public void LimitEpochs(long maxEpoch)
     {
         foreach (var claim in claims.Values.ToList())
+        {
             claims[claim.Address] = claim.Limit(maxEpoch);
+            UpdateShared(claim.Address);
+        }
+
         if (highestEpoch > maxEpoch)
             highestEpoch = claims.Values.Select(claim => claim.Epoch).DefaultIfEmpty().Max();
-        cachedDigest = null;
     }
 
     /// <summary>Creates claims that supersede every claim in the table, without merging them.</summary>
@@ -148,21 +151,13 @@ internal sealed class ClaimTable
 
     private long GetNextEpoch(long minEpoch) => Math.Max(highestEpoch + 1, minEpoch);
 
-    /// <summary>
-    /// Hashes a claim with FNV-1a and the SplitMix64 finalizer. Without the finalizer, the hashes of similar claims
-    /// could cancel out in the digest.
-    /// </summary>
-    private static ulong ComputeHash(Claim claim)
-    {
-        var hash = FnvOffsetBasis;
-        foreach (var character in claim.Owner.Value)
-            hash = (hash ^ character) * FnvPrime;
-        hash = (hash ^ (ulong)claim.Address.Value) * FnvPrime;
-        hash = (hash ^ (ulong)(claim.Address.Value >> 64)) * FnvPrime;
-        hash = (hash ^ (ulong)claim.Epoch) * FnvPrime;
+    private bool IsInUse(IpAddress address) => isInUse?.Invoke(address) ?? true;
 
-        hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9;
-        hash = (hash ^ (hash >> 27)) * 0x94d049bb133111eb;
-        return hash ^ (hash >> 31);
+    private void UpdateShared(IpAddress address)
+    {
+        if (claims.TryGetValue(address, out var claim) && IsInUse(address))
+            Shared.Set(claim);
+        else
+            Shared.Remove(address);
     }
 }

@@ -22,6 +22,9 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
     /// <summary>The number of attempts per query. After the last attempt, the next digest starts a new query.</summary>
     private const int MaxAttempts = 5;
 
+    /// <summary>The number of times that a broadcast digest is repeated to each unwatched peer.</summary>
+    private const int BroadcastRepetitions = 2;
+
     /// <summary>The queries in progress, at most one per peer.</summary>
     private readonly Dictionary<NodeName, PendingQuery> queries = [];
 
@@ -33,6 +36,7 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
     private int queriesInRound;
     private int unwatchedCursor;
 
+    private int repetitionsLeft;
     /// <summary>The known interfaces of all nodes, including this one. Every change produces a new instance.</summary>
     public ImmutableDictionary<NodeName, NodeInterfaces> Known { get; private set; } =
         ImmutableDictionary<NodeName, NodeInterfaces>.Empty;
@@ -62,14 +66,22 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
         return cachedDigest;
     }
 
+    /// <summary>Starts to repeat a broadcast. Nonces have a random seed, so nodes start at different peers.</summary>
+    public void OnBroadcast()
+    {
+        repetitionsLeft = peers.All.Length * BroadcastRepetitions;
+        unwatchedCursor = (ushort)nonces.Next();
+    }
+
     /// <summary>
     /// Returns a peer that gets no regular digests, in round-robin order, or null if there is none. An extra digest to
-    /// that peer repairs a lost broadcast.
+    /// that peer repairs a lost broadcast. The repetitions end, because each one can cost an ARP request.
     /// </summary>
     public Peer? GetNextUnwatchedPeer()
     {
-        if (local is null || !peers.Ring.IsPartial)
+        if (local is null || !peers.Ring.IsPartial || repetitionsLeft == 0)
             return null;
+        repetitionsLeft--;
         unwatchedCursor = (unwatchedCursor + 1) % peers.All.Length;
         var peer = peers.All[unwatchedCursor];
         return peer.IsWatched || peer.IsDead ? null : peer;
@@ -112,6 +124,8 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
         queriesInRound = 0;
         foreach (var (node, query) in queries)
         {
+            if (queriesInRound >= MaxQueriesPerRound)
+                return;
             if (query.Attempts < MaxAttempts && peers.Find(node) is { } peer)
                 SendQuery(peer, query, outbox);
             else
@@ -180,7 +194,7 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
 
         queries.Remove(sender.Node);
         if (!interfaces.Equals(Known.GetValueOrDefault(sender.Node)))
-            Known = Known.SetItem(sender.Node, interfaces);
+            Known = Known.SetItem(sender.Node, interfaces.Equals(local) ? local! : interfaces);
         if (query.MustRepeat)
             BeginQuery(sender, outbox);
     }

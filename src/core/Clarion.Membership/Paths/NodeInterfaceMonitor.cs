@@ -27,6 +27,8 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     private string? nodeInterface;
     private bool hasGateway;
     private int silentRounds;
+    private long gatewayProbes;
+    private bool isGatewaySilent;
     private Evidence evidence;
 
     /// <summary>The messages on the other served networks since the node interface fell silent.</summary>
@@ -45,7 +47,7 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     public bool IsDisconnected => evidence switch
     {
         Evidence.ConfirmedByPeer => true,
-        Evidence.PeerIsAlive => hasGateway && silentRounds >= timing.MaxMissedProbes,
+        Evidence.PeerIsAlive => hasGateway && isGatewaySilent && silentRounds >= timing.MaxMissedProbes,
         _ => false,
     };
 
@@ -61,8 +63,12 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     public void OnTraffic()
     {
         silentRounds = 0;
+        gatewayProbes = 0;
+        isGatewaySilent = false;
         evidence = Evidence.None;
     }
+
+    public void OnGatewayProbe() => gatewayProbes++;
 
     public void OnGatewayReply(string interfaceName)
     {
@@ -89,5 +95,9 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     }
 
     /// <summary>Counts rounds rather than time, so that a stall of this speaker does not count as silence.</summary>
-    public void OnProbeRound() => silentRounds = Math.Min(silentRounds + 1, roundsBeforeConfirmation);
+    public void OnProbeRound()
+    {
+        silentRounds = Math.Min(silentRounds + 1, roundsBeforeConfirmation);
+        isGatewaySilent = gatewayProbes >= GatewayProbeSchedule.MaxAttempts;
+    }
 }

@@ -22,9 +22,6 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
     private bool wasNodeInterfaceCut;
     private Instant nextUnreachableReportAt;
 
-    /// <inheritdoc cref="MembershipState.HasGateway"/>
-    public bool? HasGateway => reachability.HasGateway;
-
     /// <summary>Whether this node must hand its addresses over. See <see cref="NodeInterfaceMonitor"/>.</summary>
     public bool IsNodeInterfaceCut => nodeInterface.IsDisconnected;
 
@@ -65,11 +62,9 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
 
     public void OnProbeAck() => nodeInterface.OnTraffic();
 
-    public void OnGatewayReply(string interfaceName)
-    {
-        reachability.OnGatewayReply();
-        nodeInterface.OnGatewayReply(interfaceName);
-    }
+    public void OnGatewayProbe() => nodeInterface.OnGatewayProbe();
+
+    public void OnGatewayReply(string interfaceName) => nodeInterface.OnGatewayReply(interfaceName);
 
     public void OnDatagram(GossipMessage message, Instant now)
     {
@@ -102,7 +97,6 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
 
     public void BeginProbeRound(Instant now, Outbox<Transmission> outbox)
     {
-        reachability.OnProbeRound();
         nodeInterface.OnProbeRound();
         beacons.Send(now, outbox);
         ReportUnreachableNodeIps(now, outbox);
@@ -116,8 +110,7 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         reachability.Update(state.Phase, now);
         var isCurrent = state.Reachability == reachability.Published
             && state.ServedInterfaces == servedInterfaces
-            && state.SilentLinks == beacons.SilentLinks
-            && state.HasGateway == HasGateway;
+            && state.SilentLinks == beacons.SilentLinks;
         if (isCurrent)
             return state;
         return state with
@@ -125,7 +118,6 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
             Reachability = reachability.Published,
             ServedInterfaces = servedInterfaces,
             SilentLinks = beacons.SilentLinks,
-            HasGateway = HasGateway,
         };
     }
 

@@ -1,38 +1,14 @@
 namespace Clarion.Membership.Paths;
 
 /// <summary>
-/// Derives the published reachability of the watched peers and of the gateway. It allocates only when a value changes.
+/// Derives the published reachability of the watched peers. It allocates only when a value changes.
 /// </summary>
 internal sealed class ReachabilityTracker(Peers peers, MembershipTiming timing)
 {
-    /// <summary>The number of consecutive unanswered probes after which the gateway is unreachable.</summary>
-    private const int MaxUnansweredGatewayRequests = 100;
-
     private readonly List<PeerReachability> current = [];
-    private int unansweredGatewayRequests;
 
     /// <summary>The reachability of each watched peer, sorted by name.</summary>
     public ImmutableArray<PeerReachability> Published { get; private set; } = [];
-
-    /// <summary>See <see cref="MembershipState.HasGateway"/>.</summary>
-    public bool? HasGateway { get; private set; }
-
-    public void OnGatewayReply()
-    {
-        unansweredGatewayRequests = 0;
-        HasGateway = true;
-    }
-
-    /// <summary>Counts a probe round. In a two-node cluster, every round probes the gateway.</summary>
-    public void OnProbeRound()
-    {
-        if (peers.All.Length != 1)
-            return;
-        if (unansweredGatewayRequests < MaxUnansweredGatewayRequests)
-            unansweredGatewayRequests++;
-        else
-            HasGateway = false;
-    }
 
     /// <summary>Updates <see cref="Published"/>, which keeps its identity while its content is unchanged.</summary>
     public void Update(MembershipPhase phase, Instant now)

@@ -81,6 +81,7 @@ public abstract record GossipMessage(NodeName Sender)
         internal const byte BroadcastFlag = 1;
         internal const byte StaleReportFlag = 2;
 
+        internal const byte RestartFlag = 4;
         /// <summary>
         /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
         /// </summary>
@@ -92,17 +93,21 @@ public abstract record GossipMessage(NodeName Sender)
         /// <summary>Whether the sender cannot write its SpeakerReport to the API server.</summary>
         public bool IsReportStale { get; init; }
 
+        /// <summary>Whether the sender is about to stop, and another speaker replaces it on the same node.</summary>
+        public bool IsRestarting { get; init; }
         internal override GossipKind Kind => GossipKind.Digest;
 
         internal override void WriteBody(ref GossipWriter writer)
         {
             writer.WriteUInt64(Value);
-            if (InterfacesHash == 0 && !IsReportStale)
+            if (InterfacesHash == 0 && !IsReportStale && !IsRestarting)
                 return;
             writer.WriteUInt64(InterfacesHash);
             var flags = IsBroadcast ? BroadcastFlag : 0;
             if (IsReportStale)
                 flags |= StaleReportFlag;
+            if (IsRestarting)
+                flags |= RestartFlag;
             writer.WriteByte((byte)flags);
         }
     }
@@ -149,12 +154,21 @@ public abstract record GossipMessage(NodeName Sender)
         }
     }
 
-    /// <summary>Requests the recipient's complete claim table.</summary>
+    /// <summary>Requests the parts of the recipient's claim table that differ from the sender's.</summary>
     public sealed record Pull(NodeName Sender, ulong Nonce) : GossipMessage(Sender)
     {
+        /// <summary>The hash of each bucket of the sender's table. An empty list requests all claims.</summary>
+        public ImmutableArray<ulong> BucketHashes { get; init; } = [];
+
         internal override GossipKind Kind => GossipKind.Pull;
 
-        internal override void WriteBody(ref GossipWriter writer) => writer.WriteUInt64(Nonce);
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteUInt64(Nonce);
+            writer.WriteByte((byte)BucketHashes.Length);
+            foreach (var hash in BucketHashes)
+                writer.WriteUInt64(hash);
+        }
     }
 
     /// <summary>Carries new claims, or one part of the response to a <see cref="Pull"/>.</summary>

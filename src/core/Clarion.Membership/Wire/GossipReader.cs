@@ -61,7 +61,7 @@ public ref struct GossipReader
             case GossipKind.InterfaceReport:
                 return ReadInterfaceReport(sender);
             case GossipKind.Pull:
-                return new GossipMessage.Pull(sender, reader.ReadUInt64());
+                return new GossipMessage.Pull(sender, reader.ReadUInt64()) { BucketHashes = ReadHashes() };
             case GossipKind.ClaimUpdate:
                 return ReadClaims(sender);
             case GossipKind.Leaving:
@@ -91,7 +91,17 @@ public ref struct GossipReader
             InterfacesHash = interfacesHash,
             IsBroadcast = (flags & GossipMessage.Digest.BroadcastFlag) != 0,
             IsReportStale = (flags & GossipMessage.Digest.StaleReportFlag) != 0,
+            IsRestarting = (flags & GossipMessage.Digest.RestartFlag) != 0,
         };
+    }
+
+    private ImmutableArray<ulong> ReadHashes()
+    {
+        var count = reader.ReadByte();
+        var hashes = ImmutableArray.CreateBuilder<ulong>(count);
+        for (var i = 0; i < count; i++)
+            hashes.Add(reader.ReadUInt64());
+        return count == 0 ? [] : hashes.MoveToImmutable();
     }
 
     private GossipMessage.InterfaceReport? ReadInterfaceReport(NodeName sender)

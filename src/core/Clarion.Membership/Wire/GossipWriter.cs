@@ -56,7 +56,7 @@ public ref struct GossipWriter
         var part = ImmutableArray.CreateBuilder<Claim>();
         var messageLength = MaxClaimsHeaderLength;
         Claim? previous = null;
-        foreach (var claim in claims.OrderBy(claim => claim.Owner).ThenBy(claim => claim.Epoch))
+        foreach (var claim in claims)
         {
             var addressLength = 1 + claim.Address.ByteCount;
             var continuesRun = previous is not null && IsSameRun(previous.Value, claim);

@@ -18,6 +18,8 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
     /// </summary>
     private static readonly TimeSpan ClaimTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>The additional wait while this node is overloaded, because the chosen node probably is too.</summary>
+    private static readonly TimeSpan OverloadGracePeriod = TimeSpan.FromSeconds(8);
     /// <summary>
     /// The claim timeout in a failover, 250 ms by default. All nodes detect a failure within one probe round, and the
     /// rest of the time covers one retransmission of the claim.
@@ -29,6 +31,9 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
 
     /// <summary>When <see cref="Expire"/> is due. The time may be early if a claim has arrived in between.</summary>
     public Instant? NextDeadline { get; private set; }
+
+    /// <inheritdoc cref="MembershipState.IsOverloaded"/>
+    public bool IsOverloaded { get; set; }
 
     /// <summary>Starts or cancels the timeout for a group. Choosing the same node again does not restart it.</summary>
     public void OnGroupPlaced(GroupEligibility eligibility, NodeName? chosenNode, bool isReceivingClaims, Instant now)
@@ -54,6 +59,8 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
 
         var isFailover = eligibility.Owner is null && !eligibility.IsUnclaimed;
         var deadline = now + (isFailover ? failoverClaimTimeout : ClaimTimeout);
+        if (IsOverloaded)
+            deadline += OverloadGracePeriod;
         expected[service] = (node, deadline);
         NextDeadline = Instant.Earliest(NextDeadline, deadline);
     }

@@ -131,29 +131,18 @@ public sealed class IpOwnership
                 Rebalance(rebalancing, now, changedPlacements);
         }
 
-        return policy.EndUpdate() with { AddressesInUse = GetAddressesInUseChange(), Conceded = GetConcededClaims() };
+        return policy.EndUpdate() with { AddressesInUse = GetAddressesInUseChange() };
     }
 
     private MembershipInput.AddressesInUseChanged? GetAddressesInUseChange()
     {
-        if (ReferenceEquals(ClusterState.ServicesByAddress, reportedAddresses))
+        var addresses = ClusterState.ServicesByAddress;
+        if (ReferenceEquals(addresses, reportedAddresses))
             return null;
-        reportedAddresses = ClusterState.ServicesByAddress;
-        return new MembershipInput.AddressesInUseChanged(reportedAddresses.ContainsKey);
-    }
 
-    /// <summary>
-    /// Returns this node's claims if it is isolated and the API server reports only one other node as ready. That node
-    /// takes over, but its claims cannot arrive. Without the transfer, this node would announce the addresses again as
-    /// soon as it became ready.
-    /// </summary>
-    private MembershipInput.TransferAddresses? GetConcededClaims()
-    {
-        if (Membership.Phase != MembershipPhase.Isolated || ClusterState.ReadyNodes is not [var winner])
-            return null;
-        ImmutableArray<IpAddress> addresses =
-            [.. ClusterState.Owners.Where(claim => claim.Value == self).Select(claim => claim.Key)];
-        return winner == self || addresses.IsEmpty ? null : new MembershipInput.TransferAddresses(addresses, winner);
+        var changed = reportedAddresses is null ? null : addresses.GetChangedKeys(reportedAddresses).ToList();
+        reportedAddresses = addresses;
+        return new MembershipInput.AddressesInUseChanged(addresses.ContainsKey, changed);
     }
 
     /// <summary>

@@ -17,16 +17,11 @@ public sealed record OwnershipChanges(
     /// <summary>The addresses that Services use, or null if they have not changed.</summary>
     public MembershipInput.AddressesInUseChanged? AddressesInUse { get; init; }
 
-    /// <summary>The claims that this node gives up because it lost the tiebreak, or null if there are none.</summary>
-    public MembershipInput.TransferAddresses? Conceded { get; init; }
-
     /// <summary>Returns the inputs that make the <see cref="MembershipProtocol"/> publish the changes.</summary>
     public IEnumerable<MembershipInput> GetRequests()
     {
         if (AddressesInUse is not null)
             yield return AddressesInUse;
-        if (Conceded is not null)
-            yield return Conceded;
         if (!Claimed.IsEmpty)
             yield return new MembershipInput.ClaimAddresses([.. Claimed.Select(claim => claim.Address)]);
         if (!Released.IsEmpty)

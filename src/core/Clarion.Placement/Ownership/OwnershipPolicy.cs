@@ -57,6 +57,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
 
     public void OnMembershipChanged(MembershipState membership)
     {
+        expectedClaims.IsOverloaded = membership.IsOverloaded;
         var wasReceivingClaims = IsReceivingClaims;
         KnowsOtherSpeakers = membership.HasDiscoveredSpeakers;
         IsReceivingClaims = membership.HasDiscoveredSpeakers && membership.IsReceivingClaims;

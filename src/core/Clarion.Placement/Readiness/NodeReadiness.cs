@@ -18,6 +18,9 @@ internal sealed class NodeReadiness
     /// <summary>The node's membership status from gossip.</summary>
     public MemberStatus Status { get; set; }
 
+    /// <summary>Whether gossip shows that other nodes must take over the node's addresses.</summary>
+    public bool IsDeadOrLeaving => Status is MemberStatus.Gone or MemberStatus.SpeakerGone or MemberStatus.Leaving;
+
     public HashSet<string> ReadyPods { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether this entry holds no information and can be removed.</summary>

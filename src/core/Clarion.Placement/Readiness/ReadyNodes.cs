@@ -110,7 +110,7 @@ public sealed class ReadyNodes
         {
             if (status != MemberStatus.Unknown)
                 GetOrAddState(name).Status = status;
-            if (status is MemberStatus.Silent or MemberStatus.SpeakerGone)
+            if (status is MemberStatus.Silent or MemberStatus.SpeakerUnheard)
                 Silent = Silent.Add(name);
         }
     }
@@ -131,7 +131,7 @@ public sealed class ReadyNodes
         var state = GetOrAddState(pod.Node);
         if (isReady)
             state.ReadyPods.Add(pod.Name);
-        else if (state.ReadyPods.Remove(pod.Name))
+        else if (state.ReadyPods.Remove(pod.Name) && !state.IsDeadOrLeaving)
             state.ExtendGrace(now + SpeakerGracePeriod);
     }
 
@@ -149,14 +149,12 @@ public sealed class ReadyNodes
         {
             // Gossip takes precedence over the control plane, both for live nodes and for dead ones.
             var isPresent = state.Status == MemberStatus.Present;
-            var isDeadOrLeaving = state.Status is MemberStatus.Gone or MemberStatus.Leaving;
 
-            // A SpeakerGone or Unheard node counts as ready only if the control plane confirms it, and an unavailable
-            // control plane cannot do that.
-            var isUnconfirmed = (isControlPlaneDown && state.Status == MemberStatus.SpeakerGone)
+            // A node or speaker that was never reachable counts as ready only if the control plane confirms it.
+            var isUnconfirmed = (isControlPlaneDown && state.Status == MemberStatus.SpeakerUnheard)
                 || (!hasControlPlaneBeenUp && state.Status == MemberStatus.Unheard);
             var isReadyInApi = (state.IsReady || !trustsNodeConditions) && state.HasSpeaker(now);
-            var isMember = state.Exists && !isDeadOrLeaving && !isUnconfirmed
+            var isMember = state.Exists && !state.IsDeadOrLeaving && !isUnconfirmed
                 && (isPresent || (isHeld && state.IsMember) || isReadyInApi);
             if (!isMember)
                 state.EndGrace();

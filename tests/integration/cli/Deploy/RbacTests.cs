@@ -41,6 +41,8 @@ public sealed class RbacTests(InstalledCrdsFixture fixture)
     [InlineData("speaker", "watch", "", "nodes", null, true)]
     [InlineData("speaker", "get", "", "nodes", null, true)]
     [InlineData("speaker", "get", "", "pods", "metallb-system", true)]
+    [InlineData("speaker", "get", "apps", "daemonsets", "metallb-system", true)]
+    [InlineData("speaker", "patch", "apps", "daemonsets", "metallb-system", false)]
     [InlineData("speaker", "patch", "", "nodes", null, false)]
     [InlineData("speaker", "patch", "", "services/status", null, false)]
     [InlineData("speaker", "watch", "discovery.k8s.io", "endpointslices", null, true)]

@@ -50,13 +50,13 @@ public sealed class ApiConnectivityMonitorTests
     {
         nodes.ListCount = 0;
         var restarted = new ApiConnectivityMonitor([nodes, pods]);
-        Assert.IsType<PlacementInput.ApiServerLost>(restarted.Check(null, Instant.Zero));
+        Assert.IsType<PlacementInput.ApiServerLost>(restarted.Check(Instant.Zero));
         nodes.ListCount = 1;
-        Assert.IsType<PlacementInput.ApiServerRecovered>(restarted.Check(null, Instant.Zero));
+        Assert.IsType<PlacementInput.ApiServerRecovered>(restarted.Check(Instant.Zero));
     }
 
     private PlacementInput? PollAt(double seconds) =>
-        monitor.Check(null, Instant.Zero + TimeSpan.FromSeconds(seconds));
+        monitor.Check(Instant.Zero + TimeSpan.FromSeconds(seconds));
 
     /// <summary>Implements an informer that sends no requests and whose state the test sets.</summary>
     private sealed class FakeInformer : IInformer

@@ -81,13 +81,44 @@ public abstract class GossipTests(ServerFixture api)
         if (isReplaced)
         {
             await cluster.DeletePodAsync(owner);
-            // Freeze the timers. Otherwise the speaker would wait only one second for the API server to report the
+            // Freeze the timers. Otherwise the speaker would wait only two seconds for the API server to report the
             // pod's deletion.
             speaker.Time.Freeze();
         }
 
         await speaker.StopAsync();
         Assert.Equal(isReplaced, !speaker.Gossip.HasLeft);
+        Assert.Equal(isReplaced, speaker.Gossip.HasAnnouncedRestart);
+    }
+
+    [Fact]
+    public async Task Speaker_with_a_hung_planning_loop_stops_its_heartbeats_and_withdraws_the_IPs_that_it_loses()
+    {
+        await using var cluster = await StartAsync();
+        var (owner, standby) = GetOwnerAndStandby(cluster);
+        var speaker = cluster.StartSpeaker(owner);
+        await speaker.WaitForAnnouncedAsync(Address, Cancellation);
+
+        var hung = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var resumed = new ManualResetEventSlim();
+        var cancellation = Cancellation;
+        speaker.Gossip.OnPost = input =>
+        {
+            if (input is MembershipInput.AddressesInUseChanged && hung.TrySetResult())
+                resumed.Wait(cancellation);
+        };
+        try
+        {
+            await cluster.CreateServiceAsync("other", "10.7.0.2");
+            await hung.Task.WaitAsync(Cancellation);
+            speaker.Gossip.SetOwner(Address, cluster.GetNodeName(standby));
+            await speaker.WaitForAnnouncedAsync("", Cancellation);
+            Assert.True(speaker.Gossip.IsLoopStalled());
+        }
+        finally
+        {
+            resumed.Set();
+        }
     }
 
     private async Task<Cluster> StartAsync()

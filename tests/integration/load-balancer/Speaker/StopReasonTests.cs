@@ -1,4 +1,7 @@
+using System.Text.Json;
+using Clarion.Api;
 using Clarion.Api.Core;
+using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 using Clarion.Speaker.Lifecycle;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -24,7 +27,7 @@ public sealed class StopReasonTests
     {
         var pod = new Pod
         {
-            Metadata = new Api.Meta.ObjectMeta() { DeletionTimestamp = isDeleted ? DateTimeOffset.UnixEpoch : null },
+            Metadata = new ObjectMeta() { DeletionTimestamp = isDeleted ? DateTimeOffset.UnixEpoch : null },
             Spec = new PodSpec
             {
                 Tolerations = [new Toleration("node.kubernetes.io/unreachable", "Exists", Effect: "NoExecute")],
@@ -44,6 +47,34 @@ public sealed class StopReasonTests
         Assert.Equal(expected, StopReasons.Determine(pod, node));
     }
 
+    [Theory]
+    [InlineData("{}", null, true)]
+    [InlineData("{'nodeSelector':{'rack':'7'}}", null, true)]
+    [InlineData("{'nodeSelector':{'rack':'7','edge':'yes'}}", null, false)]
+    [InlineData("{'nodeName':'b'}", null, false)]
+    [InlineData("{}", "dedicated", false)]
+    [InlineData("{'tolerations':[{'operator':'Exists'}]}", "dedicated", true)]
+    [InlineData("{}", "node.kubernetes.io/disk-pressure", true)]
+    public void DaemonSet_replaces_a_pod_only_if_its_current_template_selects_and_tolerates_the_node(
+        string template, string? taint, bool expected) =>
+        Assert.Equal(expected, ReplacesPod(template, taint));
+
+    [Theory]
+    [InlineData("{'matchExpressions':[{'key':'rack','operator':'In','values':['7']}]}", true)]
+    [InlineData("{'matchExpressions':[{'key':'rack','operator':'DoesNotExist'}]}", false)]
+    [InlineData("{'matchExpressions':[{'key':'edge','operator':'NotIn','values':['no']}]}", true)]
+    [InlineData("{'matchExpressions':[{'key':'rack','operator':'Lt','values':['10']}]}", true)]
+    [InlineData("{'matchExpressions':[{'key':'rack','operator':'Gt','values':['7']}]}", false)]
+    [InlineData("{'matchFields':[{'key':'metadata.name','operator':'NotIn','values':['a']}]}", false)]
+    [InlineData("{}", false)]
+    [InlineData("{},{'matchExpressions':[{'key':'rack','operator':'Exists'}]}", true)]
+    public void DaemonSet_replaces_a_pod_only_if_a_term_of_its_node_affinity_matches(string terms, bool expected)
+    {
+        var template = "{'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':"
+            + "{'nodeSelectorTerms':[" + terms + "]}}}}";
+        Assert.Equal(expected, ReplacesPod(template, taint: null));
+    }
+
     [Fact]
     public async Task Stop_reason_is_leaving_when_the_API_server_is_unreachable()
     {
@@ -53,8 +84,22 @@ public sealed class StopReasonTests
         {
             Assert.Equal(
                 StopReason.Leaving,
-                await StopReasons.DetermineAsync(client, new Api.Meta.ObjectKey("metallb-system", pod),
+                await StopReasons.DetermineAsync(client, new ObjectKey("metallb-system", pod),
                     new Primitives.NodeName("n1"), TimeProvider.System));
         }
+    }
+
+    private static bool ReplacesPod(string template, string? taint)
+    {
+        var json = "{'spec':{'template':{'spec':" + template + "}}}";
+        var daemonSet = JsonSerializer.Deserialize(json.Replace('\'', '"'), Kinds.DaemonSet.Json)!;
+        Toleration[] tolerations = [new("node.kubernetes.io/disk-pressure", "Exists"), new("dedicated", "Exists")];
+        var node = new Node
+        {
+            Metadata = new ObjectMeta { Name = "a", Labels = new Dictionary<string, string> { ["rack"] = "7" } },
+            Spec = new NodeSpec { Taints = taint is null ? [] : [new Taint { Key = taint, Effect = "NoSchedule" }] },
+        };
+        var pod = new Pod { Spec = new PodSpec(Tolerations: tolerations) };
+        return DaemonSetScheduling.ReplacesPod(daemonSet, pod, node);
     }
 }

@@ -1,0 +1,59 @@
+namespace Clarion.Membership;
+
+/// <summary>
+/// Measures how long one peer's speaker has been silent. Probe rounds advance the measurement, so time in which this
+/// node was stalled or did not watch the peer does not count.
+/// </summary>
+internal sealed class SpeakerSilence
+{
+    /// <summary>
+    /// The timeout for a speaker that is expected to start. It is longer than a restart or an image upgrade.
+    /// </summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(15);
+
+    private Instant? lastHeartbeatAt;
+
+    /// <summary>The time since the last heartbeat.</summary>
+    public TimeSpan SinceHeartbeat { get; private set; }
+
+    /// <summary>The time since the speaker last echoed a fresh nonce.</summary>
+    public TimeSpan SinceProofOfLife { get; private set; }
+
+    /// <summary>
+    /// Whether gossip with the speaker has worked. Otherwise, its silence is no evidence of a failure: the speaker may
+    /// be MetalLB's, or it may be behind a firewall.
+    /// </summary>
+    public bool HasGossiped { get; set; }
+
+    /// <summary>Whether the speaker's last digest announced a restart.</summary>
+    public bool IsRestarting { get; set; }
+
+    public TimeSpan GetTimeout(MembershipTiming timing) =>
+        HasGossiped && !IsRestarting ? timing.SpeakerTimeout : StartTimeout;
+
+    public bool HasRecentHeartbeat(Instant now) => now - lastHeartbeatAt < Peer.DigestTimeout;
+
+    /// <summary>Returns whether the speaker has announced a restart and still has time to complete it.</summary>
+    public bool IsAwaitingRestart(Instant now) => IsRestarting && now - lastHeartbeatAt < StartTimeout;
+
+    public void Advance(TimeSpan elapsed)
+    {
+        SinceHeartbeat += elapsed;
+        SinceProofOfLife += elapsed;
+    }
+
+    /// <summary>
+    /// Records a sign that the speaker runs. It need not be trusted, because a speaker with another key or without its
+    /// gossip port cannot pass a challenge, but still announces its addresses.
+    /// </summary>
+    public void OnHeartbeat(Instant now)
+    {
+        lastHeartbeatAt = now;
+        SinceHeartbeat = TimeSpan.Zero;
+    }
+
+    public void OnProofOfLife() => SinceProofOfLife = TimeSpan.Zero;
+
+    /// <summary>Gives the speaker of a node that has just returned the full timeout.</summary>
+    public void OnNodeRevived() => SinceHeartbeat = TimeSpan.Zero;
+}
