@@ -30,19 +30,21 @@ public abstract class AnnouncingTests(ServerFixture api)
     }
 
     [Fact]
-    public async Task Speaker_does_not_announce_a_load_balancer_IP_that_is_also_a_node_address()
+    public async Task Node_announces_the_load_balancer_IP_that_is_its_own_address()
     {
-        await using var cluster = await StartAsync("a");
+        await using var cluster = await StartAsync("a", "b");
         await cluster.CreatePoolAsync("first", "10.7.8.0/24");
         await cluster.CreateL2AdvertisementAsync("all");
         await cluster.CreateServiceAsync("web", "10.7.8.1");
         await cluster.CreateServiceAsync("other", "10.7.8.2");
         await cluster.SetNodeAddressAsync("a", "10.7.8.1");
+        await cluster.SetNodeAddressAsync("b", "10.7.8.2");
         var speaker = cluster.StartSpeaker("a");
 
-        await speaker.WaitForAnnouncedAsync("10.7.8.2", Cancellation);
-        await cluster.SetNodeAddressAsync("a", "10.7.8.2");
         await speaker.WaitForAnnouncedAsync("10.7.8.1", Cancellation);
+        await cluster.SetNodeAddressAsync("a", "10.7.8.2");
+        await cluster.SetNodeAddressAsync("b", "10.7.8.1");
+        await speaker.WaitForAnnouncedAsync("10.7.8.2", Cancellation);
     }
 
     [Fact]
