@@ -112,6 +112,20 @@ public sealed class NetworkAddressTests
     }
 
     [Fact]
+    public void Recreated_Service_regains_its_held_address_when_the_next_holder_releases_it()
+    {
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.0/32"));
+        cluster.Put("victim");
+        cluster.Delete("victim");
+        cluster.Put("next");
+        cluster.Put("tenant", request => request with { IsLoadBalancer = false, ExternalAddresses = [First] });
+        Assert.Equal("PoolExhausted", cluster.Put("victim"));
+
+        cluster.Delete("next");
+        Assert.Equal("10.0.0.0", cluster["victim"]);
+    }
+
+    [Fact]
     public void Service_can_request_its_own_external_IP() => Assert.Equal(
         "10.0.0.0",
         cluster.Put("a", request => request with { ExternalAddresses = [First], RequestedAddresses = [First] }));

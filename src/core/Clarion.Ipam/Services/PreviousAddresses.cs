@@ -33,6 +33,17 @@ internal sealed class PreviousAddresses(PoolTable pools, AddressTable addresses,
         return null;
     }
 
+    /// <summary>Returns the Service's recorded, orphaned and held addresses, whether or not they are free.</summary>
+    public IEnumerable<IpAddress> GetAll(ServiceState service, IpFamily family)
+    {
+        if (service.Record.Find(family) is { } recorded)
+            yield return recorded;
+        if (service.OrphanedAddresses.TryGet(family, out var orphaned))
+            yield return orphaned;
+        if (reservations.FindHeldAddress(service.Name, family) is { } held)
+            yield return held;
+    }
+
     /// <summary>
     /// Returns whether the Service may regain an address in the pool. A record can be forged, so it gives access only
     /// to the pools that the Service could get an address from anyway. A Service that lost its address together with a

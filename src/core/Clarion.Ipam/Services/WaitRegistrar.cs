@@ -26,12 +26,9 @@ internal sealed class WaitRegistrar(PoolTable pools, PreviousAddresses previous,
         }
 
         // The Service may also regain an address from a pool that is not a candidate.
-        foreach (var family in request.Families)
+        foreach (var address in request.Families.SelectMany(family => previous.GetAll(service, family)))
         {
-            var address = service.OrphanedAddresses.TryGet(family, out var orphaned)
-                ? orphaned
-                : service.Record.Find(family);
-            if (address is not null && pools.Find(address.Value) is { } pool && previous.MayUse(service, pool))
+            if (pools.Find(address) is { } pool && previous.MayUse(service, pool))
                 Register(service, pool);
         }
     }
@@ -54,10 +51,8 @@ internal sealed class WaitRegistrar(PoolTable pools, PreviousAddresses previous,
             if (!pool.HasFamily(family) || hasAddressFromPool)
                 continue;
             waits.Add(service, WaitKey.FromPool(pool.Name, family));
-            if (service.Record.Find(family) is { } recorded)
-                waits.Add(service, WaitKey.FromRecord(recorded));
-            foreach (var external in service.Request.ExternalAddresses)
-                waits.Add(service, WaitKey.FromRecord(external));
+            foreach (var address in previous.GetAll(service, family).Concat(service.Request.ExternalAddresses))
+                waits.Add(service, WaitKey.FromRecord(address));
         }
     }
 }

@@ -90,7 +90,7 @@ internal readonly record struct WaitKey(
     /// <summary>Creates a key for an explicitly requested address.</summary>
     public static WaitKey FromAddress(IpAddress address) => new(default, default, address, null);
 
-    /// <summary>Creates a key for an address in a Service's record or <c>spec.externalIPs</c>.</summary>
+    /// <summary>Creates a key for an address that a Service had before or lists in <c>spec.externalIPs</c>.</summary>
     public static WaitKey FromRecord(IpAddress address) => new(default, default, address, null, IsRecorded: true);
 
     /// <summary>Creates a key for any address that is shared under a sharing key.</summary>
