@@ -81,9 +81,15 @@ public abstract class InstalledClusterTest(ClusterFixture fixture) : ClusterTest
     protected Task<string> GetAddresses(string service) =>
         RunShell($"kubectl get svc -n web {service} -o jsonpath='{{.status.loadBalancer.ingress[*].ip}}'");
 
-    /// <summary>Returns the resourceVersion of the Service web/page, which changes with every write.</summary>
-    protected Task<string> GetWebServiceResourceVersion() =>
-        RunShell("kubectl get svc -n web page -o jsonpath={.metadata.resourceVersion}");
+    /// <summary>
+    /// Returns the resourceVersion of the Service web/page, which changes with every write, once its IP is in service.
+    /// </summary>
+    protected async Task<string> GetWebServiceResourceVersion()
+    {
+        const string Query = "kubectl get svc -n web page -o jsonpath=";
+        await WaitForOutput("", Query + "'{.status.conditions[?(@.type==\"clarion-lb.dev/AddressInService\")]}'", 30);
+        return await RunShell(Query + "{.metadata.resourceVersion}");
+    }
 
     /// <summary>Creates a LoadBalancer Service that selects the pods of the web server.</summary>
     /// <param name="name">The name of the Service in the namespace web.</param>

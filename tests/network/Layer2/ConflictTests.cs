@@ -34,17 +34,35 @@ public sealed class ConflictTests
         await lan.Client.WaitForNeighborAsync(address, $"lladdr {LabLan.NodeMac} REACHABLE");
     }
 
-    [Fact]
-    public async Task Address_is_announced_even_if_another_cluster_node_keeps_replying()
+    [Theory]
+    [InlineData("10.9.0.200", "32")]
+    [InlineData("2001:db8::200", "128 nodad")]
+    public async Task Floating_IP_is_announced_even_if_another_node_keeps_replying(string address, string suffix)
     {
         await using var lan = await LabLan.CreateAsync();
-        await lan.Client.RunIpAsync("address add 10.9.0.200/24 dev eth0");
+        await lan.Node.RunIpAsync($"address add {address}/{suffix} dev eth0");
+        await lan.Client.RunIpAsync($"address add {address}/{suffix} dev eth0");
         await using var speaker = await Speaker.StartIdleAsync(lan.Node);
         await speaker.Host.WriteLineAsync("nodes 10.9.0.2");
 
-        await speaker.SendAddressesAsync("10.9.0.200");
+        await speaker.SendAddressesAsync(address);
 
-        await speaker.WaitForOutcomeAsync("10.9.0.200@eth0~eth0:node");
+        await speaker.WaitForOutcomeAsync($"{address}@eth0~eth0:node");
+    }
+
+    [Fact]
+    public async Task Probes_count_toward_the_pacing_limit()
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await using var capture = await FrameCapture.StartAsync(lan.Client, "arp");
+        await using var speaker = await Speaker.StartIdleAsync(lan.Node, "--paced");
+        var startTimestamp = TimeProvider.System.GetTimestamp();
+
+        await speaker.SendAddressesAsync("10.9.0.200", "10.9.0.201", "10.9.0.202", "10.9.0.203");
+        await capture.ReceiveArpAsync("10.9.0.203");
+
+        // Twelve probes and three announcements come first. A busy machine can only lower the rate.
+        Assert.InRange(15 / TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds, 0, 11);
     }
 
     [Fact]

@@ -145,7 +145,7 @@ public sealed class InterfaceTests
     {
         await using var lan = await LabLan.CreateAsync();
         await lan.Node.ConnectAsync("veth1", "02:00:00:00:01:01", lan.Client, "veth1", "02:00:00:00:01:02");
-        await using var speaker = await Speaker.StartIdleAsync(lan.Node, excludedInterfaces: "^eth");
+        await using var speaker = await Speaker.StartIdleAsync(lan.Node, "^eth");
 
         Assert.Equal("10.9.0.200@veth1", await speaker.AnnounceAsync("10.9.0.200"));
     }

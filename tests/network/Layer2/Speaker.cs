@@ -18,9 +18,10 @@ internal sealed class Speaker : IAsyncDisposable
     }
 
     /// <summary>Starts the announcer with no addresses.</summary>
-    public static async Task<Speaker> StartIdleAsync(LabNode node, string excludedInterfaces = "")
+    /// <param name="arguments">Patterns of excluded interfaces, and <c>--paced</c> for 10 frames per second.</param>
+    public static async Task<Speaker> StartIdleAsync(LabNode node, string arguments = "")
     {
-        var speaker = new Speaker(node.StartHost($"announce {excludedInterfaces}".TrimEnd()));
+        var speaker = new Speaker(node.StartHost($"announce {arguments}".TrimEnd()));
         await speaker.Host.WaitForLineAsync("ready");
         return speaker;
     }

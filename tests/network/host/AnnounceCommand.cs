@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Clarion.Api.Reports;
 using Clarion.Linux.Links;
+using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
@@ -34,8 +35,9 @@ internal static class AnnounceCommand
     private static ImmutableHashSet<IpAddress> previouslyAnnounced = [];
     private static HostNetwork? network;
 
-    public static async Task<int> RunAsync(string[] excludedInterfaces)
+    public static async Task<int> RunAsync(string[] arguments)
     {
+        var excludedInterfaces = Array.FindAll(arguments, argument => argument != "--paced");
         var exclusion = InterfaceExclusion.Default;
         if (excludedInterfaces.Length > 0
             && !InterfaceExclusion.TryParse(excludedInterfaces, out exclusion, out var error))
@@ -49,6 +51,7 @@ internal static class AnnounceCommand
             {
                 ExcludedInterfaces = exclusion,
                 Cluster = new ConflictContext { GetOtherNodeIps = () => otherNodeAddresses },
+                Pace = new AnnouncementPace { FramesPerSecond = arguments.Contains("--paced") ? 10 : null },
                 GetNetwork = () => network,
             },
             TimeProvider.System,

@@ -188,7 +188,7 @@ public sealed class ConflictDetector(ConflictContext context, Pacer? sharedPacer
         }
         else if (frame.Survey is { } survey)
         {
-            Probes.Add(new AddressProbe(index, frame.Address));
+            Probes.Add(new AddressProbe(index, frame.Address) { Destination = frame.Destination });
             survey.OnProbeSent(now);
         }
     }
@@ -210,6 +210,8 @@ public sealed class ConflictDetector(ConflictContext context, Pacer? sharedPacer
         public Announcement? Defense { get; init; }
 
         public NeighborSurvey? Survey { get; init; }
+
+        public MacAddress? Destination { get; init; }
     }
 
     private sealed class ProbedInterface
@@ -217,8 +219,8 @@ public sealed class ConflictDetector(ConflictContext context, Pacer? sharedPacer
         public ProbedInterface(ConflictContext context, Pacer pacer)
         {
             Frames = new PacedQueue<QueuedFrame>(pacer);
-            Classifier = new NeighborClassifier(
-                context, (address, survey) => Frames.Enqueue(new QueuedFrame(address) { Survey = survey }));
+            Classifier = new NeighborClassifier(context, (address, destination, survey) =>
+                Frames.Enqueue(new QueuedFrame(address) { Survey = survey, Destination = destination }));
         }
 
         public Dictionary<IpAddress, AddressProbeState> States { get; } = [];

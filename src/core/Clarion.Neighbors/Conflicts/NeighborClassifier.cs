@@ -5,8 +5,7 @@ namespace Clarion.Neighbors.Conflicts;
 /// and a proxy replies for every sample of a pool. These addresses are probed when a conflict begins, and not again
 /// while it lasts.
 /// </summary>
-/// <param name="sendProbe">Queues a probe. The caller passes its send time to the survey.</param>
-internal sealed class NeighborClassifier(ConflictContext context, Action<IpAddress, NeighborSurvey> sendProbe)
+internal sealed class NeighborClassifier(ConflictContext context, SurveyProbeSender sendProbe)
 {
     /// <summary>The maximum number of recorded nodes. Their MAC addresses can be forged.</summary>
     public const int MaxNodes = 10_000;
@@ -67,11 +66,11 @@ internal sealed class NeighborClassifier(ConflictContext context, Action<IpAddre
         if (rangeSurvey?.HasEnded(suspectedAt - ProxyLifetime) == false && HasRepliedToAll(mac, rangeSurvey))
             return HostKind.Proxy;
         if (rangeSurvey is null || rangeSurvey.HasEnded(suspectedAt - SurveyLifetime))
-            rangeSurvey = StartRangeSurvey(range, now);
+            rangeSurvey = StartRangeSurvey(range, mac, now);
         if (nodeMacs.Contains(mac))
             return HostKind.Node;
         if (nodeSurvey is null || nodeSurvey.HasEnded(suspectedAt - SurveyLifetime))
-            nodeSurvey = NeighborSurvey.Start(context.GetOtherNodeIps(), sendProbe, now);
+            nodeSurvey = NeighborSurvey.Start(context.GetOtherNodeIps(), mac, sendProbe, now);
         return rangeSurvey.HasEnded(now) && nodeSurvey.HasEnded(now) ? HostKind.External : HostKind.Unknown;
     }
 
@@ -83,7 +82,7 @@ internal sealed class NeighborClassifier(ConflictContext context, Action<IpAddre
     private bool HasRepliedToAll(MacAddress mac, NeighborSurvey survey) => survey.Addresses.Count > 1
         && survey.Addresses.All(sample => repliersBySample.GetValueOrDefault(sample)?.Contains(mac) == true);
 
-    private NeighborSurvey StartRangeSurvey(IpRange range, Instant now)
+    private NeighborSurvey StartRangeSurvey(IpRange range, MacAddress host, Instant now)
     {
         if (rangeSurveys.Count >= MaxRanges)
             RemoveExpiredRanges(now);
@@ -92,7 +91,7 @@ internal sealed class NeighborClassifier(ConflictContext context, Action<IpAddre
             .Select(i => range.First with { Value = range.First.Value + (step * (uint)i) })
             .Append(range.Last)
             .Where(sample => !context.IsReserved(sample));
-        var survey = NeighborSurvey.Start(samples, sendProbe, now);
+        var survey = NeighborSurvey.Start(samples, host, sendProbe, now);
         foreach (var sample in survey.Addresses)
             repliersBySample[sample] = [];
         rangeSurveys[range] = survey;
@@ -110,25 +109,31 @@ internal sealed class NeighborClassifier(ConflictContext context, Action<IpAddre
     }
 }
 
+/// <summary>Queues a probe. When the probe is sent, <see cref="NeighborSurvey.OnProbeSent"/> must be called.</summary>
+internal delegate void SurveyProbeSender(IpAddress address, MacAddress? destination, NeighborSurvey survey);
+
 /// <summary>A set of addresses that are probed together to classify the hosts on a link.</summary>
 internal sealed class NeighborSurvey
 {
-    private const int ProbesPerAddress = 2;
-
     private int unsentProbes;
     private Instant lastProbeAt;
 
     public required IReadOnlySet<IpAddress> Addresses { get; init; }
 
+    /// <summary>
+    /// Probes each address by unicast to a host and then by broadcast. A Linux proxy drops broadcasts during a burst
+    /// (<c>proxy_qlen</c>), and a switch may reply only to broadcasts.
+    /// </summary>
     public static NeighborSurvey Start(
-        IEnumerable<IpAddress> addresses, Action<IpAddress, NeighborSurvey> sendProbe, Instant now)
+        IEnumerable<IpAddress> addresses, MacAddress host, SurveyProbeSender sendProbe, Instant now)
     {
         var survey = new NeighborSurvey { Addresses = addresses.ToHashSet(), lastProbeAt = now };
-        survey.unsentProbes = survey.Addresses.Count * ProbesPerAddress;
-        for (var i = 0; i < ProbesPerAddress; i++)
+        MacAddress?[] destinations = [host, null];
+        survey.unsentProbes = survey.Addresses.Count * destinations.Length;
+        foreach (var destination in destinations)
         {
             foreach (var address in survey.Addresses)
-                sendProbe(address, survey);
+                sendProbe(address, destination, survey);
         }
 
         return survey;

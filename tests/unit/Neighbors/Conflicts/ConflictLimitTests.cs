@@ -38,7 +38,7 @@ public sealed class ConflictLimitTests
     private static NeighborClassifier ClassifyNodes(int count)
     {
         var context = new ConflictContext { GetOtherNodeIps = () => [SimulatedLink.NodeAddress] };
-        var classifier = new NeighborClassifier(context, (_, survey) => survey.OnProbeSent(Instant.Zero));
+        var classifier = new NeighborClassifier(context, (_, _, survey) => survey.OnProbeSent(Instant.Zero));
         classifier.Classify(CreateMac(0), Address, Instant.Zero, Instant.Zero);
         for (var i = 0; i < count; i++)
             classifier.OnBindingObserved(SimulatedLink.NodeAddress, CreateMac(i));
