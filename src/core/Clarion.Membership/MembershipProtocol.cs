@@ -119,7 +119,7 @@ public sealed class MembershipProtocol
                 detector.Health.IsLoopStalled = isStalled;
                 break;
             case MembershipInput.MessageReceived { Message: var message, From: var from }:
-                paths.OnDatagram(message, now);
+                paths.OnDatagram(message, now, outbox);
                 messages.OnMessageReceived(message, from, now, outbox);
                 break;
             case MembershipInput.FrameReceived frame when paths.OnFrame(frame, now) is { } sender:

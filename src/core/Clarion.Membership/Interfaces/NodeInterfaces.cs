@@ -31,10 +31,13 @@ public sealed class NodeInterfaces : IEquatable<NodeInterfaces>
     public override int GetHashCode() => (int)Hash;
 
     /// <summary>Returns the canonical text that is hashed, such as <c>eth0 10.0.0.0/24 fd00::/64;eth1</c>.</summary>
-    public override string ToString() =>
-        string.Join(';', Items.Select(item => string.Join(' ', [item.Name, .. item.Subnets.Select(GetText)])));
+    public override string ToString() => string.Join(';', Items.Select(GetText));
 
-    private static string GetText(Prefix subnet) => subnet.ToString();
+    private static string GetText(UsableInterface item)
+    {
+        var text = string.Join(' ', [item.Name, .. item.Subnets.Select(subnet => subnet.ToString())]);
+        return item.IsDisconnected ? $"{text} disconnected" : text;
+    }
 
     /// <summary>
     /// Removes host routes and link-local prefixes, which show nothing about the network behind an interface.
@@ -54,7 +57,8 @@ public sealed class NodeInterfaces : IEquatable<NodeInterfaces>
 /// <summary>An interface that has a carrier and can be used for announcements.</summary>
 /// <param name="Name">The name, as shown by <c>ip link</c>. Linux limits it to 15 bytes.</param>
 /// <param name="Subnets">The on-link prefixes. The list is empty for an interface without an address.</param>
-public readonly record struct UsableInterface(string Name, ImmutableArray<Prefix> Subnets)
+/// <param name="IsDisconnected">Whether missing beacons suggest that the interface has lost its network.</param>
+public readonly record struct UsableInterface(string Name, ImmutableArray<Prefix> Subnets, bool IsDisconnected = false)
 {
     /// <summary>The maximum number of subnets per interface. It makes one interface fit in a gossip message.</summary>
     public const int MaxSubnets = 32;

@@ -13,7 +13,8 @@ namespace Clarion.Membership.Paths;
 /// </para>
 /// <para>
 /// Silence is measured in the peer's digests rather than in time. A peer that stalls or restarts sends neither digests
-/// nor beacons, so it does not look disconnected.
+/// nor beacons, so it does not look disconnected. A peer is notified when its beacons are overdue, and responds if it
+/// has stopped them on purpose.
 /// </para>
 /// </remarks>
 internal sealed class Beacons(NodeName self, Peers peers)
@@ -22,6 +23,9 @@ internal sealed class Beacons(NodeName self, Peers peers)
     private const int MaxBeaconsPerSecond = 25;
 
     private const int MinIntervalSeconds = 2;
+
+    /// <summary>The number of beacon intervals without a beacon after which the peer is notified.</summary>
+    private const int OverdueAfterIntervals = 2;
 
     /// <summary>The number of beacon intervals without a beacon after which a link is silent.</summary>
     private const int SilentAfterIntervals = 4;
@@ -65,26 +69,49 @@ internal sealed class Beacons(NodeName self, Peers peers)
         nextBeaconAt = now + TimeSpan.FromSeconds(IntervalSeconds);
         foreach (var transmission in transmissions)
             outbox.Add(transmission);
-        foreach (var link in SilentLinks)
+        foreach (var link in links)
         {
-            if (!link.ReceivesOtherNodes || peers.Find(link.Node) is not { } peer)
+            if (!IsOverdue(link))
                 continue;
-            var message = new GossipMessage.BeaconsMissing(self, link.PeerInterface);
-            outbox.Add(Transmission.CreateMessage(peer.Endpoint, message));
+            var message = new GossipMessage.BeaconsMissing(self, link.PeerInterface, ReceivesBeacons(link.Interface));
+            outbox.Add(Transmission.CreateMessage(link.Peer.Endpoint, message));
         }
     }
 
     /// <summary>Handles a peer's report. A replayed report has no effect while beacons arrive.</summary>
-    public void OnBeaconsMissing(string localInterface)
+    public void OnBeaconsMissing(Peer sender, GossipMessage.BeaconsMissing report, Outbox<Transmission> outbox)
     {
-        if (ReceivesNoBeacons(localInterface))
-            DisconnectedInterfaces = DisconnectedInterfaces.Add(localInterface);
+        var beacon = new GossipMessage.Beacon(self, report.Interface);
+        if (!transmissions.Any(transmission => transmission.Message == beacon))
+        {
+            var response = new GossipMessage.BeaconsStopped(self, report.Interface);
+            outbox.Add(Transmission.CreateMessage(sender.Endpoint, response));
+        }
+        else if (report.ReceivesOtherNodes && HasFallenSilent(report.Interface))
+        {
+            DisconnectedInterfaces = DisconnectedInterfaces.Add(report.Interface);
+        }
+    }
+
+    /// <summary>Forgets the links on which a peer no longer sends beacons.</summary>
+    public void OnBeaconsStopped(Peer sender, string peerInterface)
+    {
+        links.RemoveAll(link => link.Peer == sender && link.PeerInterface == peerInterface);
+        Publish();
     }
 
     public void OnBeacon(Peer sender, string localInterface, string peerInterface)
     {
         if (!sender.IsWatched)
             return;
+
+        // The interface has just recovered, so the beacons of the other peers have had no time to arrive.
+        if (HasFallenSilent(localInterface))
+        {
+            foreach (var other in links.Where(other => other.Interface == localInterface))
+                other.DigestsSinceBeacon = 0;
+        }
+
         var link = links.Find(known => known.Peer == sender && known.Interface == localInterface);
         if (link is null)
         {
@@ -94,21 +121,19 @@ internal sealed class Beacons(NodeName self, Peers peers)
 
         link.PeerInterface = peerInterface;
         link.DigestsSinceBeacon = 0;
-        link.IsSilent = false;
         if (!SilentLinks.IsEmpty)
             Publish();
     }
 
-    /// <summary>Counts a digest that arrived over UDP. It does not allocate unless a link falls silent.</summary>
+    /// <summary>Counts a digest that arrived over UDP. It does not allocate unless a beacon is overdue.</summary>
     public void OnDigest(Peer sender)
     {
         foreach (var link in links)
         {
-            if (link.Peer != sender || link.IsSilent)
+            if (link.Peer != sender || IsSilent(link))
                 continue;
             link.DigestsSinceBeacon++;
-            link.IsSilent = link.DigestsSinceBeacon >= SilentAfterIntervals * IntervalSeconds;
-            if (link.IsSilent)
+            if (IsOverdue(link))
                 Publish();
         }
     }
@@ -124,22 +149,29 @@ internal sealed class Beacons(NodeName self, Peers peers)
     {
         ImmutableArray<SilentLink> silentLinks =
         [
-            .. links.Where(link => link.IsSilent)
+            .. links.Where(IsSilent)
                 .OrderBy(link => link.Interface, StringComparer.Ordinal)
                 .ThenBy(link => link.Peer.Node)
                 .Select(link => new SilentLink(
                     link.Interface,
                     link.Peer.Node,
                     link.PeerInterface,
-                    links.Exists(other => other.Interface == link.Interface && !other.IsSilent))),
+                    ReceivesBeacons(link.Interface))),
         ];
         if (!silentLinks.SequenceEqual(SilentLinks))
             SilentLinks = silentLinks;
-        foreach (var name in DisconnectedInterfaces.Where(name => !ReceivesNoBeacons(name)))
+        foreach (var name in DisconnectedInterfaces.Where(name => !HasFallenSilent(name)))
             DisconnectedInterfaces = DisconnectedInterfaces.Remove(name);
     }
 
-    private bool ReceivesNoBeacons(string localInterface) =>
+    private bool IsOverdue(BeaconLink link) => link.DigestsSinceBeacon >= OverdueAfterIntervals * IntervalSeconds;
+
+    private bool IsSilent(BeaconLink link) => link.DigestsSinceBeacon >= SilentAfterIntervals * IntervalSeconds;
+
+    private bool ReceivesBeacons(string localInterface) =>
+        links.Exists(link => link.Interface == localInterface && !IsOverdue(link));
+
+    private bool HasFallenSilent(string localInterface) =>
         SilentLinks.Any(link => link.Interface == localInterface && !link.ReceivesOtherNodes);
 
     private sealed class BeaconLink(Peer peer, string localInterface)
@@ -151,7 +183,5 @@ internal sealed class Beacons(NodeName self, Peers peers)
         public string PeerInterface { get; set; } = "";
 
         public int DigestsSinceBeacon { get; set; }
-
-        public bool IsSilent { get; set; }
     }
 }

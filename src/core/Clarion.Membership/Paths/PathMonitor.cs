@@ -17,8 +17,8 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
     private ImmutableArray<ServedInterface> servedInterfaces = [];
     private NodeInterfaces? usableInterfaces;
 
-    /// <summary>The interfaces that were last omitted, or null if the usable ones have changed since.</summary>
-    private ImmutableHashSet<string>? omittedInterfaces;
+    /// <summary>The interfaces last marked as disconnected, or null if the usable ones have changed.</summary>
+    private ImmutableHashSet<string>? markedInterfaces;
     private bool wasNodeInterfaceCut;
     private Instant nextUnreachableReportAt;
 
@@ -43,19 +43,20 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
     public void SetUsableInterfaces(NodeInterfaces interfaces)
     {
         usableInterfaces = interfaces;
-        omittedInterfaces = null;
+        markedInterfaces = null;
     }
 
     /// <summary>
     /// Returns the interfaces to publish, or null if nothing has changed since the last call. A disconnected interface
-    /// is omitted like one without a carrier, which moves its addresses to other nodes.
+    /// is marked, which moves its addresses only if another node can serve them.
     /// </summary>
     public NodeInterfaces? ConsumeInterfaceChange()
     {
-        if (usableInterfaces is null || ReferenceEquals(omittedInterfaces, beacons.DisconnectedInterfaces))
+        if (usableInterfaces is null || ReferenceEquals(markedInterfaces, beacons.DisconnectedInterfaces))
             return null;
-        omittedInterfaces = beacons.DisconnectedInterfaces;
-        return new NodeInterfaces(usableInterfaces.Items.ExceptBy(omittedInterfaces, item => item.Name));
+        markedInterfaces = beacons.DisconnectedInterfaces;
+        return new NodeInterfaces(usableInterfaces.Items.Select(
+            item => item with { IsDisconnected = markedInterfaces.Contains(item.Name) }));
     }
 
     public void OnKeysChanged() => beacons.Reset();
@@ -66,7 +67,7 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
 
     public void OnGatewayReply(string interfaceName) => nodeInterface.OnGatewayReply(interfaceName);
 
-    public void OnDatagram(GossipMessage message, Instant now)
+    public void OnDatagram(GossipMessage message, Instant now, Outbox<Transmission> outbox)
     {
         if (peers.Find(message.Sender) is not { } sender)
             return;
@@ -75,7 +76,9 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         if (message is GossipMessage.Digest)
             beacons.OnDigest(sender);
         else if (message is GossipMessage.BeaconsMissing report)
-            beacons.OnBeaconsMissing(report.Interface);
+            beacons.OnBeaconsMissing(sender, report, outbox);
+        else if (message is GossipMessage.BeaconsStopped stopped)
+            beacons.OnBeaconsStopped(sender, stopped.Interface);
     }
 
     /// <summary>Records a message that arrived on a served network.</summary>

@@ -201,12 +201,28 @@ public abstract record GossipMessage(NodeName Sender)
         internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
     }
 
-    /// <summary>Reports that the sender receives the beacons of other nodes, but no longer the recipient's.</summary>
+    /// <summary>Reports that the sender no longer receives the recipient's beacons.</summary>
     /// <param name="Sender">The node that misses the beacons.</param>
     /// <param name="Interface">The name of the recipient's interface that used to send them.</param>
-    public sealed record BeaconsMissing(NodeName Sender, string Interface) : GossipMessage(Sender)
+    /// <param name="ReceivesOtherNodes">Whether the beacons of other nodes still arrive on that network.</param>
+    public sealed record BeaconsMissing(NodeName Sender, string Interface, bool ReceivesOtherNodes)
+        : GossipMessage(Sender)
     {
         internal override GossipKind Kind => GossipKind.BeaconsMissing;
+
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteText(Interface);
+            writer.WriteByte(Convert.ToByte(ReceivesOtherNodes));
+        }
+    }
+
+    /// <summary>Responds to <see cref="BeaconsMissing"/> if the sender has stopped the beacons on purpose.</summary>
+    /// <param name="Sender">The node that used to send the beacons.</param>
+    /// <param name="Interface">The name of the sender's interface.</param>
+    public sealed record BeaconsStopped(NodeName Sender, string Interface) : GossipMessage(Sender)
+    {
+        internal override GossipKind Kind => GossipKind.BeaconsStopped;
 
         internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
     }
@@ -250,4 +266,5 @@ internal enum GossipKind : byte
     NodeIpUnreachable = 10,
     InterfaceQuery = 16,
     InterfaceReport = 17,
+    BeaconsStopped = 20,
 }

@@ -69,7 +69,9 @@ public ref struct GossipReader
             case GossipKind.Beacon:
                 return new GossipMessage.Beacon(sender, ReadText());
             case GossipKind.BeaconsMissing:
-                return new GossipMessage.BeaconsMissing(sender, ReadText());
+                return new GossipMessage.BeaconsMissing(sender, ReadText(), reader.ReadByte() != 0);
+            case GossipKind.BeaconsStopped:
+                return new GossipMessage.BeaconsStopped(sender, ReadText());
             case GossipKind.NodeIpUnreachable:
                 return new GossipMessage.NodeIpUnreachable(sender);
             default:
@@ -127,6 +129,7 @@ public ref struct GossipReader
     private UsableInterface? ReadInterface()
     {
         var name = ReadText();
+        var isDisconnected = reader.ReadByte() != 0;
         var subnetCount = reader.ReadByte();
         var subnets = ImmutableArray.CreateBuilder<Prefix>();
         for (var i = 0; i < subnetCount; i++)
@@ -138,7 +141,7 @@ public ref struct GossipReader
             subnets.Add(Prefix.Create(network, length));
         }
 
-        return reader.IsTruncated ? null : new UsableInterface(name, subnets.DrainToImmutable());
+        return reader.IsTruncated ? null : new UsableInterface(name, subnets.DrainToImmutable(), isDisconnected);
     }
 
     private GossipMessage.ClaimUpdate? ReadClaims(NodeName sender)

@@ -100,13 +100,14 @@ public ref struct GossipWriter
         }
     }
 
-    /// <summary>Writes the number of interfaces, and then each name with its counted list of subnets.</summary>
+    /// <summary>Writes the number of interfaces, and then each name, flag and counted list of subnets.</summary>
     internal void WriteInterfaces(ImmutableArray<UsableInterface> interfaces)
     {
         WriteUInt16((ushort)interfaces.Length);
         foreach (var item in interfaces)
         {
             WriteText(item.Name);
+            WriteByte(Convert.ToByte(item.IsDisconnected));
             WriteByte((byte)item.Subnets.Length);
             foreach (var subnet in item.Subnets)
             {

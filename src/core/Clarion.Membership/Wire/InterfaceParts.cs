@@ -42,6 +42,6 @@ internal static class InterfaceParts
     {
         var nameLength = 1 + Encoding.UTF8.GetByteCount(item.Name);
         var subnetsLength = 1 + item.Subnets.Sum(subnet => 1 + subnet.Network.ByteCount + 1);
-        return nameLength + subnetsLength;
+        return nameLength + sizeof(bool) + subnetsLength;
     }
 }

@@ -11,6 +11,11 @@ namespace Clarion.Placement.Layer2;
 /// </summary>
 internal static class InterfaceEligibility
 {
+    /// <summary>The subnet outweighs the beacons, which a switch can drop while clients still connect.</summary>
+    private const int OnSubnetScore = 2;
+
+    private const int ConnectedScore = 1;
+
     /// <summary>Computes the nodes that are eligible for one Service in layer 2 mode.</summary>
     public static NodeEligibility<L2Rule>? Compute(
         ClusterState cluster, ServiceFacts service, out PlacementReason reason) =>
@@ -19,6 +24,7 @@ internal static class InterfaceEligibility
     /// <summary>
     /// Keeps the nodes that are in the subnets of as many of a group's addresses as the best candidate. If no candidate
     /// is in any of the subnets, all nodes remain: the pool may be routed, or the interface may have no address.
+    /// Among equal nodes, those whose interface seems to be disconnected are a last resort.
     /// </summary>
     /// <param name="services">The Services of the group.</param>
     /// <param name="nodes">The nodes that are eligible for all of the Services.</param>
@@ -26,22 +32,22 @@ internal static class InterfaceEligibility
     public static ImmutableArray<NodeFacts> KeepNodesOnSubnet(
         List<NodeEligibility<L2Rule>> services, ImmutableArray<NodeFacts> nodes, IReadOnlySet<NodeName> candidates)
     {
-        var bestCount = 0;
-        var worstCount = int.MaxValue;
+        var bestScore = 0;
+        var worstScore = int.MaxValue;
         foreach (var node in nodes)
         {
             if (node.Interfaces is null)
                 continue;
-            var count = CountAddressesOnSubnet(services, node);
-            worstCount = Math.Min(worstCount, count);
-            if (count > bestCount && candidates.Contains(node.Name))
-                bestCount = count;
+            var score = GetScore(services, node);
+            worstScore = Math.Min(worstScore, score);
+            if (score > bestScore && candidates.Contains(node.Name))
+                bestScore = score;
         }
 
-        if (worstCount >= bestCount)
+        if (worstScore >= bestScore)
             return nodes;
         return nodes.RemoveAll(
-            node => node.Interfaces is not null && CountAddressesOnSubnet(services, node) < bestCount);
+            node => node.Interfaces is not null && GetScore(services, node) < bestScore);
     }
 
     /// <summary>Rejects a node that has none of the interfaces in <c>spec.interfaces</c>.</summary>
@@ -65,36 +71,33 @@ internal static class InterfaceEligibility
         return PlacementReason.NoListedInterface;
     }
 
-    private static int CountAddressesOnSubnet(List<NodeEligibility<L2Rule>> services, NodeFacts node)
+    private static int GetScore(List<NodeEligibility<L2Rule>> services, NodeFacts node)
     {
-        var count = 0;
+        var score = 0;
         foreach (var eligibility in services)
         {
             foreach (var address in eligibility.Service.Addresses)
-            {
-                if (IsOnSubnet(eligibility.Rules, node, address))
-                    count++;
-            }
+                score += GetScore(eligibility.Rules, node, address);
         }
 
-        return count;
+        return score;
     }
 
     /// <summary>
-    /// Returns whether a selected interface is in the subnet of an address. This runs for every node and Service, so it
-    /// must not allocate.
+    /// Rates a node's best selected interface for an address. This runs for every node and Service, so it must not
+    /// allocate.
     /// </summary>
-    private static bool IsOnSubnet(ImmutableArray<L2Rule> rules, NodeFacts node, IpAddress address)
+    private static int GetScore(ImmutableArray<L2Rule> rules, NodeFacts node, IpAddress address)
     {
-        if (node.Interfaces is null)
-            return false;
-        foreach (var item in node.Interfaces.Items)
+        var bestScore = 0;
+        foreach (var item in node.Interfaces!.Items)
         {
-            if (item.IsOnLink(address) && IsSelected(rules, node, item))
-                return true;
+            var score = (item.IsOnLink(address) ? OnSubnetScore : 0) + (item.IsDisconnected ? 0 : ConnectedScore);
+            if (score > bestScore && IsSelected(rules, node, item))
+                bestScore = score;
         }
 
-        return false;
+        return bestScore;
     }
 
     private static bool IsSelected(ImmutableArray<L2Rule> rules, NodeFacts node, UsableInterface item)

@@ -1,0 +1,101 @@
+using Clarion.Membership;
+using Clarion.Membership.Interfaces;
+using Clarion.Membership.Paths;
+using Clarion.Model.Advertisements;
+using static Clarion.Tests.Unit.Placement.PlacementTestData;
+
+namespace Clarion.Tests.Simulation;
+
+/// <summary>Verifies the situations in which missing beacons do not mean that an interface is disconnected.</summary>
+public sealed class BeaconTests
+{
+    private static readonly ServedInterface SecondInterface = new("eth1", HasNodeAddress: false);
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Node_that_regains_its_address_and_stops_its_beacons_is_never_reported(int nodeCount)
+    {
+        var cluster = new VirtualCluster(seed: 1, nodeCount, addressCount: 4);
+        cluster.Start();
+        var node = cluster.Nodes[0];
+        SetServedInterface(node, new ServedInterface(VirtualCluster.NodeInterface, HasNodeAddress: false));
+        cluster.Run(8);
+        SetServedInterface(node, new ServedInterface(VirtualCluster.NodeInterface, HasNodeAddress: true));
+
+        for (var second = 0; second < 20; second++)
+        {
+            cluster.Run(1);
+            Assert.All(cluster.Nodes, observer => Assert.Empty(observer.Membership!.SilentLinks));
+        }
+    }
+
+    [Fact]
+    public void Silent_link_expires_when_the_peer_no_longer_serves_the_network()
+    {
+        var cluster = StartOnSecondNetwork();
+        cluster.SetConnected(cluster.Nodes[0], SecondInterface.Name, false);
+        cluster.Run(12);
+        Assert.NotEmpty(cluster.Nodes[1].Membership!.SilentLinks);
+
+        SetServedInterface(cluster.Nodes[0], new ServedInterface(VirtualCluster.NodeInterface, HasNodeAddress: true));
+        cluster.Run(3);
+        Assert.All(cluster.Nodes, node => Assert.Empty(node.Membership!.SilentLinks));
+    }
+
+    [Fact]
+    public void Disconnected_node_blames_no_peer_while_its_link_fails_or_recovers()
+    {
+        var cluster = StartOnSecondNetwork();
+        var node = cluster.Nodes[0];
+        cluster.Nodes[1].Kill();
+        cluster.Run(0.7);
+        cluster.Nodes[1].Start();
+        cluster.Run(5);
+        foreach (var isConnected in new[] { false, true })
+        {
+            cluster.SetConnected(node, SecondInterface.Name, isConnected);
+            for (var step = 0; step < 120; step++)
+            {
+                cluster.Run(0.1);
+                Assert.DoesNotContain(node.Membership!.SilentLinks, link => link.ReceivesOtherNodes);
+            }
+        }
+    }
+
+    /// <summary>A switch that isolates a port or filters its EtherTypes stops the beacons, but not clients.</summary>
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public void Missing_beacons_move_addresses_only_if_another_node_is_eligible(int eligibleCount, bool expectsMove)
+    {
+        var cluster = StartOnSecondNetwork();
+        var configuration = DefaultConfiguration with { L2Rules = [new L2Rule("all") { Interfaces = ["eth1"] }] };
+        foreach (var (index, node) in cluster.Nodes.Index())
+        {
+            node.Interfaces = new NodeInterfaces([new UsableInterface(index < eligibleCount ? "eth1" : "eth2", [])]);
+            node.Handle(Observed(configuration));
+        }
+
+        cluster.Run(3);
+        var owner = cluster.GetOwner(cluster.Addresses[0]);
+        cluster.SetConnected(owner, SecondInterface.Name, false);
+        cluster.Run(20);
+
+        Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
+        Assert.Equal(expectsMove, owner.Announced.Count == 0);
+    }
+
+    private static VirtualCluster StartOnSecondNetwork()
+    {
+        var cluster = new VirtualCluster(seed: 2, nodeCount: 3, addressCount: 6)
+        {
+            ServedInterfaces = [SecondInterface],
+        };
+        cluster.Start();
+        return cluster;
+    }
+
+    private static void SetServedInterface(VirtualNode node, ServedInterface served) =>
+        node.Handle(new MembershipInput.ServedInterfacesChanged(node.Address, [served]));
+}
