@@ -16,14 +16,14 @@ configNotLoaded:
     runbook_url: RUNBOOK#clarion-pod-is-not-ready
 addressPoolExhausted:
   alert: MetalLBAddressPoolExhausted
-  expr: metallb_allocator_addresses_in_use_total{pool!~"EXCLUDED"} >= metallb_allocator_addresses_total
+  expr: metallb_allocator_addresses_in_use_total{pool!~"EXCLUDED"} >= metallb_allocator_addresses_total unless on (pool) clarion_pool_acknowledged{reason="PoolExhausted"}
   for: 1m
   annotations:
     description: "IPAddressPool {{ $labels.pool }} has no free addresses. Run `clarion pools` for details."
     runbook_url: RUNBOOK#address-pool-is-nearly-full
 addressPoolUsage:
   alert: MetalLBAddressPoolUsagePERCENTPercent
-  expr: metallb_allocator_addresses_in_use_total{pool!~"EXCLUDED"} / metallb_allocator_addresses_total * 100 > PERCENT
+  expr: metallb_allocator_addresses_in_use_total{pool!~"EXCLUDED"} / metallb_allocator_addresses_total * 100 > PERCENT unless on (pool) clarion_pool_acknowledged{reason="PoolExhausted"}
   for: 1m
   annotations:
     description: "More than PERCENT% of the addresses in IPAddressPool {{ $labels.pool }} are in use. Run `clarion pools` for details."
@@ -105,7 +105,7 @@ addressDegraded:
     runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
 addressHealthUnknown:
   alert: ClarionAddressHealthUnknown
-  expr: max by (ip, service) (clarion_address_health{state="Unknown"}) == 1
+  expr: max by (ip, service) (clarion_address_health{state="Unknown", reason!="AnnouncedExternally"}) == 1
   for: 5m
   annotations:
     description: "The health of load balancer IP {{ $labels.ip }} is unknown. Run `clarion explain {{ $labels.service }}` for details."

@@ -152,7 +152,10 @@ internal abstract class ComponentCommand : DocumentedCommand
         if (port == 0)
             return Task.CompletedTask;
         var authorizer = new MetricsAuthorizer(client.ReviewTokenAsync, TimeProvider.System);
-        var server = new MetricsServer(component.MetricsAddress, port, authorizer, component.Meter, logger);
+        var server = new MetricsServer(component.MetricsAddress, port, authorizer, component.Meter, logger)
+        {
+            OnListenResult = error => component.OnMetricsListenResult?.Invoke(port, error),
+        };
         return Supervisor.RunAsync("metrics", server.RunAsync, TimeProvider.System, logger, cancellationToken);
     }
 }
@@ -171,4 +174,7 @@ internal sealed record HostedComponent(
 
     /// <summary>Gets the listen address of the metrics endpoint, or null for all addresses.</summary>
     public IPAddress? MetricsAddress { get; init; }
+
+    /// <summary>Gets the callback that receives the metrics port and why it cannot be opened, or null.</summary>
+    public Action<int, string?>? OnMetricsListenResult { get; init; }
 }

@@ -184,11 +184,15 @@ internal sealed class SpeakerCommand : ComponentCommand
         var speaker = SpeakerFactory.Create(CreateOptions(parsed), client, TimeProvider.System, loggers);
         // Serve the status API for the CLI. It is disabled if --host is not set.
         var authorizer = new ViewerAuthorizer(client, parsed.GetRequiredValue(Namespace), TimeProvider.System);
+        var statusPort = parsed.GetValue(HealthProbePort);
         var statusServer = ViewServer.Create(
-            address, parsed.GetValue(HealthProbePort), authorizer, speaker.Views, speaker.Handlers,
-            loggers.CreateLogger("Clarion"));
+            address, statusPort, authorizer, speaker.Views, speaker.Handlers, loggers.CreateLogger("Clarion"));
         if (statusServer is not null)
+        {
+            statusServer.OnListenResult = error => speaker.Ports.SetStatusApiError(statusPort, error);
             speaker.AddLoop("views", statusServer.RunAsync);
+        }
+
         return new HostedComponent(
             token => RunAsync(speaker, token), () => speaker.NotLiveReason, () => speaker.NotReadyReason, speaker.Meter)
         {
@@ -196,6 +200,7 @@ internal sealed class SpeakerCommand : ComponentCommand
             HealthAddress = IPAddress.Loopback,
             // Serve metrics only on the node IP, so that they are not exposed to the host's other networks.
             MetricsAddress = IPAddress.TryParse(address, out var hostAddress) ? hostAddress : null,
+            OnMetricsListenResult = speaker.Ports.SetMetricsError,
         };
     }
 

@@ -48,7 +48,7 @@ internal static class StatusCommand
 
     private static CommandOutcome Report(DryRun dryRun, GatewayView gateways)
     {
-        var findings = Finding.FindAll(dryRun, new Layer2QueryResult([]), gateways);
+        var findings = Finding.FindAll(dryRun, gateways);
         var notChecked = dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors]);
         var problems = findings.Count(finding => finding.IsError);
         var isComplete = notChecked.IsEmpty;

@@ -19,12 +19,7 @@ internal static class WarningsCommand
             ["clarion warnings", "clarion warnings -o json", "clarion warnings -w"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(
             session,
-            async dryRun =>
-            {
-                var gatewayTask = new GatewayReader(session, cancellationToken).ReadIfAnyAsync();
-                var speakers = await Layer2QueryResult.QueryAllAsync(session, dryRun, cancellationToken);
-                return CreateReport(dryRun, speakers, await gatewayTask);
-            },
+            async dryRun => CreateReport(dryRun, await new GatewayReader(session, cancellationToken).ReadIfAnyAsync()),
             cancellationToken));
 
     /// <summary>Creates the table of findings. People see each cause once, and scripts get every finding.</summary>
@@ -35,11 +30,10 @@ internal static class WarningsCommand
             IdentityColumnCount = 3,
         };
 
-    private static CommandOutcome CreateReport(DryRun dryRun, Layer2QueryResult speakers, GatewayView gateways)
+    private static CommandOutcome CreateReport(DryRun dryRun, GatewayView gateways)
     {
-        var findings = Finding.FindAll(dryRun, speakers, gateways);
-        var notChecked = dryRun.CreateNotCheckedSection(
-            [.. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors)]);
+        var findings = Finding.FindAll(dryRun, gateways);
+        var notChecked = dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors]);
         var table = CreateTable(findings) with
         {
             Limit = (MaxListedCauses, "use -o yaml"),

@@ -91,6 +91,8 @@ public sealed class ControllerComponent : IDisposable
         ControllerMetrics.RegisterHealthGauge(Meter, () => Volatile.Read(ref allocationLoop)?.Health);
         ControllerMetrics.RegisterStableFlowsGauge(
             Meter, () => elector.IsLeader ? informers.Services.Store.Objects : []);
+        ControllerMetrics.RegisterAcknowledgmentGauge(
+            Meter, () => leaderClient.IsLeader ? configurations.Current?.Pools ?? [] : []);
         ConfigurationMetrics.AddTo(Meter, () => configurations.Current);
         ControllerMetrics.Register(Meter, leaderClient, () => Volatile.Read(ref allocationLoop)?.Statistics);
     }

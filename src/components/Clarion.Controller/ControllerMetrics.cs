@@ -7,6 +7,7 @@ using Clarion.Controller.StatusUpdates;
 using Clarion.Health;
 using Clarion.Inputs.Flows;
 using Clarion.Ipam.Outcomes;
+using Clarion.Model.Pools;
 
 namespace Clarion.Controller;
 
@@ -40,6 +41,16 @@ internal static class ControllerMetrics
     public static void RegisterHealthGauge(Meter meter, Func<ClusterHealth?> getHealth) => meter.CreateObservableGauge(
         "clarion_address_health", () => (getHealth()?.Addresses.Values ?? []).Select(MeasureHealth), null,
         "1 for each load balancer IP, with its state (Healthy, Degraded, Down or Unknown) and the reason.");
+
+    /// <param name="getPools">Returns the active pools.</param>
+    public static void RegisterAcknowledgmentGauge(Meter meter, Func<IEnumerable<AddressPool>> getPools) =>
+        meter.CreateObservableGauge(
+            "clarion_pool_acknowledged",
+            () => getPools().SelectMany(pool => pool.Acknowledged, (pool, reason) => new Measurement<long>(
+                1,
+                new KeyValuePair<string, object?>("pool", pool.Name.Value),
+                new KeyValuePair<string, object?>("reason", reason))),
+            null, "1 for each reason code in the annotation clarion-lb.dev/acknowledge of a pool.");
 
     /// <param name="getStatistics">
     /// Returns the allocation statistics, or null if this controller is not the leader.

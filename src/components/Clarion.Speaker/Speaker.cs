@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.InteropServices;
+using Clarion.Api.Reports;
 using Clarion.Api.Views;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
@@ -8,6 +10,7 @@ using Clarion.Inputs;
 using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
+using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
@@ -16,6 +19,7 @@ using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Clarion.Speaker.Probing;
+using Clarion.Speaker.Reporting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -58,6 +62,7 @@ public sealed class Speaker : IDisposable
         this.options = options;
         this.time = time;
         this.logger = logger;
+        Ports = new PortMonitor(time);
         protocols = [.. planConsumers.OfType<IAnnouncementProtocol>()];
         handover = new ShutdownHandover(gossip, options, time, logger);
         probes = new ProbeEndpoint(
@@ -111,6 +116,9 @@ public sealed class Speaker : IDisposable
 
     /// <summary>The observer of this node's addresses and routes.</summary>
     internal Layer2.Reporting.HostMonitor? Host { get; set; }
+
+    /// <summary>The ports that cannot be opened. The host process adds those of its HTTP servers.</summary>
+    public PortMonitor Ports { get; }
 
     /// <summary>The meter for the speaker's metrics.</summary>
     public Meter Meter { get; } = new("Clarion.Speaker");
@@ -212,6 +220,18 @@ public sealed class Speaker : IDisposable
 
     /// <summary>Adds a loop. Call it before <see cref="RunAsync"/>.</summary>
     internal void AddLoop(HostedLoop hosted) => loops.Add(hosted);
+
+    /// <summary>Returns the ports that cannot be opened. The report writer calls it about once per second.</summary>
+    /// <param name="bgpError">Why the BGP listener cannot open its port, or null.</param>
+    internal IReadOnlyList<UnavailablePort> FindUnavailablePorts(string? bgpError)
+    {
+        var errno = gossip.Statistics.BindError;
+        var gossipError = errno == Errno.None ? null : Marshal.GetPInvokeErrorMessage((int)errno);
+        Ports.SetGossipError(options.GossipPort, gossipError);
+        if (options.BgpPort is { } bgpPort)
+            Ports.SetBgpError(bgpPort, bgpError);
+        return Ports.GetUnavailablePorts();
+    }
 
     /// <summary>Updates this node's health. Safe to call from any thread.</summary>
     internal void SetHealth(PlacementInput.HealthUpdated newHealth)

@@ -169,6 +169,8 @@ public static class SpeakerFactory
                 NotReadyReason = speaker.NotReadyReason,
                 IsKubeProxyUnhealthy = speaker.IsKubeProxyUnhealthy,
                 KubeProxy = speaker.GetKubeProxyState(),
+                UnavailablePorts = speaker.FindUnavailablePorts(bgp.ListenError),
+                IsDroppingRequests = layer2.Host.IsDroppingRequests,
             },
             Host = layer2.Host.Section,
             Layer2 = layer2Section.Build(),

@@ -37,6 +37,7 @@ public sealed class HealthEvaluator
         new EndpointRules(),
         new DeadEndpointRules(),
         new SpeakerRules(),
+        new PortRules(),
         new ServiceRules(),
         new AddressRules(),
         new Layer2Rules(),
@@ -63,7 +64,7 @@ public sealed class HealthEvaluator
         if (cluster.Input.ObjectsError is { } error)
             uncheckedItems.Add(error);
         else
-            clusterFindings = Sort(RunRules(rules => rules.CheckCluster(cluster)).Select(SetNodeSubject));
+            clusterFindings = Sort(RunRules(rules => rules.CheckCluster(cluster), []).Select(SetNodeSubject));
         findingsThatAffectAddresses = clusterFindings.RemoveAll(finding => finding.Affects is null);
     }
 
@@ -109,7 +110,7 @@ public sealed class HealthEvaluator
 
     private ImmutableArray<HealthFinding> FindServiceFindings(ObservedService service)
     {
-        var findings = RunRules(rules => rules.CheckService(service, cluster));
+        var findings = RunRules(rules => rules.CheckService(service, cluster), service.Request.AssignedAddresses);
         return [.. findings.Select(finding => SetSubject(finding with { Service = service.Name }, service.Name))];
     }
 
@@ -138,7 +139,7 @@ public sealed class HealthEvaluator
             findings.AddRange(serviceFindings[service]);
 
         var ownFindings = cluster.Input.ObjectsError is null
-            ? RunRules(rules => rules.CheckAddress(address, cluster))
+            ? RunRules(rules => rules.CheckAddress(address, cluster), [address.Address])
             : [SpeakerRules.CreateObjectsUnreadable(address)];
         foreach (var finding in ownFindings)
             findings.Add(SetSubject(finding with { Address = address.Address }, finding.Service ?? services[0]));
@@ -174,7 +175,9 @@ public sealed class HealthEvaluator
     }
 
     /// <summary>Runs one check of every area, and sets aside the findings about checks that were not made.</summary>
-    private List<HealthFinding> RunRules(Func<HealthRules, IEnumerable<HealthFinding>> check)
+    /// <param name="checkedAddresses">The IPs that the check concerns. Their pool can acknowledge a notice.</param>
+    private List<HealthFinding> RunRules(
+        Func<HealthRules, IEnumerable<HealthFinding>> check, ImmutableArray<IpAddress> checkedAddresses)
     {
         var findings = new List<HealthFinding>();
         foreach (var rules in Rules)
@@ -183,8 +186,8 @@ public sealed class HealthEvaluator
             {
                 if (finding.Effect == DiagnosticEffect.NotChecked)
                     uncheckedItems.Add(finding.Diagnostic.Message);
-                else
-                    findings.Add(finding);
+                else if (PoolAcknowledgments.Apply(finding, cluster.Configuration, checkedAddresses) is { } shown)
+                    findings.Add(shown);
             }
         }
 

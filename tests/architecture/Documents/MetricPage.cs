@@ -23,6 +23,7 @@ internal static class MetricPage
         ("clarion_layer2_unanswered_frames_total", ["reason"]),
         ("clarion_members", ["status"]),
         ("clarion_ping", ["node"]),
+        ("clarion_pool_acknowledged", ["pool", "reason"]),
         ("clarion_services_stable_flows_inactive", ["reason"]),
         ("clarion_services_unannounced", ["reason"]),
         ("clarion_takeovers_total", ["cause"]),

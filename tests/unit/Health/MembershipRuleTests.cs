@@ -103,6 +103,66 @@ public sealed class MembershipRuleTests
         Assert.Equal(expected, cluster.Summarize(Ip));
     }
 
+    [Fact]
+    public void Silent_link_without_a_third_node_names_both_ends_and_does_not_advise_a_drain()
+    {
+        var cluster = CreateCluster("a", "b");
+        var link = new MembershipSilentLink { Interface = "eth0", Node = "a", PeerInterface = "eth0" };
+        Change(cluster, "b", section => section with { SilentLinks = [link] });
+
+        var finding = HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "ServedNetworkUnreachable");
+        Assert.Matches("eth0 of node a and .*eth0 of node b", finding.Format());
+        Assert.DoesNotContain("drain", finding.Format(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Silent_link_does_not_degrade_an_IP_in_the_subnet_of_another_interface()
+    {
+        var cluster = new TestCluster("a", "b").AddL2Advertisement().AddService("web", Ip, "a")
+            .Own("a", new Layer2Address { Address = Ip, Interfaces = ["eth0", "eth1"] });
+        var link = new MembershipSilentLink { Interface = "eth1", Node = "b", PeerInterface = "eth1" };
+        Change(cluster, "a", section => section with { SilentLinks = [link] });
+        Change(cluster, "b", section => section with { ServedInterfaces = ["eth1"] });
+
+        Assert.Equal("ServedNetworkUnreachable", Assert.Single(cluster.Evaluate().ClusterFindings).Code);
+        Assert.Equal("Healthy", cluster.Summarize(Ip));
+    }
+
+    [Theory]
+    [InlineData("gossip", "Present", HealthState.Degraded)]
+    [InlineData("gossip", "SpeakerGone", HealthState.Degraded)]
+    [InlineData("metrics", "Present", HealthState.Healthy)]
+    public void Port_of_another_program_is_reported_for_its_node(string purpose, string status, HealthState expected)
+    {
+        var gossip = purpose == "gossip" ? "Incompatible" : "Reachable";
+        var cluster = CreateCluster("a", "b").ReportPeer("a", CreatePeer("b", status, "Reachable", gossip));
+        TakePort(cluster, "b", purpose);
+
+        var finding = Assert.Single(cluster.Evaluate().ClusterFindings);
+        Assert.Equal(("PortUnavailable", "b"), (finding.Code, finding.Subject.Name));
+        Assert.Contains("UDP port 7946", finding.Format(), StringComparison.Ordinal);
+        Assert.Equal(expected, cluster.Evaluate(Ip).State);
+    }
+
+    [Theory]
+    [InlineData("Running", 0)]
+    [InlineData("Failed", 1)]
+    public void Port_is_not_reported_while_the_previous_speaker_runs(string phase, int expectedCount)
+    {
+        var cluster = CreateCluster("a", "b");
+        TakePort(cluster, "b", "gossip");
+        cluster.Pods["old"] = cluster.Pods["b"] with { Metadata = new() { Name = "old" }, Status = new(phase) };
+
+        Assert.Equal(expectedCount, cluster.Evaluate().ClusterFindings.Length);
+    }
+
+    private static void TakePort(TestCluster cluster, string node, string purpose)
+    {
+        var port = new UnavailablePort { Purpose = purpose, Protocol = "UDP", Port = 7946 };
+        cluster.ChangeReport(
+            node, report => report with { Speaker = report.Speaker with { UnavailablePorts = [port] } });
+    }
+
     /// <summary>Creates a cluster in which node a replies for the IP.</summary>
     private static TestCluster CreateCluster(params string[] nodes)
     {

@@ -21,7 +21,7 @@ internal static class Overview
     public static PageContent Create(
         DryRun dryRun, SpeakerStates speakers, GatewayView gateways, ListResult<Event> events)
     {
-        var findings = Finding.FindAll(dryRun, speakers.Layer2, gateways);
+        var findings = Finding.FindAll(dryRun, gateways);
         var notChecked = dryRun.CreateNotCheckedSection(
             [.. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors)]);
         var sessions = GetTable(BgpCommand.ReportSessions(dryRun, speakers.Bgp, speakers.Errors));

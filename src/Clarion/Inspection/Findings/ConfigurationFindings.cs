@@ -14,8 +14,7 @@ internal static class ConfigurationFindings
         return configuration.Errors.Concat(configuration.Warnings)
             .Concat(FindMisplacedObjects(dryRun.Snapshot))
             .Concat(CheckAdvertisements(dryRun))
-            .Concat(configuration.Pools.Select(pool => CheckPoolExhaustion(dryRun, pool.Name.Value))
-                .OfType<Diagnostic>());
+            .Concat(configuration.Pools.Select(pool => CheckPoolExhaustion(dryRun, pool)).OfType<Diagnostic>());
     }
 
     /// <summary>Finds configuration objects in namespaces that Clarion does not watch.</summary>
@@ -50,10 +49,15 @@ internal static class ConfigurationFindings
             .Concat(rulesWithoutNodes.Select(entry => Finding.Create(
                 DiagnosticSeverity.Warning, FindingReason.NoNodeSelected, new ObjectId(entry.Kind, entry.Rule.Name),
                 null)))
-            .Concat(unannouncedPools.Select(pool => Finding.Create(
-                DiagnosticSeverity.Warning, new ObjectId("IPAddressPool", pool.Name.Value),
-                ValidationReasons.Catalog[ValidationReason.UnannouncedPool],
-                null)));
+            .Concat(unannouncedPools.Select(pool => DescribeUnannouncedPool(dryRun, pool.Name)).OfType<Diagnostic>());
+    }
+
+    private static Diagnostic? DescribeUnannouncedPool(DryRun dryRun, PoolName name)
+    {
+        var notice = Finding.Create(
+            DiagnosticSeverity.Warning, new ObjectId("IPAddressPool", name.Value),
+            ValidationReasons.Catalog[ValidationReason.UnannouncedPool], null);
+        return LayoutNotices.Apply(notice, [.. dryRun.Configuration.Pools.Where(pool => pool.Name == name)]);
     }
 
     private static IEnumerable<Diagnostic> FindMissingPools(
@@ -65,9 +69,9 @@ internal static class ConfigurationFindings
             ValidationReasons.Catalog[ValidationReason.UnknownReference],
             $"spec.ipAddressPools lists \"{name}\", but no such IPAddressPool exists");
 
-    private static Diagnostic? CheckPoolExhaustion(DryRun dryRun, string pool)
+    private static Diagnostic? CheckPoolExhaustion(DryRun dryRun, AddressPool pool)
     {
-        if (dryRun.FindPoolUsage(pool) is not { WaitingCount: 0 } usage)
+        if (dryRun.FindPoolUsage(pool.Name.Value) is not { WaitingCount: 0 } usage)
             return null;
         IpFamily family;
         if (usage is { AssignedIPv4: > 0, AvailableIPv4: 0 })
@@ -76,8 +80,9 @@ internal static class ConfigurationFindings
             family = IpFamily.IPv6;
         else
             return null;
-        return Finding.Create(
-            DiagnosticSeverity.Warning, FindingReason.PoolExhausted, new ObjectId("IPAddressPool", pool),
+        var notice = Finding.Create(
+            DiagnosticSeverity.Warning, FindingReason.PoolExhausted, new ObjectId("IPAddressPool", pool.Name.Value),
             $"The pool has no free {family} addresses, so the next Service that needs one will stay pending");
+        return LayoutNotices.Apply(notice, pool);
     }
 }

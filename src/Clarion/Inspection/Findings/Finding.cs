@@ -22,14 +22,13 @@ internal static class Finding
         .Concat(dryRun.Services.Select(ServiceFindings.CheckAssignedAddresses).OfType<Diagnostic>());
 
     /// <summary>Returns all findings, errors first.</summary>
-    public static List<Diagnostic> FindAll(DryRun dryRun, Layer2QueryResult speakers, GatewayView gateways)
+    public static List<Diagnostic> FindAll(DryRun dryRun, GatewayView gateways)
     {
         // An Unknown verdict is listed among the checks that could not be made.
         var health = dryRun.Health.GetAllFindings().Where(finding => finding.Effect != DiagnosticEffect.Unknown);
         return
         [
             .. FindInObjects(dryRun).Concat(health.Select(finding => finding.Diagnostic).Distinct())
-                .Concat(FindDroppedRequests(speakers))
                 .Concat(UnmanagedServiceFindings.Find(dryRun, gateways))
                 .Concat(GatewayFindings.Find(gateways))
                 .Concat(GatewayFindings.CheckDeadEndpointRemoval(dryRun.Snapshot, gateways))
@@ -37,13 +36,4 @@ internal static class Finding
                 .OrderBy(finding => finding.Severity),
         ];
     }
-
-    /// <summary>Reports dropped requests. Counters change constantly, so they are not in the SpeakerReports.</summary>
-    private static IEnumerable<Diagnostic> FindDroppedRequests(Layer2QueryResult speakers) =>
-        from view in speakers.Responses
-        where view.DroppedFrames > 0
-        let finding = Create(
-            DiagnosticSeverity.Warning, FindingReason.NeighborRequestsDropped, new ObjectId("Node", view.Node),
-            $"The speaker has dropped {view.DroppedFrames} ARP or NDP requests since it started")
-        select finding with { Cause = "The speaker has dropped ARP or NDP requests since it started" };
 }

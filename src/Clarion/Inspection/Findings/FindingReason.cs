@@ -14,7 +14,6 @@ internal enum FindingReason
     StatusOutdated,
     PoolExhausted,
     NoNodeSelected,
-    NeighborRequestsDropped,
     KubeProxyDown,
     GatewayPodsNotReady,
     GatewayNotReconciled,
@@ -75,10 +74,6 @@ internal static class FindingReasons
         FindingReason.NoNodeSelected => (
             "The advertisement's nodeSelectors match no node, so it has no effect.",
             "Correct spec.nodeSelectors or the node labels (kubectl get nodes --show-labels)."),
-        FindingReason.NeighborRequestsDropped => (
-            "ARP or NDP requests arrived faster than the speaker could process them, and some were dropped.",
-            "A few drops are harmless because clients retry. If the count grows, look for a loop or a flood on that "
-                + "network."),
         FindingReason.KubeProxyDown => (
             "kube-proxy is not Ready on the announcing node, so traffic that arrives there may be dropped.",
             "Run kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide."),

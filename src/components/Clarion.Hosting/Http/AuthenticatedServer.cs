@@ -22,9 +22,12 @@ public sealed class AuthenticatedServer(
     private static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KeepAliveTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>Gets the callback for each attempt to listen. It receives the error, or null on success.</summary>
+    public Action<string?>? OnListenResult { get; init; }
+
     /// <summary>Serves requests until canceled. Retries if the port cannot be bound.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        SimpleHttpServer.RunAsync(Configure, HandleAsync, onListenFailed, cancellationToken);
+        SimpleHttpServer.RunAsync(Configure, HandleAsync, onListenFailed, OnListenResult, cancellationToken);
 
     private void Configure(KestrelServerOptions options)
     {

@@ -21,6 +21,9 @@ public sealed class MetricsServer(IPAddress? address, int port, TokenAuthorizer 
     /// <summary>The certificate is generated only at startup, so it must outlast the process.</summary>
     private const int CertificateLifetimeYears = 10;
 
+    /// <inheritdoc cref="AuthenticatedServer.OnListenResult"/>
+    public Action<string?>? OnListenResult { get; init; }
+
     /// <summary>Serves requests until canceled. Retries if the port cannot be bound.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -31,7 +34,10 @@ public sealed class MetricsServer(IPAddress? address, int port, TokenAuthorizer 
             authorizer,
             new Dictionary<string, RequestDelegate> { [Path] = context => WriteMetricsAsync(context, metrics) },
             endpoint.Listen,
-            error => Log.MetricsListenFailed(logger, address?.ToString() ?? "any address", port, error));
+            error => Log.MetricsListenFailed(logger, address?.ToString() ?? "any address", port, error))
+        {
+            OnListenResult = OnListenResult,
+        };
         await server.RunAsync(cancellationToken);
     }
 

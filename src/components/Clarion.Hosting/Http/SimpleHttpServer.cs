@@ -43,10 +43,18 @@ public sealed class SimpleHttpServer : IAsyncDisposable
     /// <param name="handler">Handles every request.</param>
     /// <param name="onListenFailed">Called once with the error message if the server cannot listen.</param>
     /// <param name="cancellationToken">Stops the server.</param>
-    public static async Task RunAsync(
+    public static Task RunAsync(
         Action<KestrelServerOptions> configure,
         RequestDelegate handler,
         Action<string> onListenFailed,
+        CancellationToken cancellationToken) => RunAsync(configure, handler, onListenFailed, null, cancellationToken);
+
+    /// <summary>Serves requests, and passes the error of each attempt to listen, or null, to a callback.</summary>
+    internal static async Task RunAsync(
+        Action<KestrelServerOptions> configure,
+        RequestDelegate handler,
+        Action<string> onListenFailed,
+        Action<string?>? onListenResult,
         CancellationToken cancellationToken)
     {
         var hasReportedFailure = false;
@@ -55,6 +63,7 @@ public sealed class SimpleHttpServer : IAsyncDisposable
             try
             {
                 await using var server = await StartAsync(configure, handler, cancellationToken);
+                onListenResult?.Invoke(null);
                 await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
             }
             catch (Exception exception) when (exception is IOException or SocketException)
@@ -62,6 +71,7 @@ public sealed class SimpleHttpServer : IAsyncDisposable
                 if (!hasReportedFailure)
                     onListenFailed(exception.Message);
                 hasReportedFailure = true;
+                onListenResult?.Invoke(exception.GetBaseException().Message);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {

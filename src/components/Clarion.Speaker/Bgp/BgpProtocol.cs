@@ -108,6 +108,9 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
 
     public ImmutableArray<PeerStatus> Statuses => [.. sessions.Statuses.Select(AddRoutingLoop)];
 
+    /// <summary>See <see cref="PeerSessionManager.ListenError"/>.</summary>
+    public string? ListenError => sessions.ListenError;
+
     /// <summary>See <see cref="PeerSessionManager.ValidationErrors"/>.</summary>
     public IEnumerable<Diagnostic> ValidationErrors => sessions.ValidationErrors;
 

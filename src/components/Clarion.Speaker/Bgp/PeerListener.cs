@@ -30,6 +30,7 @@ internal sealed class PeerListener : IAsyncDisposable
     private readonly Dictionary<Action<Socket>, TcpTarget> registrations = [];
     private readonly Dictionary<IpFamily, ListeningSocket> sockets = [];
     private readonly Dictionary<IpAddress, int> attemptsByUnknownRouter = [];
+    private readonly Dictionary<IpFamily, string> listenErrors = [];
     private readonly CancellationTokenSource cancellation = new();
     private readonly int port;
     private readonly string? vrf;
@@ -47,6 +48,19 @@ internal sealed class PeerListener : IAsyncDisposable
         this.logger = logger;
         listenTask = Task.WhenAll(
             ListenAsync(IpFamily.IPv4), Socket.OSSupportsIPv6 ? ListenAsync(IpFamily.IPv6) : Task.CompletedTask);
+    }
+
+    /// <summary>Why the port cannot be opened for the IP family of a registered peer, or null.</summary>
+    public string? Error
+    {
+        get
+        {
+            lock (gate)
+            {
+                return registrations.Values.Select(target => listenErrors.GetValueOrDefault(target.Address.Family))
+                    .FirstOrDefault(error => error is not null);
+            }
+        }
     }
 
     /// <summary>
@@ -108,6 +122,8 @@ internal sealed class PeerListener : IAsyncDisposable
                 if (reason != lastLoggedReason)
                     Log.ListenFailed(logger, port, reason);
                 lastLoggedReason = reason;
+                lock (gate)
+                    listenErrors[family] = exception.Message;
             }
             catch (OperationCanceledException)
             {
@@ -126,6 +142,7 @@ internal sealed class PeerListener : IAsyncDisposable
             lock (gate)
             {
                 sockets[family] = socket;
+                listenErrors.Remove(family);
                 foreach (var address in registrations.Values.Select(target => target.Address).Distinct())
                     UpdateMd5Key(address);
             }

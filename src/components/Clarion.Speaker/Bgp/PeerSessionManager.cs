@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
@@ -25,13 +26,17 @@ internal sealed class PeerSessionManager(
     ClusterInformers informers, BfdThread bfd, SpeakerOptions options, TimeProvider time, ILogger logger)
 {
     private readonly HashSet<PeerConnectionKey> startedPeers = [];
-    private readonly Dictionary<string, PeerListener> listeners = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PeerListener> listeners = new(StringComparer.Ordinal);
     private ImmutableDictionary<PeerConnectionKey, PeerSession> sessions =
         ImmutableDictionary<PeerConnectionKey, PeerSession>.Empty;
     private ImmutableArray<PeerStatus> missingPasswordStatuses = [];
     private ImmutableArray<Diagnostic> passwordErrors = [];
     private ImmutableArray<PeerStatus> unresolvedStatuses = [];
     private uint? routerId;
+
+    /// <summary>Why a listener cannot open its port, or null. Any thread may read it.</summary>
+    public string? ListenError =>
+        listeners.Values.Select(listener => listener.Error).FirstOrDefault(error => error is not null);
 
     /// <summary>The status of each session, sorted by peer name. Any thread may read it.</summary>
     public ImmutableArray<PeerStatus> Statuses =>

@@ -98,8 +98,11 @@ internal sealed class GossipLoop : IDisposable
         }
     }
 
-    private bool HoldsGossipPort =>
-        (servedInterfaces?.NodeAddress.Family == IpFamily.IPv6 ? ipv6Sockets : ipv4Sockets).IsBoundToGossipPort;
+    /// <summary>The sockets for the family of the node IP. Peers send nothing to the other family.</summary>
+    private GossipSockets NodeSockets =>
+        servedInterfaces?.NodeAddress.Family == IpFamily.IPv6 ? ipv6Sockets : ipv4Sockets;
+
+    private bool HoldsGossipPort => NodeSockets.IsBoundToGossipPort;
 
     /// <summary>
     /// Reads all pending input, runs the timers and sends the resulting packets. Input comes first so that a delayed
@@ -134,6 +137,7 @@ internal sealed class GossipLoop : IDisposable
             statistics.SchedulingDelay.Add(now - Protocol.NextProbeRoundAt, now);
         Protocol.OnDeadline(now, outbox);
         statistics.Pings = Protocol.Pings;
+        statistics.BindError = NodeSockets.BindError;
         FlushOutbox(now);
     }
 

@@ -62,6 +62,9 @@ internal sealed class GossipSockets : IDisposable
     /// <summary>Whether <see cref="Udp"/> has the gossip port rather than an ephemeral one.</summary>
     public bool IsBoundToGossipPort { get; private set; }
 
+    /// <summary>Why the last attempt to bind the gossip port failed, or <see cref="Errno.None"/>.</summary>
+    public Errno BindError => IsBoundToGossipPort ? Errno.None : lastFailure.Errno;
+
     /// <summary>Closes idle overflow sockets and tries to bind the gossip port if that is still necessary.</summary>
     /// <returns>True if <see cref="Udp"/> is a new socket.</returns>
     public bool RefreshSockets(Instant now)

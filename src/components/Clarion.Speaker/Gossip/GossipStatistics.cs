@@ -1,3 +1,4 @@
+using Clarion.Linux.Interop;
 using Clarion.Membership;
 using Microsoft.Extensions.Logging;
 
@@ -9,6 +10,8 @@ namespace Clarion.Speaker.Gossip;
 /// </summary>
 internal sealed class GossipStatistics(NodeName localNode, ILogger logger)
 {
+    private volatile Errno bindError;
+
     /// <summary>The probe statistics of each peer.</summary>
     public ImmutableSortedDictionary<NodeName, PingStatistics> Pings
     {
@@ -24,6 +27,13 @@ internal sealed class GossipStatistics(NodeName localNode, ILogger logger)
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
+    }
+
+    /// <inheritdoc cref="GossipSockets.BindError"/>
+    public Errno BindError
+    {
+        get => bindError;
+        set => bindError = value;
     }
 
     public DroppedDatagrams Dropped { get; } = new(localNode, logger);

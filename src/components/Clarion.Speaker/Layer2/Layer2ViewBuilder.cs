@@ -32,7 +32,6 @@ internal static class Layer2ViewBuilder
                 .. announcer.Outcomes.Take(MaxAddresses).Select(outcome =>
                     ToView(outcome, services[outcome.Address], announcer.Counters.GetValueOrDefault(outcome.Address))),
             ],
-            DroppedFrames = announcer.Unanswered.DroppedCount,
             OmittedCount = Math.Max(0, announcer.Outcomes.Length - MaxAddresses)
                 + Math.Max(0, announcer.UnusableInterfaces.Length - MaxUnusableInterfaces),
         };

@@ -43,17 +43,24 @@ public sealed class ViewServer(
         return null;
     }
 
+    /// <inheritdoc cref="AuthenticatedServer.OnListenResult"/>
+    public Action<string?>? OnListenResult { get; set; }
+
     /// <summary>Serves requests until canceled. Retries if the port cannot be bound.</summary>
     public Task RunAsync(CancellationToken cancellationToken)
     {
         var allHandlers = handlers?.ToDictionary() ?? [];
         foreach (var (path, createView) in views)
             allHandlers[path] = context => WriteViewAsync(context, createView());
-        return new AuthenticatedServer(
+        var server = new AuthenticatedServer(
             authorizer,
             allHandlers,
             options => options.Listen(address, port),
-            error => Log.ViewListenFailed(logger, address.ToString(), port, error)).RunAsync(cancellationToken);
+            error => Log.ViewListenFailed(logger, address.ToString(), port, error))
+        {
+            OnListenResult = OnListenResult,
+        };
+        return server.RunAsync(cancellationToken);
     }
 
     private static Task WriteViewAsync(HttpContext context, SpeakerView view)

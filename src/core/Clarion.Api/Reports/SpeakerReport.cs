@@ -58,4 +58,32 @@ public sealed record SpeakerSection
     /// seconds or longer. It is absent if the endpoint has never responded to this speaker.
     /// </summary>
     public string? KubeProxy { get; init; }
+
+    /// <summary>The ports that the speaker has been unable to open for 10 seconds or longer.</summary>
+    public IReadOnlyList<UnavailablePort> UnavailablePorts { get; init => field = value ?? []; } = [];
+
+    /// <summary>Whether ARP or NDP requests were dropped in the last minute, because they arrived too fast.</summary>
+    public bool IsDroppingRequests { get; init; }
+}
+
+/// <summary>A port that a speaker cannot open.</summary>
+public sealed record UnavailablePort
+{
+    /// <summary>The <see cref="Purpose"/> of the gossip port.</summary>
+    public const string Gossip = "gossip";
+
+    /// <summary>What the port is used for: gossip, BGP, metrics or status queries.</summary>
+    public string Purpose { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The protocol: TCP or UDP.</summary>
+    public string Protocol { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The port number.</summary>
+    public int Port { get; init; }
+
+    /// <summary>The command-line option that selects the port.</summary>
+    public string Option { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The error of the last attempt to open the port.</summary>
+    public string Error { get; init => field = value ?? ""; } = "";
 }

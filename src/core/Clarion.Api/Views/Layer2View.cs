@@ -14,12 +14,6 @@ public sealed record Layer2View : SpeakerView
 
     /// <summary>The load balancer IPs that the speaker should announce, in sorted order.</summary>
     public IReadOnlyList<AddressView> Addresses { get; init => field = value ?? []; } = [];
-
-    /// <summary>
-    /// The number of request frames dropped since the announcer started. Frames are dropped when they arrive faster
-    /// than the announcer can process them.
-    /// </summary>
-    public long DroppedFrames { get; init; }
 }
 
 /// <summary>The state of one load balancer IP that a speaker should announce.</summary>

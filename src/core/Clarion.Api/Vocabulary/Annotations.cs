@@ -145,6 +145,17 @@ public static class Annotations
     public const string NextHopFrom = ClarionPrefix + "next-hop-from";
 
     /// <summary>
+    /// Hides the notices about an intended layout, such as a routed pool or a full pool. It applies to the pool and its
+    /// IPs, and to the notices about the whole cluster. It never hides a problem that makes an IP Degraded.
+    /// </summary>
+    /// <value>
+    /// A comma-separated list of reason codes, such as <c>NoNodeOnSubnet,PoolExhausted</c>. A code that cannot be
+    /// acknowledged is reported.
+    /// </value>
+    /// <remarks>Applies to: IPAddressPool.</remarks>
+    public const string Acknowledge = ClarionPrefix + "acknowledge";
+
+    /// <summary>
     /// Records the pool that the load balancer IP was allocated from. The controller writes this annotation. Do not set
     /// it.
     /// </summary>

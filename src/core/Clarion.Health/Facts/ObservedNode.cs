@@ -14,6 +14,20 @@ public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastRe
     /// <summary>The report if it describes the present, and otherwise null.</summary>
     public SpeakerReport? Report => State == ReportState.Current ? LastReport : null;
 
+    /// <summary>
+    /// What a running speaker reports about itself, or null. It explains why the speaker is not ready, or why its peers
+    /// report it as stopped, for example after the leave messages of a speaker that has lost its link.
+    /// </summary>
+    public SpeakerSection? RunningSpeaker
+    {
+        get
+        {
+            var isRunning = State is ReportState.Current or ReportState.SpeakerNotReady
+                || (State == ReportState.SpeakerStopped && Pod is not null && !NodeObserver.IsStopped(Pod));
+            return isRunning && LastReport?.Speaker.Pod == Pod?.Metadata.Name ? LastReport?.Speaker : null;
+        }
+    }
+
     /// <summary>The interfaces in the stored report, which may be stale. There are none without a report.</summary>
     public ReportedNetwork Network { get; } = new(LastReport?.Host ?? new HostSection());
 

@@ -24,7 +24,7 @@ internal static class ClientInterfaces
     }
 
     /// <summary>Returns the interfaces in the IP's subnet or, if there is none, all that reply for the IP.</summary>
-    private static List<string> GetLayer2Interfaces(IpAddress address, Layer2Owner owner)
+    public static List<string> GetLayer2Interfaces(IpAddress address, Layer2Owner owner)
     {
         var inSubnet = GetInterfaces(owner.Node)
             .Where(link => owner.Entry.Interfaces.Contains(link.Name))

@@ -2,6 +2,7 @@ using Clarion.Api.Reports;
 using Clarion.Health.Addresses;
 using Clarion.Health.Facts;
 using Clarion.Health.Layer2;
+using Clarion.Model.Validation;
 using Clarion.Placement.Reasons;
 
 namespace Clarion.Health.General;
@@ -35,6 +36,12 @@ internal sealed class AnnouncementRules : HealthRules
     public override IEnumerable<HealthFinding> CheckAddress(AddressFacts address, ObservedCluster cluster)
     {
         var isAnnounced = !address.Layer2Nodes.IsEmpty || !address.BgpNodes.IsEmpty;
+        if (!isAnnounced && IsLeftToOtherProgram(address, cluster))
+        {
+            return [HealthReason.AnnouncedExternally.ToFinding(DiagnosticEffect.Unknown, CauseRank.Configuration,
+                $"Clarion cannot observe the program that announces {address.Address}")];
+        }
+
         if (!isAnnounced && address.Services.All(service => service.Eligibility.FindObstacle() is not null))
             return DescribeObstacles(address);
 
@@ -60,6 +67,16 @@ internal sealed class AnnouncementRules : HealthRules
         }
 
         return findings;
+    }
+
+    /// <summary>Returns whether the operator has acknowledged that no advertisement selects the IP's pool.</summary>
+    private static bool IsLeftToOtherProgram(AddressFacts address, ObservedCluster cluster)
+    {
+        var configuration = cluster.Configuration;
+        return configuration.Pools.Any(pool => pool.Acknowledged.Contains(nameof(ValidationReason.UnannouncedPool))
+            && pool.Contains(address.Address)
+            && !configuration.L2Rules.Any(rule => rule.SelectsPool(pool.Name, pool.Labels))
+            && !configuration.BgpRules.Any(rule => rule.SelectsPool(pool.Name, pool.Labels)));
     }
 
     /// <summary>Explains why no node may announce the IP. <see cref="EndpointRules"/> covers endpoints.</summary>

@@ -9,6 +9,9 @@ public enum HealthReason
     SpeakerReportStale,
     KubeProxyUnhealthy,
     KubeProxyStopped,
+    PortUnavailable,
+    NeighborRequestsDropped,
+    AnnouncedExternally,
     AnnouncementMissing,
     SplitBrain,
     SessionDown,
@@ -54,6 +57,21 @@ public static class HealthReasons
             "kube-proxy reports that its rules are out of date, so traffic that arrives at the node may be "
             + "dropped.",
             "Check the log of kube-proxy on that node."),
+        HealthReason.PortUnavailable => (
+            "A speaker cannot open its port for gossip, BGP, metrics or status queries.",
+            "Stop the program that holds the port, or select another port for all speakers."),
+        HealthReason.NeighborRequestsDropped => (
+            "ARP or NDP requests arrive faster than the speaker can process them, and some were dropped.",
+            "A few drops are harmless because clients retry. If they continue, look for a loop or a flood on the "
+            + "node's networks."),
+        _ => DescribeServiceReason(reason),
+    };
+
+    private static (string Sentence, string Remedy) DescribeServiceReason(HealthReason reason) => reason switch
+    {
+        HealthReason.AnnouncedExternally => (
+            "The IP's pool has no advertisement on purpose, so Clarion cannot observe whether the IP is announced.",
+            "Monitor the IP with the program that announces it."),
         HealthReason.AnnouncementMissing => (
             "No node replies to ARP or NDP requests for the IP, although a node is eligible.",
             "Check the log and the /readyz endpoint of the speakers on the eligible nodes."),

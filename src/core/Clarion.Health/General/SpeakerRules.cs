@@ -53,17 +53,20 @@ internal sealed class SpeakerRules : HealthRules
             yield return finding.WithCause(cause) with { Node = node.Name };
         }
 
-        // The report of a speaker that is not ready still explains why it is not. A speaker that has lost its link
-        // sends leave messages, so its peers report it as stopped.
-        var isRunning = node.State is ReportState.Current or ReportState.SpeakerNotReady
-            || (node is { State: ReportState.SpeakerStopped, Pod: { } pod } && !NodeObserver.IsStopped(pod));
-        if (isRunning && node.LastReport?.Speaker is { } speaker
-            && speaker.Pod == node.Pod?.Metadata.Name && speaker.NotReadyReason is { } reason)
+        if (node.RunningSpeaker?.NotReadyReason is { } reason)
         {
             var finding = HealthReason.SpeakerWaiting.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
                 $"The speaker on node {node.Name} cannot announce addresses: {reason}");
             var cause = $"The speaker cannot announce addresses: {reason}";
             yield return finding.WithCause(cause) with { Node = node.Name };
+        }
+
+        if (node.Report?.Speaker.IsDroppingRequests == true)
+        {
+            const string Problem = "has dropped ARP or NDP requests in the last minute";
+            var finding = HealthReason.NeighborRequestsDropped.ToFinding(
+                DiagnosticEffect.None, CauseRank.Announcement, $"The speaker on node {node.Name} {Problem}");
+            yield return finding.WithCause($"The speaker {Problem}") with { Node = node.Name };
         }
 
         if (node.Report?.Speaker.IsKubeProxyUnhealthy == true)

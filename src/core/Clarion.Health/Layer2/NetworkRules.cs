@@ -131,8 +131,12 @@ internal sealed class NetworkRules : HealthRules
                 .WithCause($"No node has an interface in the subnet of {DescribePool(ip, cluster)}");
         }
 
-        // Listing an interface without an address states that it is on the IP's network.
-        var effect = hasAddresslessInterface && !listed.IsEmpty ? DiagnosticEffect.None : DiagnosticEffect.Degraded;
+        // Listing an interface without an address states that it is on the IP's network. So does a /32 in the subnet.
+        var hasHostAddressInSubnet = owner.Network.Interfaces
+            .Where(item => item.IsUsable && (listed.IsEmpty || listed.Contains(item.Name)))
+            .Any(item => item.HostPrefixes.Any(host => subnet.Key.Contains(host.Network)));
+        var isAttached = hasHostAddressInSubnet || (hasAddresslessInterface && !listed.IsEmpty);
+        var effect = isAttached ? DiagnosticEffect.None : DiagnosticEffect.Degraded;
         var interfaces = listed.IsEmpty ? "no interface" : $"no listed interface ({NameList.Format(listed)})";
         var problem = $"has {interfaces} in subnet {subnet.Key}, which is configured on "
             + NameList.FormatNodes([.. subnet.Distinct()]);

@@ -96,6 +96,7 @@ public sealed class ReportedNetwork
         return new ReportedInterface(item.Name, item.UnusableReason, [.. subnets])
         {
             Families = [.. addresses.Select(address => address.Network.Family).Distinct()],
+            HostPrefixes = [.. addresses.Where(address => address.Length == address.Network.BitCount)],
             IsParent = isParent,
             IsOverlay = item.IsOverlay,
         };
@@ -118,6 +119,9 @@ internal sealed record ReportedInterface(string Name, string? UnusableReason, Im
 {
     /// <summary>The IP families in which the interface has an address.</summary>
     public ImmutableArray<IpFamily> Families { get; init; } = [];
+
+    /// <summary>The /32 and /128 addresses, which do not show the size of their network.</summary>
+    public ImmutableArray<Prefix> HostPrefixes { get; init; } = [];
 
     /// <summary>Whether VLANs or macvlans are stacked on the interface.</summary>
     public bool IsParent { get; init; }

@@ -19,30 +19,43 @@ internal sealed class BlockedTrafficRules : HealthRules
             where reason is not null
             group new FailedPath(entry.Node.Name, peer.Node, entry.Report.Membership.GossipPort) by reason.Value;
 
-        // Only layer 2 failover and dead endpoint removal depend on the speakers' failure detection.
-        var removesDeadEndpoints = cluster.Input.DeadEndpointRemovers.Count > 0;
-        var effect = cluster.Configuration.L2Rules.IsEmpty && !removesDeadEndpoints
-            ? DiagnosticEffect.None
-            : DiagnosticEffect.Degraded;
         return paths.OrderBy(group => group.Key).Select(group =>
-            CreateFinding(group.Key, effect, [.. group], cluster) with
+            SetEffect(CreateFinding(group.Key, [.. group], cluster), cluster) with
             {
                 Node = FindNode(group.Key, group),
                 Subject = new ObjectId("Node", $"{GetNode(group.Key, group.First())}"),
-                Affects = address => removesDeadEndpoints || address.UsesLayer2,
             });
     }
 
-    private static HealthFinding CreateFinding(
-        MembershipHealthReason reason, DiagnosticEffect effect, List<FailedPath> paths, ObservedCluster cluster)
+    /// <summary>
+    /// Sets the effect of impaired failure detection. Only layer 2 failover and dead endpoint removal depend on it.
+    /// </summary>
+    internal static HealthFinding SetEffect(HealthFinding finding, ObservedCluster cluster)
     {
-        var finding = reason.ToFinding(effect, CauseRank.Membership, Describe(reason, paths));
+        var removesDeadEndpoints = cluster.Input.DeadEndpointRemovers.Count > 0;
+        var isNeeded = removesDeadEndpoints || !cluster.Configuration.L2Rules.IsEmpty;
+        return finding with
+        {
+            Effect = isNeeded ? DiagnosticEffect.Degraded : DiagnosticEffect.None,
+            Affects = address => removesDeadEndpoints || address.UsesLayer2,
+        };
+    }
+
+    /// <summary>Returns whether a taken port, and not a firewall, explains missing gossip on a node.</summary>
+    private static bool LacksGossipPort(NodeName node, ObservedCluster cluster) =>
+        cluster.NodesByName.GetValueOrDefault(node)?.RunningSpeaker?.UnavailablePorts
+            .Any(port => port.Purpose == UnavailablePort.Gossip) == true;
+
+    private static HealthFinding CreateFinding(
+        MembershipHealthReason reason, List<FailedPath> paths, ObservedCluster cluster)
+    {
+        var finding = reason.ToFinding(DiagnosticEffect.Degraded, CauseRank.Membership, Describe(reason, paths));
         if (reason != MembershipHealthReason.GossipBlocked || FindSilentSender(paths, cluster) is not { } sender)
             return finding;
         var detail = $"Gossip on UDP port {paths[0].Port} does not arrive from {sender} to "
             + $"{NameList.Format(paths.Select(path => path.Observer.Value))}, so either the port is blocked or the "
             + $"speaker on {sender} is unresponsive";
-        return reason.ToFinding(effect, CauseRank.Membership, detail)
+        return reason.ToFinding(DiagnosticEffect.Degraded, CauseRank.Membership, detail)
             .WithFix($"Allow the port in the firewall or, if it is open, restart the speaker on node {sender}.");
     }
 
@@ -63,6 +76,8 @@ internal sealed class BlockedTrafficRules : HealthRules
         NodeName observer, MembershipSection section, MembershipPeer peer, ObservedCluster cluster)
     {
         var isIcmpBlocked = peer.Icmp == nameof(IcmpReachability.Blocked);
+        if (LacksGossipPort(observer, cluster) || LacksGossipPort(new NodeName(peer.Node), cluster))
+            return isIcmpBlocked ? MembershipHealthReason.IcmpBlocked : null;
         switch (peer.Gossip)
         {
             case nameof(GossipReachability.WrongKey):

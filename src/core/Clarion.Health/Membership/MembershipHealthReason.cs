@@ -49,7 +49,8 @@ public static class MembershipHealthReasons
             "Check the other nodes and this node's network. To move the IPs of a failed node now, run clarion drain."),
         MembershipHealthReason.ServedNetworkUnreachable => (
             "A node has lost contact with other nodes on a served network, although its interface has a carrier.",
-            "Check the switch port and the VLAN of the interface. To move the node's IPs now, run clarion drain."),
+            "Check the switch port and the VLAN. If the switch now blocks frames between the nodes on purpose, restart "
+            + "the speakers."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

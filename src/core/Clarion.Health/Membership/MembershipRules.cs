@@ -1,5 +1,6 @@
 using Clarion.Api.Reports;
 using Clarion.Health.Facts;
+using Clarion.Health.Flows;
 using Clarion.Membership;
 
 namespace Clarion.Health.Membership;
@@ -40,34 +41,58 @@ internal sealed class MembershipRules : HealthRules
     }
 
     /// <summary>
-    /// Reports each interface that seems to be disconnected. If a node still receives other nodes, the silent peer is
-    /// the disconnected one. Otherwise, the node itself is. With only two nodes, both are therefore reported.
+    /// Reports each interface that seems to be disconnected: its peers still receive other nodes, or it has lost
+    /// several peers. Without a third node, either end of a link may be at fault, so one finding names both.
     /// </summary>
     private static IEnumerable<HealthFinding> CheckServedNetworks(ObservedCluster cluster)
     {
-        var suspects =
+        var links = (
             from entry in cluster.Reporting
             from link in entry.Report.Membership.SilentLinks
-            let peer = new NodeName(link.Node)
-            where FindReport(peer, cluster)?.Membership.ServedInterfaces.Contains(link.PeerInterface) == true
-            group link.ReceivesOtherNodes ? entry.Node.Name : peer
-                by link.ReceivesOtherNodes ? (peer, link.PeerInterface) : (entry.Node.Name, link.Interface);
-        foreach (var suspect in suspects)
+            let peer = new LinkEnd(new NodeName(link.Node), link.PeerInterface)
+            where FindReport(peer.Node, cluster)?.Membership.ServedInterfaces.Contains(peer.Interface) == true
+            let observer = new LinkEnd(entry.Node.Name, link.Interface)
+            select link.ReceivesOtherNodes
+                ? new LostLink(peer, observer, IsConfirmed: true)
+                : new LostLink(observer, peer, IsConfirmed: false)).ToList();
+        var suspects = links.GroupBy(link => link.Suspect)
+            .Where(group => group.Count() > 1 || group.First().IsConfirmed)
+            .ToDictionary(group => group.Key, group => group.Select(link => link.Other.Node).Distinct().ToList());
+        foreach (var (suspect, others) in suspects)
         {
-            var (node, interfaceName) = suspect.Key;
-            var detail = $"Interface {interfaceName} of node {node} has a carrier but has lost contact with "
-                + $"{NameList.FormatNodes([.. suspect.Distinct()])}, so clients may not reach the IPs on it";
             var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
-                DiagnosticEffect.Degraded, CauseRank.Membership, detail);
-            yield return finding with
-            {
-                Node = node,
-                Affects = address => address.Owners.Any(
-                    owner => owner.Node.Name == node && owner.Entry.Interfaces.Contains(interfaceName)),
-            };
+                DiagnosticEffect.Degraded, CauseRank.Membership,
+                $"Interface {suspect} has a carrier but has lost contact with {NameList.FormatNodes(others)}, so "
+                + "clients may not reach the IPs on it");
+            yield return finding with { Node = suspect.Node, Affects = suspect.Serves };
+        }
+
+        var undecided = links.Where(link => !suspects.ContainsKey(link.Suspect) && !suspects.ContainsKey(link.Other))
+            .Select(link => link.Suspect.Node.CompareTo(link.Other.Node) < 0
+                ? link
+                : link with { Suspect = link.Other, Other = link.Suspect });
+        foreach (var (first, second, _) in undecided.Distinct())
+        {
+            var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
+                DiagnosticEffect.Degraded, CauseRank.Membership,
+                $"Interfaces {first} and {second} have a carrier but have lost contact, so clients may not reach the "
+                + "IPs on one of them");
+            yield return finding with { Affects = address => first.Serves(address) || second.Serves(address) };
         }
     }
 
     private static SpeakerReport? FindReport(NodeName node, ObservedCluster cluster) =>
         cluster.NodesByName.GetValueOrDefault(node)?.Report;
+
+    /// <param name="IsConfirmed">Whether the other end still receives a third node.</param>
+    private sealed record LostLink(LinkEnd Suspect, LinkEnd Other, bool IsConfirmed);
+
+    private sealed record LinkEnd(NodeName Node, string Interface)
+    {
+        /// <summary>Returns whether the clients of an IP arrive on this interface.</summary>
+        public bool Serves(AddressFacts address) => address.Owners.Any(owner => owner.Node.Name == Node
+            && ClientInterfaces.GetLayer2Interfaces(address.Address, owner).Contains(Interface));
+
+        public override string ToString() => $"{Interface} of node {Node}";
+    }
 }

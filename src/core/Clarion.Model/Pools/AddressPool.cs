@@ -24,6 +24,9 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     /// </summary>
     public PoolAllocation? Allocation { get; init; }
 
+    /// <summary>Gets the reason codes of the <see cref="LayoutNotices"/> that the operator has acknowledged.</summary>
+    public ImmutableArray<string> Acknowledged { get; init; } = [];
+
     /// <summary>Gets the object's labels, which <c>ipAddressPoolSelectors</c> match against.</summary>
     public LabelSet Labels { get; init; } = LabelSet.Empty;
 

@@ -22,6 +22,7 @@ public static class PoolParser
             IgnoresConflicts = ReadIgnoreConflicts(pool, errors),
             Labels = LabelSet.From(pool.Metadata.Labels),
             Allocation = pool.Spec.ServiceAllocation is { } allocation ? ReadAllocation(allocation, errors) : null,
+            Acknowledged = LayoutNotices.Parse(pool.Metadata, errors),
         });
     }
 

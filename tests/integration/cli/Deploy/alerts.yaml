@@ -13,6 +13,12 @@ tests:
       - {series: 'metallb_allocator_addresses_in_use_total{pool="large"}', values: 75x9 80x20}
       - {series: 'metallb_allocator_addresses_total{pool="small"}', values: 4x30}
       - {series: 'metallb_allocator_addresses_in_use_total{pool="small"}', values: 2x9 4x20}
+      # Acknowledged layouts must not trigger an alert.
+      - {series: 'metallb_allocator_addresses_total{pool="single"}', values: 1x30}
+      - {series: 'metallb_allocator_addresses_in_use_total{pool="single"}', values: 1x30}
+      - {series: 'clarion_pool_acknowledged{pool="single", reason="PoolExhausted"}', values: 1x30}
+      - {series: 'clarion_pool_acknowledged{pool="small", reason="NoNodeOnSubnet"}', values: 1x30}
+      - {series: 'clarion_address_health{ip="192.0.2.10", service="a/s10", state="Unknown", reason="AnnouncedExternally"}', values: 1x30}
       - {series: 'metallb_bgp_session_up{pod="speaker-1", peer="10.0.0.1:179"}', values: 1x30}
       - {series: 'metallb_bgp_session_up{pod="speaker-2", peer="10.0.0.1:179"}', values: 1x9 0x20}
       # Two Services share 192.0.2.1, and all nodes advertise 192.0.2.3 over BGP. Neither case triggers an alert.

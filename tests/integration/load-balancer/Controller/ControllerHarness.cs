@@ -106,6 +106,9 @@ internal sealed class ControllerHarness : IAsyncDisposable
         null,
         new JsonObject { ["spec"] = new JsonObject { ["addresses"] = ToJsonArray(addresses) } });
 
+    public Task PatchPoolAsync(string name, string patch) =>
+        PatchAsync(Kinds.IPAddressPool, name, null, JsonNode.Parse(patch)!);
+
     public Task DeletePoolAsync(string name) => SendAsync(HttpMethod.Delete, GetPoolPath(name), null);
 
     public Task CreateServiceAsync(

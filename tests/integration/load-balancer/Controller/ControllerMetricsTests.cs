@@ -53,6 +53,20 @@ public abstract class ControllerMetricsTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Acknowledgment_on_an_existing_pool_is_exported_and_its_unknown_code_causes_an_Event()
+    {
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await using var scraper = await StartControllerAndScraperAsync(harness);
+
+        await harness.PatchPoolAsync(
+            "first", """{"metadata": {"annotations": {"clarion-lb.dev/acknowledge": "PoolExhausted,Typo"}}}""");
+
+        await harness.WaitForEventAsync("first", "ConfigurationWarning");
+        var samples = await scraper.ScrapeAsync();
+        Assert.Equal("1", samples["""clarion_pool_acknowledged{pool="first",reason="PoolExhausted"}"""]);
+    }
+
+    [Fact]
     public async Task Rejected_object_marks_the_configuration_as_stale()
     {
         await using var harness = await ControllerHarness.CreateAsync(api);

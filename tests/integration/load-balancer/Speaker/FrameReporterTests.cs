@@ -1,4 +1,5 @@
 using Clarion.Neighbors.Frames;
+using Clarion.Primitives;
 using Clarion.Speaker.Layer2.Reporting;
 using Clarion.Speaker.Layer2.Responders;
 using Clarion.Testing.Logging;
@@ -8,6 +9,27 @@ namespace Clarion.Tests.Integration.Speaker;
 /// <summary>Tests the log messages about frames that the announcer does not answer.</summary>
 public sealed class FrameReporterTests
 {
+    [Fact]
+    public void Dropped_frames_are_reported_until_a_minute_after_the_last_drop()
+    {
+        using var log = new CapturingLogger();
+        var reporter = new FrameReporter(log);
+        var frames = new UnansweredFrames();
+
+        Assert.False(IsDropping(second: 0, drops: 0));
+        Assert.True(IsDropping(second: 1, drops: 3));
+        Assert.True(IsDropping(second: 50, drops: 1));
+        Assert.True(IsDropping(second: 100, drops: 0));
+        Assert.False(IsDropping(second: 111, drops: 0));
+
+        bool IsDropping(int second, int drops)
+        {
+            frames.AddDropped(drops);
+            reporter.Report(frames, Instant.Zero + TimeSpan.FromSeconds(second));
+            return reporter.IsDropping;
+        }
+    }
+
     [Fact]
     public void Reporter_logs_invalid_frames_and_floods_once_each_and_ignores_ARP_replies()
     {
@@ -19,7 +41,7 @@ public sealed class FrameReporterTests
             frames.Increment(DropReason.NotArpRequest);
             frames.Increment(DropReason.HopLimitNot255);
             frames.AddDropped(10);
-            reporter.Report(frames);
+            reporter.Report(frames, Instant.Zero);
         }
 
         Assert.Collection(

@@ -9,6 +9,9 @@ namespace Clarion.Speaker.Layer2.Reporting;
 /// </summary>
 internal sealed class FrameReporter(ILogger logger)
 {
+    /// <summary>How long a dropped frame stays in the speaker's report.</summary>
+    private static readonly TimeSpan DropLifetime = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// The reasons that must not be logged. A reason is added after its first warning. The initial entries are normal
     /// on a healthy link, except for <c>SenderHasOurAddress</c>, which conflict detection reports.
@@ -19,9 +22,17 @@ internal sealed class FrameReporter(ILogger logger)
         DropReason.WrongIcmpType, DropReason.SenderHasOurAddress,
     ];
 
-    private bool hasLoggedDrops;
+    private long droppedCount;
+    private Instant? lastDropAt;
 
-    public void Report(UnansweredFrames frames)
+    /// <summary>Whether frames were dropped recently. Any thread may read it.</summary>
+    public bool IsDropping
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
+    public void Report(UnansweredFrames frames, Instant now)
     {
         foreach (var (reason, _) in frames.ByReason)
         {
@@ -29,9 +40,15 @@ internal sealed class FrameReporter(ILogger logger)
                 Log.InvalidFrames(logger, reason.ToString());
         }
 
-        if (hasLoggedDrops || frames.DroppedCount == 0)
-            return;
-        hasLoggedDrops = true;
-        Log.FramesDropped(logger);
+        var previousCount = droppedCount;
+        droppedCount = frames.DroppedCount;
+        if (droppedCount > previousCount)
+        {
+            if (lastDropAt is null)
+                Log.FramesDropped(logger);
+            lastDropAt = now;
+        }
+
+        IsDropping = now - lastDropAt < DropLifetime;
     }
 }

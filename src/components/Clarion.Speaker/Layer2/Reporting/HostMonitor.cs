@@ -41,6 +41,9 @@ internal sealed class HostMonitor(
     /// <summary>The host section of the speaker's report. It may be read from any thread.</summary>
     public HostSection Section => Volatile.Read(ref section);
 
+    /// <inheritdoc cref="FrameReporter.IsDropping"/>
+    public bool IsDroppingRequests => frameReporter.IsDropping;
+
     /// <summary>Called after each check. It must not block.</summary>
     public Action? OnChecked { get; set; }
 
@@ -55,7 +58,7 @@ internal sealed class HostMonitor(
         {
             var view = announcer.View;
             var now = Instant.Now(time);
-            frameReporter.Report(view.Unanswered);
+            frameReporter.Report(view.Unanswered, now);
             if (linkMonitor?.Current is { } links && now >= pausedUntil
                 && (addressEvents.ConsumeChanges() || now >= nextCheckAt || HaveInterfacesChanged(view)))
             {

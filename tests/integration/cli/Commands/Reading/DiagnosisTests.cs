@@ -7,6 +7,21 @@ namespace Clarion.Tests.Integration.Commands.Reading;
 /// <summary>Tests how the commands diagnose common problems, one at a time, in an otherwise healthy cluster.</summary>
 public sealed class DiagnosisTests
 {
+    [Theory]
+    [InlineData("", "PoolExhausted IPAddressPool/first")]
+    [InlineData("PoolExhausted", "")]
+    [InlineData("PoolExhausted,Typo", "SettingIgnored IPAddressPool/first")]
+    public async Task Full_pool_has_a_notice_until_it_is_acknowledged(string codes, string expected)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Remove("IPAddressPool").Add($$"""
+            {kind: IPAddressPool, spec: {addresses: [192.0.2.1/32]}, metadata: {
+             annotations: {clarion-lb.dev/acknowledge: "{{codes}}"}, name: first, namespace: metallb-system} }
+            """);
+
+        Assert.Equal(expected, string.Join(", ", await GetWarningsAsync(api)));
+    }
+
     [Fact]
     public async Task Pool_in_the_wrong_namespace_is_reported_when_the_Clarion_namespace_has_none()
     {

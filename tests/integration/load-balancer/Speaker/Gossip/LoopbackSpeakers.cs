@@ -47,6 +47,9 @@ internal sealed class LoopbackSpeakers : IDisposable
     /// <summary>The keys that all speakers use from the next step on.</summary>
     public ImmutableArray<byte[]> CurrentKeys { get; set; } = Keys;
 
+    /// <summary>The gossip port of the first speaker.</summary>
+    public int Port => ports[0];
+
     public ManualTime Time { get; } = new();
 
     public CapturingLogger Log { get; } = new();

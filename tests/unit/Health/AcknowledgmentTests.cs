@@ -1,0 +1,118 @@
+using Clarion.Api;
+using Clarion.Api.Reports;
+using Clarion.Model.Tracking;
+
+namespace Clarion.Tests.Unit.Health;
+
+/// <summary>Tests the annotation with which an operator acknowledges a legitimate layout.</summary>
+public sealed class AcknowledgmentTests
+{
+    private const string Annotation = "clarion-lb.dev/acknowledge";
+    private const string LanIp = "192.0.2.100";
+    private const string RoutedIp = "203.0.113.100";
+
+    [Theory]
+    [InlineData(RoutedIp)]
+    [InlineData("2001:db8::1")]
+    public void Routed_pool_has_a_notice_until_it_is_acknowledged(string ip) =>
+        AssertNoticeCanBeHidden(CreateLayer2Cluster(ip), "NoNodeOnSubnet");
+
+    [Theory]
+    [InlineData("192.0.2.12/32", "NoNodeOnSubnet")]
+    [InlineData("192.0.2.12/24", "OwnerNotOnSubnet")]
+    public void Owner_with_a_host_address_has_a_notice_until_it_is_acknowledged(string otherNodeAddress, string code)
+    {
+        var cluster = CreateLayer2Cluster(LanIp);
+        SetAddress(cluster, "a", "192.0.2.11/32");
+        SetAddress(cluster, "b", otherNodeAddress);
+
+        AssertNoticeCanBeHidden(cluster, code);
+    }
+
+    [Fact]
+    public void BGP_pool_in_the_node_subnet_has_a_notice_until_it_is_acknowledged()
+    {
+        var cluster = new TestCluster("a").AddBgpAdvertisement().AddPeer("router").AddService("web", LanIp, "a")
+            .AddSession("a", TestCluster.Established("router", $"{LanIp}/32"));
+
+        AssertNoticeCanBeHidden(cluster, "BgpPoolOnLink");
+    }
+
+    [Fact]
+    public void Acknowledged_notice_returns_when_it_becomes_a_problem()
+    {
+        var cluster = CreateLayer2Cluster(LanIp);
+        cluster.ChangeReport("b", report => report with { Membership = new() { Tiebreaker = "ApiServer" } });
+        AssertNoticeCanBeHidden(cluster, "NoTiebreaker");
+
+        cluster.ChangeReport("b", report => report with { Membership = new() { Tiebreaker = "None" } });
+        Assert.Equal("Degraded NoTiebreaker", cluster.Summarize(LanIp));
+        Assert.DoesNotContain(Annotation, cluster.Evaluate(LanIp).Findings[0].Format(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Acknowledgment_does_not_apply_to_another_pool_or_on_a_Service()
+    {
+        const string OtherIp = "198.51.100.1";
+        var cluster = CreateLayer2Cluster(RoutedIp).AddService("other", OtherIp, "a").Reply("a", OtherIp)
+            .Annotate("other", Annotation, "NoNodeOnSubnet");
+        Acknowledge(cluster, "NoNodeOnSubnet");
+        var otherPool = TestCluster.Parse(Kinds.IPAddressPool, "other", """{"addresses":["198.51.100.0/24"]}""");
+        cluster.Configuration = cluster.Configuration with { Pools = [.. cluster.Configuration.Pools, otherPool] };
+
+        Assert.Equal("Healthy", cluster.Summarize(RoutedIp));
+        Assert.Equal("Healthy UnknownAnnotation NoNodeOnSubnet", cluster.Summarize(OtherIp));
+    }
+
+    [Theory]
+    [InlineData("NoNodeOnSubent")]
+    [InlineData("SplitBrain")]
+    public void Code_that_cannot_be_acknowledged_is_reported_and_the_others_apply(string code)
+    {
+        var cluster = CreateLayer2Cluster(RoutedIp).Reply("b", RoutedIp);
+        Acknowledge(cluster, $"{code}, NoNodeOnSubnet");
+
+        var warning = Assert.Single(new ConfigurationTracker().Update(cluster.Configuration).Warnings);
+        Assert.Contains($"\"{code}\"", warning.Message, StringComparison.Ordinal);
+        Assert.Equal("Degraded SplitBrain", cluster.Summarize(RoutedIp));
+    }
+
+    [Fact]
+    public void IP_that_another_program_announces_is_unknown_once_its_pool_is_acknowledged()
+    {
+        var cluster = new TestCluster("a").AddService("web", RoutedIp, "a");
+        Assert.Equal("Down NoMatchingAdvertisement", cluster.Summarize(RoutedIp));
+
+        Acknowledge(cluster, "UnannouncedPool");
+        Assert.Equal("Unknown AnnouncedExternally", cluster.Summarize(RoutedIp));
+
+        cluster.AddL2Advertisement("""{"nodeSelectors":[{"matchLabels":{"typo":"true"}}]}""");
+        Assert.Equal("Down NoMatchingAdvertisement", cluster.Summarize(RoutedIp));
+    }
+
+    private static TestCluster CreateLayer2Cluster(string ip) =>
+        new TestCluster("a", "b").AddL2Advertisement().AddService("web", ip, "a").Reply("a", ip);
+
+    private static void AssertNoticeCanBeHidden(TestCluster cluster, string code)
+    {
+        var notice = Assert.Single(cluster.Evaluate().GetAllFindings());
+        Assert.Contains($"add {code} to the annotation {Annotation}", notice.Format(), StringComparison.Ordinal);
+
+        Acknowledge(cluster, code);
+        Assert.Empty(cluster.Evaluate().GetAllFindings());
+    }
+
+    private static void Acknowledge(TestCluster cluster, string codes)
+    {
+        var pool = cluster.Configuration.Pools.Single();
+        var metadata = pool.Metadata with { Annotations = new Dictionary<string, string> { [Annotation] = codes } };
+        cluster.Configuration = cluster.Configuration with { Pools = [pool with { Metadata = metadata }] };
+    }
+
+    private static void SetAddress(TestCluster cluster, string node, string address) => cluster.ChangeReport(
+        node,
+        report => report with
+        {
+            Host = new HostSection { Interfaces = [report.Host.Interfaces[0] with { Addresses = [address] }] },
+        });
+}
