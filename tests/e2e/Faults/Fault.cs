@@ -23,6 +23,12 @@ public sealed record Fault(string Name, Outage Outage, string? Diagnosis)
     /// <summary>The script that runs once the Service works. It is null if the fault exists from the start.</summary>
     public string? Inject { get; init; }
 
+    /// <summary>
+    /// The script that repairs a fault that exists from the start, and keeps the Service. If such a fault causes an
+    /// outage and has no script, the repair is to delete the Service and its pool.
+    /// </summary>
+    public string? Repair { get; init; }
+
     public FaultScope Scope { get; init; }
 
     /// <summary>

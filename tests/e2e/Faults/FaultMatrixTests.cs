@@ -11,7 +11,8 @@ namespace Clarion.Tests.E2E.Faults;
 
 /// <summary>
 /// Runs the fault matrix (docs/development.md). If a real client fails, <c>clarion check</c> must not report success.
-/// If the client succeeds, no verdict may be Down. All faults are one test, so that a failure stops no other fault.
+/// If the client succeeds, no verdict may be Down. After the repair, no warning may remain. All faults are one test,
+/// so that a failure stops no other fault.
 /// </summary>
 [NeedsLabCluster]
 [Trait("suite", "faults")]
@@ -20,7 +21,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
     private const int DefaultPairCount = 12;
 
     /// <summary>The number of faults with <see cref="FaultScope.Service"/> that run at the same time.</summary>
-    private const int MaxConcurrentTrials = 3;
+    private const int MaxConcurrentTrials = 5;
 
     /// <summary>The values of <c>$N</c> are 101 to 250. The two Services that always exist use 97 and 98.</summary>
     private const int FirstNumber = 101;
@@ -81,12 +82,15 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
             CancellationToken = Cancellation,
         };
         await Parallel.ForEachAsync(trials[true], options, async (faults, _) => await RunTrialAsync(faults));
+        await EnsureWorkingClusterAsync();
         foreach (var faults in trials[false])
         {
-            await EnsureWorkingClusterAsync();
-            await RunTrialAsync(faults);
+            // A trial that passes has verified the recovery itself.
+            if (!await RunTrialAsync(faults))
+                await EnsureWorkingClusterAsync();
         }
 
+        await EnsureWorkingClusterAsync();
         var summary = $"{failedTrials.Count} of {trialCount} faults and pairs failed with CLARION_FAULT_SEED={seed}.";
         await Console.Error.WriteLineAsync($"  {summary}");
         Assert.True(failedTrials.IsEmpty, $"{summary}\n{string.Join('\n', failedTrials)}");
@@ -122,7 +126,8 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
     private static string GetName(Fault[] faults) => string.Join(" + ", faults.Select(fault => fault.Name));
 
     /// <summary>Runs one trial, restores the cluster and prints the result.</summary>
-    private async Task RunTrialAsync(Fault[] faults)
+    /// <returns>Whether the trial has passed.</returns>
+    private async Task<bool> RunTrialAsync(Fault[] faults)
     {
         var start = TimeProvider.System.GetTimestamp();
         var number = FirstNumber + (Interlocked.Increment(ref trialCount) % NumberCount);
@@ -131,6 +136,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
         try
         {
             await service.RunAsync("restore", Cancellation);
+            await BgpCanary.RunAsync("retry has_next_hops 3", Cancellation);
         }
         catch (CommandFailedException exception)
         {
@@ -147,6 +153,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
         }
 
         await Console.Error.WriteLineAsync($"  {line}");
+        return problems.Count == 0;
     }
 
     /// <summary>Replaces the cluster if it does not recover from the previous fault, which is a failure.</summary>

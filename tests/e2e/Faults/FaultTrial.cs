@@ -9,6 +9,7 @@ namespace Clarion.Tests.E2E.Faults;
 /// <item>Create the Service. Unless the fault exists from the start, wait until the client and the check pass.</item>
 /// <item>Inject the faults. For a single fault, wait until the client has the expected result.</item>
 /// <item>Run both checks. A silent outage fails the trial at once. A diagnosis may take several rounds.</item>
+/// <item>Repair the faults, and wait until the client succeeds and <c>clarion warnings</c> lists nothing.</item>
 /// </list>
 /// </remarks>
 internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> faults, CancellationToken cancellation)
@@ -29,13 +30,13 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
     {
         try
         {
-            await service.RunAsync($"{faults[0].Prepare}\ncreate_service", cancellation);
+            await service.RunAsync($"PHASE=prepare\n{faults[0].Prepare}\nPHASE=create create_service", cancellation);
             if (faults[0].Inject is not null)
                 await WaitUntilWorkingAsync();
             foreach (var script in faults.Select(fault => fault.Inject).OfType<string>())
-                await service.RunAsync(script, cancellation);
+                await service.RunAsync($"PHASE=inject\n{script}", cancellation);
             var problems = await ObserveAsync();
-            return new TrialResult(observation, problems);
+            return new TrialResult(observation, problems.Count > 0 ? problems : await RepairAsync());
         }
         catch (Exception exception) when (exception is CommandFailedException or TimeoutException)
         {
@@ -43,11 +44,36 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
         }
     }
 
+    /// <summary>Repairs the faults, and returns the warnings that do not expire.</summary>
+    private async Task<IReadOnlyList<string>> RepairAsync()
+    {
+        if (SingleFault is { Inject: null, Repair: null, Outage: not Outage.None })
+        {
+            await service.RunAsync("restore", cancellation);
+        }
+        else
+        {
+            await service.RunAsync($"revert inject\n{SingleFault?.Repair}", cancellation);
+            await WaitForClientAsync("after the repair");
+        }
+
+        var start = TimeProvider.System.GetTimestamp();
+        while (true)
+        {
+            var warnings = await service.ListWarningsAsync(cancellation);
+            if (warnings.Count == 0 || TimeProvider.System.GetElapsedTime(start) > Timeout)
+                return [.. warnings.Select(line => $"The repair leaves a warning: {line}")];
+            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellation);
+        }
+    }
+
+    private Task<IReadOnlyList<ClientResult>> WaitForClientAsync(string when) => Eventually.WaitUntilAsync(
+        $"the client succeeds {when}", Timeout, service.RequestAsync,
+        results => !results.Any(result => result.HasFailed), cancellation);
+
     private async Task WaitUntilWorkingAsync()
     {
-        await Eventually.WaitUntilAsync(
-            "the client succeeds before the fault", Timeout, service.RequestAsync,
-            results => !results.Any(result => result.HasFailed), cancellation);
+        await WaitForClientAsync("before the fault");
         await Eventually.WaitUntilAsync(
             "the verdict is Healthy and no step fails before the fault", Timeout, service.CheckFromClientAsync,
             check => check.Entries.Count > 0

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
 
@@ -27,6 +28,15 @@ internal sealed class FaultyService(LabCluster cluster, ServiceSetup setup, int 
         triesToConnect
             ? CheckAsync("without a route", "clarion check $NAME", cancellation)
             : CheckAsync("with --no-connect", "clarion check $NAME --no-connect", cancellation);
+
+    /// <summary>Returns the lines of <c>clarion warnings</c>, without those about the concurrent trials.</summary>
+    public async Task<IReadOnlyList<string>> ListWarningsAsync(CancellationToken cancellation)
+    {
+        var lines = WarningsOutput.Parse(await CreateCommand("clarion warnings -o json").RunAsync(cancellation));
+
+        // Trials have numbers with three digits, unlike the Services that always exist.
+        return [.. lines.Where(line => !Regex.IsMatch(line, $@"^fault-(?!{number})\d\d\d"))];
+    }
 
     private async Task<CheckOutput> CheckAsync(string location, string command, CancellationToken cancellation) =>
         CheckOutput.Parse(location, await CreateCommand($"{command} -o json").RunAsync(cancellation));

@@ -38,6 +38,9 @@ public sealed record ServiceSetup
     /// <summary>The addresses of the pool. By default, the pool has only the IPs that the client connects to.</summary>
     public string? Pool { get; init; }
 
+    /// <summary>The reason codes that the pool acknowledges, in addition to that of being full.</summary>
+    public string Acknowledge { get; init; } = "";
+
     public string AdvertisementKind { get; init; } = "L2Advertisement";
 
     /// <summary>Additional fields of the advertisement's spec.</summary>
@@ -68,7 +71,7 @@ public sealed record ServiceSetup
     public string FormatVariables(int number) =>
         $"""
          N={number} NAME=fault-{number} CLIENT={Client}
-         IP4="{IPv4}" IP6="{IPv6}"
+         IP4="{IPv4}" IP6="{IPv6}" ACKNOWLEDGE="{Acknowledge}"
          POOL="{Pool ?? (IPv6 is null ? "$IP4/32" : "$IP4/32, '$IP6/128'")}"
          ADVERTISEMENT_KIND={AdvertisementKind} ADVERTISEMENT="{Advertisement}"
          ENDPOINTS={Endpoints} PROTOCOL={(IsUdp ? "UDP" : "TCP")} SPEC="{Spec}" ANNOTATIONS="{Annotations}"

@@ -3,7 +3,8 @@
 # mostly need NAME (the Service, its pool and its advertisement), IP4 and IP6.
 #
 # A function that changes the cluster registers the opposite command with `undo`. `restore` runs these commands in
-# reverse order, so it also cleans up after a script that failed halfway.
+# reverse order, so it also cleans up after a script that failed halfway. `revert` runs only those of one
+# PHASE: prepare, create or inject.
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 readonly STATE=/run/kube-lab
@@ -11,17 +12,22 @@ readonly PREFER_N1='preferredNodeSelectors: [{weight: 100, preference: {matchLab
 
 # ---- Basics
 
-undo() { echo "$*" >>"$STATE/$NAME.undo"; }
+undo() { echo "$*" >>"$STATE/$NAME.${PHASE:-create}"; }
 
-restore() {
-    local command status=0
-    [ -e "$STATE/$NAME.undo" ] || return 0
-    while read -r command; do
-        eval "$command" </dev/null || { echo "Failed: $command" >&2; status=1; }
-    done < <(tac "$STATE/$NAME.undo")
-    rm "$STATE/$NAME.undo"
+# revert PHASE...
+revert() {
+    local phase command status=0
+    for phase in "$@"; do
+        [ -e "$STATE/$NAME.$phase" ] || continue
+        while read -r command; do
+            eval "$command" </dev/null || { echo "Failed: $command" >&2; status=1; }
+        done < <(tac "$STATE/$NAME.$phase")
+        rm "$STATE/$NAME.$phase"
+    done
     return "$status"
 }
+
+restore() { revert inject create prepare; }
 
 # on HOST COMMAND...
 on() { nsenter "--net=/run/netns/kl-$1" "${@:2}"; }
@@ -66,7 +72,8 @@ print_object() {
 # print_pool NAME: the pool is reserved for the fault's Service, so that the Service need not name it.
 print_pool() {
     print_object IPAddressPool "$1" \
-        "addresses: [$POOL], serviceAllocation: {serviceSelectors: [{matchLabels: {fault: $NAME}}]}"
+        "addresses: [$POOL], serviceAllocation: {serviceSelectors: [{matchLabels: {fault: $NAME}}]}" \
+        "clarion-lb.dev/acknowledge: 'PoolExhausted,$ACKNOWLEDGE'"
 }
 
 print_advertisement() {
@@ -92,8 +99,14 @@ create_service() {
 
 # advertise FIELDS: replaces the additional fields of the advertisement's spec.
 advertise() { print_advertisement "$1" | apply; }
+reset_advertisement() { advertise "$ADVERTISEMENT"; }
+reset_service() { print_service | kubectl replace --validate=false -f -; }
 
-patch_service() { kubectl patch service "$NAME" --type=merge -p "$1"; }
+patch_service() {
+    undo reset_service
+    kubectl patch service "$NAME" --type=merge -p "$1"
+}
+
 set_target_port() { patch_service "spec: {ports: [{port: 80, protocol: $PROTOCOL, targetPort: $1}]}"; }
 
 # apply_peer FIELDS [ANNOTATIONS]
@@ -208,10 +221,37 @@ isolate_port() {
     on lan ip link set "$1" nomaster
 }
 
+# find_processes NODE PROGRAM: prints the IDs of the node's processes whose name starts with PROGRAM.
+find_processes() {
+    ip netns pids "kl-$1" | xargs ps -o pid=,comm= -p | awk -v name="$2" 'index($2, name) == 1 { print $1 }' | xargs
+}
+
+# take_port NODE PROTOCOL PORT: kills the node's speaker, and binds the port before its successor can.
+take_port() {
+    # shellcheck disable=SC2016
+    background nsenter "--net=/run/netns/kl-$1" perl -MIO::Socket::INET -e '
+        my @options = (Proto => $ARGV[0], LocalPort => $ARGV[1], $ARGV[0] eq "tcp" ? (Listen => 1) : ());
+        select(undef, undef, undef, 0.02) until $socket = IO::Socket::INET->new(@options);
+        sleep' "$2" "$3"
+    # shellcheck disable=SC2046
+    kill -KILL $(find_processes "$1" clarion)
+}
+
+# lose_addresses NODE SECONDS: removes the node's addresses and routes for some time, as after a lost DHCP lease.
+lose_addresses() {
+    local routes
+    routes=$({ on "$1" ip -4 route; on "$1" ip -6 route; } | sed -n '/ via /s/^/route replace /p')
+    on "$1" ip address flush dev eth0 scope global
+    sleep "$2"
+    on "$1" ip address add "10.89.0.1${1#n}/24" dev eth0
+    on "$1" ip address add "fd89::1${1#n}/64" dev eth0 nodad
+    on "$1" ip -batch - <<<"$routes"
+}
+
 # freeze NODE PROGRAM: stops the node's process with SIGSTOP.
 freeze() {
     local pids
-    pids=$(ip netns pids "kl-$1" | xargs ps -o pid=,comm= -p | awk -v name="$2" '$2 == name { print $1 }' | xargs)
+    pids=$(find_processes "$1" "$2")
     undo "kill -CONT $pids 2>/dev/null || true"
     # shellcheck disable=SC2086
     kill -STOP $pids
@@ -256,7 +296,7 @@ has_next_hops() {
 # Makes the router reject the host routes of the Service.
 reject_routes() {
     local ipv4="ip prefix-list NODES seq $N deny $IP4/32" ipv6="ipv6 prefix-list NODES seq $N deny $IP6/128"
-    undo "vty configure 'no $ipv4' 'no $ipv6'"
+    undo "vty configure 'no $ipv4' 'no $ipv6' end 'clear bgp * soft in'"
     vty configure "$ipv4" "$ipv6" end 'clear bgp * soft in'
 }
 

@@ -22,15 +22,17 @@ internal static class AddressFaults
         new Fault("requested IP is in no pool", Outage.IPv4, "Down AddressNotInPool.*10.89.0.50")
         {
             Setup = SingleStack with { Annotations = "metallb.io/loadBalancerIPs: 10.89.0.50" },
+            Repair = "ANNOTATIONS= reset_service",
         },
         new Fault("requested pool does not exist", Outage.Both, "Down UnknownPool.*typo")
         {
             Setup = ServiceSetup.Layer2 with { Annotations = "metallb.io/address-pool: typo" },
+            Repair = "ANNOTATIONS= reset_service",
         },
         new Fault("pool outside the subnet", Outage.Both, "NoNodeOnSubnet") { Setup = OutsideSubnet },
         new Fault("pool outside the subnet with an on-link route", Outage.None, null)
         {
-            Setup = OutsideSubnet with { Client = "far" },
+            Setup = OutsideSubnet with { Client = "far", Acknowledge = "NoNodeOnSubnet" },
             Prepare = "add router route $IP4 dev eth0; add router route $IP6 dev eth0",
         },
         new Fault("requested IP is the gateway's", Outage.IPv4, "Down AddressReserved")
@@ -56,6 +58,7 @@ internal static class AddressFaults
         {
             Setup = ServiceSetup.Layer2 with { Annotations = "metallb.io/loadBalancerIPs: '$IP4,$IP6'" },
             Prepare = "add_service_ips stranger",
+            Repair = "revert prepare",
         },
         new Fault("another host takes the IP", Outage.Both, "failed NeighborForeignHost")
         {

@@ -27,7 +27,7 @@ internal static class BgpRouteFaults
         new Fault("advertisement names an unknown peer", Outage.Both, "Down NoPeer")
         {
             Setup = ServiceSetup.Bgp,
-            Inject = "advertise 'peers: [typo]'",
+            Inject = "undo reset_advertisement; advertise 'peers: [typo]'",
         },
         new Fault("one ECMP node drops the traffic", Outage.Both, "BgpTcp failed SynNoReply: .*node n2")
         {

@@ -36,6 +36,7 @@ internal static class BgpSessionFaults
         {
             Inject =
                 """
+                undo system delete bfdprofile standard
                 NAME=shared print_object BFDProfile standard '' | apply
                 change_peer "$PEER, bfdProfile: standard"
                 """,

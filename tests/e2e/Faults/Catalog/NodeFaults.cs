@@ -57,6 +57,20 @@ internal static class NodeFaults
         {
             Inject = "system delete pod -l component=speaker --field-selector spec.nodeName=n1; forget_neighbors",
         },
+        new Fault("another program has the gossip port", Outage.None, "Degraded PortUnavailable.*n1.*UDP port 7946")
+        {
+            Inject = "take_port n1 udp 7946; forget_neighbors",
+        },
+        new Fault("another program has the metrics port", Outage.None, null)
+        {
+            Inject = "take_port n2 tcp 9120; retry prints 'node n2 cannot open TCP port 9120' clarion warnings -o json",
+        },
+        new Fault("owner is without its address for some time", Outage.None, null)
+        {
+            // The speaker sends beacons while it has no address. It notices the loss within 30 s, and the return when
+            // the advertisement changes.
+            Inject = "lose_addresses n1 32; advertise ''; wait_for_beacons; wait_for_beacons",
+        },
         new Fault("all nodes are excluded by label", Outage.Both, "Down NodeLabeledExcludeBalancers")
         {
             Prepare =
@@ -64,11 +78,13 @@ internal static class NodeFaults
                 undo kubectl label nodes --all node.kubernetes.io/exclude-from-external-load-balancers-
                 kubectl label nodes --all node.kubernetes.io/exclude-from-external-load-balancers=
                 """,
+            Repair = "revert prepare",
         },
         new Fault("kube-proxy hangs on the only selected node", Outage.Both, "Layer2Tcp .* Syn(NotTranslated|NoReply)")
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "$(only n1)" },
             Prepare = "freeze n1 kube-proxy",
+            Repair = "revert prepare",
         },
         new Fault("node of the only pod loses its cable", Outage.Both, "Down (EndpointsOnDeadNode|NoEndpoints)")
         {

@@ -24,6 +24,7 @@ internal static class SecondLanFaults
         {
             Setup = Dmz with { Advertisement = "$(only n1)" },
             Prepare = "join_dmz n2",
+            Repair = "advertise ''",
         },
         new Fault("drain of the only node on the subnet is refused", Outage.None, null)
         {
@@ -60,6 +61,8 @@ internal static class SecondLanFaults
             Prepare = "join_dmz n1",
             Inject =
                 """
+                undo on n1 ip address add 192.0.2.11/24 dev eth1
+                undo on n1 ip address add fd92::11/64 dev eth1 nodad
                 on n1 ip address flush dev eth1 scope global
                 retry prints SubnetAddressLost clarion warnings -o json
                 """,
@@ -76,10 +79,27 @@ internal static class SecondLanFaults
             Prepare = "join_dmz n1 n2",
             Inject = "wait_for_beacons; isolate_port dmz-n1 br1",
         },
+        new Fault("switch starts to drop the beacons of the only owner", Outage.None, "ServedNetworkUnreachable.*n1")
+        {
+            Setup = Dmz with { Advertisement = "interfaces: [eth1], $(only n1)" },
+            Prepare = "join_dmz n1 n2 n3",
+            Inject =
+                """
+                # The other nodes send beacons only on the interfaces that an advertisement selects for them.
+                print_object L2Advertisement $NAME-others 'ipAddressPools: [fault-97], interfaces: [eth1]' | apply
+                wait_for_beacons
+                for hook in ingress egress; do
+                    add_chain lan netdev "$hook device dmz-n1 priority 0" 'ether type != { arp, ip, ip6 } drop'
+                done
+                retry prints ServedNetworkUnreachable clarion warnings -o json
+                wait_for_beacons
+                forget_neighbors
+                """,
+        },
         new Fault("rp_filter on an interface without an address", Outage.IPv4, "ReversePathWithoutAddress")
         {
             // The client's requests arrive on eth1, and the replies return through the nodes' LAN.
-            Setup = OnEth1 with { IPv6 = null },
+            Setup = OnEth1 with { IPv6 = null, Acknowledge = "NoNodeOnSubnet" },
             Prepare =
                 """
                 connect dmz eth1 br0 dmz-lan 10.89.0.96 fd89::96
@@ -92,7 +112,7 @@ internal static class SecondLanFaults
                     add $node route 192.0.2.100 via 10.89.0.96
                 done
                 """,
-            Inject = "for node in n1 n2; do on $node sysctl -qw net.ipv4.conf.eth1.rp_filter=2; done",
+            Inject = "for node in n1 n2; do set_sysctl $node net.ipv4.conf.eth1.rp_filter 2; done",
         },
     ];
 }

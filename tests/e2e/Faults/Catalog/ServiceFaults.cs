@@ -22,7 +22,7 @@ internal static class ServiceFaults
         },
         new Fault("annotation of another product", Outage.None, "Ignored ForeignAnnotation")
         {
-            Inject = "kubectl annotate service $NAME purelb.io/addresses=10.89.0.50",
+            Inject = "undo reset_service; kubectl annotate service $NAME purelb.io/addresses=10.89.0.50",
         },
         new Fault("selector matches no pod", Outage.Both, "Down NoEndpoints")
         {
@@ -58,19 +58,22 @@ internal static class ServiceFaults
         },
         new Fault("advertisement deleted", Outage.Both, "Down NoMatchingAdvertisement")
         {
-            Inject = "system delete l2advertisement $NAME; wait_until_unannounced",
+            Inject = "undo reset_advertisement; system delete l2advertisement $NAME; wait_until_unannounced",
         },
         new Fault("advertisement selects no node", Outage.Both, "Down NoMatchingAdvertisement")
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "$(only typo)" },
+            Repair = "advertise ''",
         },
         new Fault("advertisement lists a missing interface", Outage.Both, "Down InterfaceUnusable.*eth7")
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "interfaces: [eth7]" },
+            Repair = "advertise ''",
         },
         new Fault("Local policy without a pod on a selected node", Outage.Both, "Down NoLocalEndpoints")
         {
             Setup = ServiceSetup.Layer2 with { Advertisement = "$(only n1)", Spec = "externalTrafficPolicy: Local" },
+            Repair = "advertise ''",
         },
     ];
 }
