@@ -11,6 +11,9 @@ namespace Clarion.Tests.Unit.Model;
 /// <summary>Tests how the addresses of nodes and API servers are read and excluded from pools.</summary>
 public sealed class HostAddressTests
 {
+    private const string HowToAcknowledge =
+        "If this is intended, add ContainsHostAddress to the annotation clarion-lb.dev/acknowledge of the pool.";
+
     private readonly ConfigurationTracker tracker = new();
 
     [Fact]
@@ -46,7 +49,7 @@ public sealed class HostAddressTests
             ValidationReason.ContainsHostAddress.ToWarning(
                 new ObjectId("IPAddressPool", "first"), "spec.addresses",
                 "10.0.0.5 belongs to node \"n\", so Clarion never assigns it",
-                $"Remove it from pool \"first\". {HostAddress.HowToAllow}"),
+                $"Remove it from pool \"first\". {HostAddress.HowToAllow} {HowToAcknowledge}"),
             Assert.Single(configuration.Warnings));
     }
 
@@ -56,12 +59,19 @@ public sealed class HostAddressTests
     [InlineData("InternalIP", "10.0.0.0/24", "ContainsHostAddress")]
     public void Webhook_admits_a_pool_with_a_node_address_and_warns_once(string type, string entry, string code)
     {
-        var write = new ProposedWrite("IPAddressPool", null, Objects.CreatePool("first", 0, 1, entry));
+        var pool = Objects.CreatePool("first", 0, 1, entry);
+        var write = new ProposedWrite("IPAddressPool", null, pool);
         var hosts = HostAddressReader.Read([CreateNode("n", (type, "10.0.0.5"))], null, null);
         var result = AdmissionValidator.Validate(
             write, "metallb-system", new ConfigurationInput { HostAddresses = hosts }, []);
         Assert.Empty(result.Errors);
         Assert.Equal(code, Assert.Single(result.Warnings).Code);
+
+        var annotations = new Dictionary<string, string> { ["clarion-lb.dev/acknowledge"] = code };
+        var acknowledged = pool with { Metadata = pool.Metadata with { Annotations = annotations } };
+        Assert.Empty(AdmissionValidator.Validate(
+            new ProposedWrite("IPAddressPool", null, acknowledged), "metallb-system",
+            new ConfigurationInput { HostAddresses = hosts }, []).Warnings);
     }
 
     [Fact]
@@ -70,7 +80,7 @@ public sealed class HostAddressTests
         var configuration = Update("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5");
         Assert.EndsWith(
             "10.0.0.3 belongs to node \"n\", and 2 more, so Clarion never assigns them. "
-                + $"Remove them from pool \"first\". {HostAddress.HowToAllow}",
+                + $"Remove them from pool \"first\". {HostAddress.HowToAllow} {HowToAcknowledge}",
             DiagnosticText.Format(Assert.Single(configuration.Warnings)), StringComparison.Ordinal);
     }
 

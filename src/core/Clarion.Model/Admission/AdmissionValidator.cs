@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
+using Clarion.Model.Pools;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
 
@@ -94,7 +95,10 @@ public static class AdmissionValidator
         where write.After is IPAddressPool && pool.Name.Value == write.Metadata.Name
         from host in after.GetHostAddresses(pool)
         where !host.IsProtectedIn(pool)
-        select ValidationReason.SharedAddress.ToWarning(write.Source, "spec.addresses", host.DescribeRisk());
+        let notice = LayoutNotices.Apply(
+            ValidationReason.SharedAddress.ToWarning(write.Source, "spec.addresses", host.DescribeRisk()), pool)
+        where notice is not null
+        select notice;
 
     private static Diagnostic CreateWrongNamespaceError(ProposedWrite write, string ownNamespace) =>
         ValidationReason.NamespaceNotWatched.ToError(write.Source, "metadata.namespace",

@@ -38,8 +38,9 @@ internal static class HostAddressExclusion
             from pool in configuration.Pools
             let poolHosts = result.GetHostAddresses(pool).RemoveAll(host => !host.IsProtectedIn(pool))
             where !poolHosts.IsEmpty
-            select CreateWarning(pool, poolHosts, legacyName);
-        return result with { Warnings = [.. configuration.Warnings, .. warnings] };
+            let warning = CreateWarning(pool, poolHosts, legacyName)
+            select legacyName is null ? LayoutNotices.Apply(warning, pool) : warning;
+        return result with { Warnings = [.. configuration.Warnings, .. warnings.OfType<Diagnostic>()] };
     }
 
     private static Diagnostic CreateWarning(

@@ -69,6 +69,19 @@ internal static class AddressFaults
             Inject = "add_service_ips n3",
             Scope = FaultScope.Cluster,
         },
+        new Fault("IP is left on a node without an endpoint", Outage.Both, "Degraded AddressOnInterface.*n2")
+        {
+            // The pool has ranges, because nodes may share an address that a pool names individually.
+            Setup = ServiceSetup.Layer2 with
+            {
+                IPv4 = "10.89.0.60",
+                IPv6 = "fd89::60",
+                Pool = "$IP4/31, '$IP6/127'",
+                Spec = "externalTrafficPolicy: Local",
+            },
+            Inject = "add_service_ips n2; pin_neighbors n2",
+            Scope = FaultScope.ClusterAlone,
+        },
         new Fault("router uses proxy ARP", Outage.None, "failed NeighborProxyArp")
         {
             Setup = SingleStack,
