@@ -233,7 +233,7 @@ warnings:
     code: InterfaceUnusable
     field: ""
     detail: Node n1 cannot announce 192.0.2.10 on eth9 (Missing).
-    fix: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node.
+    fix: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node. If this is intended, add InterfaceUnusable to the annotation clarion-lb.dev/acknowledge of IPAddressPool "first".
     effect: None
     docs: reference/reasons.md#interfaceunusable
 notChecked:

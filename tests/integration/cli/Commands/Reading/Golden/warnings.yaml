@@ -128,12 +128,9 @@ warnings:
     code: InterfaceUnusable
     field: ""
     detail: Node n1 cannot announce 192.0.2.10 on eth9 (Missing).
-    fix: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node.
+    fix: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node. If this is intended, add InterfaceUnusable to the annotation clarion-lb.dev/acknowledge of IPAddressPool "first".
     effect: None
     docs: reference/reasons.md#interfaceunusable
 notChecked:
 - "The announcements of node n3 were not checked: the Node is not Ready."
-- "The speaker on n2 was not queried: cannot get pods/proxy metallb-system/speaker-2: error trying to reach service: connection refused"
-- "The speaker on n3 was not queried: cannot get pods/proxy metallb-system/speaker-3: error trying to reach service: connection refused"
-- "The speaker on n4 was not queried: cannot get pods/proxy metallb-system/speaker-4: error trying to reach service: connection refused"
 exit 1
