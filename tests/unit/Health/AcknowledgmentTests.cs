@@ -41,12 +41,12 @@ public sealed class AcknowledgmentTests
     [Fact]
     public void Acknowledged_notice_returns_when_it_becomes_a_problem()
     {
-        var cluster = CreateLayer2Cluster(LanIp);
-        cluster.ChangeReport("b", report => report with { Membership = new() { Tiebreaker = "ApiServer" } });
-        AssertNoticeCanBeHidden(cluster, "NoTiebreaker");
+        var cluster = new TestCluster("a", "b")
+            .ReportPeer("a", new MembershipPeer { Node = "b", Icmp = "Blocked", Gossip = "Reachable" });
+        AssertNoticeCanBeHidden(cluster, "IcmpBlocked");
 
-        cluster.ChangeReport("b", report => report with { Membership = new() { Tiebreaker = "None" } });
-        Assert.Equal("Degraded NoTiebreaker", cluster.Summarize(LanIp));
+        cluster.AddL2Advertisement().AddService("web", LanIp, "a").Reply("a", LanIp);
+        Assert.Equal("Degraded IcmpBlocked", cluster.Summarize(LanIp));
         Assert.DoesNotContain(Annotation, cluster.Evaluate(LanIp).Findings[0].Format(), StringComparison.Ordinal);
     }
 

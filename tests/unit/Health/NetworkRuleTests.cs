@@ -45,6 +45,16 @@ public sealed class NetworkRuleTests
             cluster.Evaluate(DmzIp).Findings[0].Diagnostic.Message);
     }
 
+    [Theory]
+    [InlineData(null, "Healthy OwnerNotOnSubnet")]
+    [InlineData("NotRunning", "Degraded OwnerNotOnSubnet")]
+    public void Unlisted_interface_without_an_address_is_a_problem_only_after_a_failure(string? fault, string expected)
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", OnDmz with { UnusableReason = fault });
+
+        Assert.Equal(expected, ReplyOnBoth(AddInterface(cluster, "n2", Addressless), "n2", DmzIp).Summarize(DmzIp));
+    }
+
     [Fact]
     public void Listed_interface_without_an_address_is_healthy()
     {

@@ -131,11 +131,8 @@ internal sealed class NetworkRules : HealthRules
                 .WithCause($"No node has an interface in the subnet of {DescribePool(ip, cluster)}");
         }
 
-        // Listing an interface without an address states that it is on the IP's network. So does a /32 in the subnet.
-        var hasHostAddressInSubnet = owner.Network.Interfaces
-            .Where(item => item.IsUsable && (listed.IsEmpty || listed.Contains(item.Name)))
-            .Any(item => item.HostPrefixes.Any(host => subnet.Key.Contains(host.Network)));
-        var isAttached = hasHostAddressInSubnet || (hasAddresslessInterface && !listed.IsEmpty);
+        // Listing an interface without an address states that it is on the IP's network.
+        var isAttached = (hasAddresslessInterface && !listed.IsEmpty) || SeemsAttached(owner, listed, subnet, cluster);
         var effect = isAttached ? DiagnosticEffect.None : DiagnosticEffect.Degraded;
         var interfaces = listed.IsEmpty ? "no interface" : $"no listed interface ({NameList.Format(listed)})";
         var problem = $"has {interfaces} in subnet {subnet.Key}, which is configured on "
@@ -143,6 +140,22 @@ internal sealed class NetworkRules : HealthRules
         return Layer2HealthReason.OwnerNotOnSubnet
             .ToFinding(effect, CauseRank.Node, $"Node {owner.Name} announces {ip}, but {problem}")
             .WithCause($"The announcing node {problem}", owner.Name);
+    }
+
+    /// <summary>
+    /// Returns whether a node has a /32 or /128 address in a subnet, or an interface without any address. The latter
+    /// does not count after a failure of the nodes in the subnet, because the node is then only the last resort.
+    /// </summary>
+    private static bool SeemsAttached(
+        ObservedNode owner, ImmutableArray<string> listed, IGrouping<Prefix, NodeName> subnet, ObservedCluster cluster)
+    {
+        var selected = owner.Network.Interfaces
+            .Where(item => item.IsUsable && (listed.IsEmpty || listed.Contains(item.Name))).ToList();
+        if (selected.Exists(item => item.HostPrefixes.Any(host => subnet.Key.Contains(host.Network))))
+            return true;
+        return selected.Exists(item => item.Families.IsEmpty && item.MayFaceClients(subnet.Key.Network, listed))
+            && subnet.Select(name => cluster.NodesByName[name]).Any(node => node.Report is not null
+                && node.Network.Interfaces.Any(item => item.IsUsable && item.Subnets.Contains(subnet.Key)));
     }
 
     private static string DescribePool(IpAddress ip, ObservedCluster cluster) =>

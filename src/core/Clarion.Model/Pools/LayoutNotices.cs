@@ -15,7 +15,7 @@ public static class LayoutNotices
     [
         "AddressReservedInSubnet", "BgpPoolOnLink", "ContainsHostAddress", "FamilyMissing", "FamilyNotAdvertised",
         "GossipBlocked", "IcmpBlocked", "InterfaceUnusable", "NodeNetworkUnreachable", "NoNodeOnSubnet",
-        "NoTiebreaker", "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
+        "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
         "SharedAddress", "StrictArpDisabled", "UnannouncedPool",
     ];
 

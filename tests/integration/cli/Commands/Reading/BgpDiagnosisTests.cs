@@ -49,13 +49,13 @@ public sealed class BgpDiagnosisTests
     }
 
     [Fact]
-    public async Task Warnings_command_reports_incomplete_checks_when_a_speaker_does_not_respond()
+    public async Task Warnings_command_reports_incomplete_checks_when_a_speaker_has_no_report()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Remove("Layer2View");
+        api.Remove("SpeakerReport");
         var run = await RecordedCli.RunAsync(api, "warnings");
         Assert.StartsWith("No problems found, but some checks could not be run.", run.Output, StringComparison.Ordinal);
-        Assert.Equal(1, run.Output.Split("The speaker on n1 was not queried").Length - 1);
+        Assert.Equal(1, run.Output.Split("the speaker has not written a SpeakerReport").Length - 1);
     }
 
     [Theory]
