@@ -64,8 +64,15 @@ internal static class AddressFaults
         {
             Inject = "add_service_ips stranger; pin_neighbors stranger",
         },
-        new Fault("IP is configured on another node", Outage.None, "failed NeighborOtherNode")
+        new Fault("IP is configured on another node", Outage.None, "Degraded AddressOnInterface.*n3")
         {
+            // An IP that the pool names individually would be a floating IP.
+            Setup = ServiceSetup.Layer2 with
+            {
+                IPv4 = "10.89.0.60",
+                IPv6 = "fd89::60",
+                Pool = "$IP4/31, '$IP6/127'",
+            },
             Inject = "add_service_ips n3",
             Scope = FaultScope.Cluster,
         },
