@@ -166,6 +166,7 @@ nav:
       - Dashboard: operations/dashboard.md
       - Monitoring: operations/monitoring.md
       - Upgrades: operations/upgrades.md
+      - Large clusters: operations/large-clusters.md
       - Security: operations/security.md
       - FAQ: operations/faq.md
   - Benchmarks:

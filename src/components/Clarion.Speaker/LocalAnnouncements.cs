@@ -5,58 +5,78 @@ using Clarion.Speaker.Layer2;
 namespace Clarion.Speaker;
 
 /// <summary>An immutable snapshot of the Services that this node announces on layer 2.</summary>
-/// <param name="Placements">The placements of the Services that this node owns.</param>
-internal sealed record LocalAnnouncements(ImmutableDictionary<ServiceName, ServicePlacement> Placements)
+internal sealed record LocalAnnouncements
 {
-    public static readonly LocalAnnouncements None = new(ImmutableDictionary<ServiceName, ServicePlacement>.Empty);
+    public static readonly LocalAnnouncements None = new();
+
+    /// <summary>The placements of the Services that this node owns.</summary>
+    public SnapshotMap<ServiceName, ServicePlacement> Placements { get; private init; } =
+        SnapshotMap<ServiceName, ServicePlacement>.Empty;
+
+    /// <summary>
+    /// The addresses of those Services. Each address has the union of its Services' interfaces. If any of its Services
+    /// uses all interfaces (an empty list), so does the address.
+    /// </summary>
+    public SnapshotMap<IpAddress, AnnouncedAddress> Addresses { get; private init; } =
+        SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
+
+    private SnapshotMap<IpAddress, ServicePlacement[]> PlacementsByAddress { get; init; } =
+        SnapshotMap<IpAddress, ServicePlacement[]>.Empty;
+
+    /// <summary>Returns the Services of this node that use an address.</summary>
+    public IEnumerable<ServiceName> GetServices(IpAddress address) =>
+        PlacementsByAddress.GetValueOrDefault(address, []).Select(placement => placement.Service);
 
     /// <summary>
     /// Returns the snapshot with the changed placements applied, or this instance if none of them involves this node.
     /// </summary>
     public LocalAnnouncements Apply(ReadOnlySpan<ServicePlacement> changes, NodeName self)
     {
-        var builder = Placements.ToBuilder();
+        var result = this;
         foreach (var change in changes)
-        {
-            if (change.Owner == self)
-                builder[change.Service] = change;
-            else
-                builder.Remove(change.Service);
-        }
-
-        var placements = builder.ToImmutable();
-        return ReferenceEquals(placements, Placements) ? this : new LocalAnnouncements(placements);
+            result = result.WithPlacement(change.Service, change.Owner == self ? change : null);
+        return result;
     }
 
-    /// <summary>
-    /// Returns the distinct addresses in sorted order. Each address has the union of its Services' interfaces. If any
-    /// of its Services uses all interfaces (an empty list), so does the address.
-    /// </summary>
-    public ImmutableArray<AnnouncedAddress> GetAddresses()
+    private LocalAnnouncements WithPlacement(ServiceName service, ServicePlacement? placement)
     {
-        var interfaces = new SortedDictionary<IpAddress, ImmutableSortedSet<string>>();
-        foreach (var placement in Placements.Values)
+        var previous = Placements.GetValueOrDefault(service);
+        if (previous == placement)
+            return this;
+
+        var placements = placement is null ? Placements.Remove(service) : Placements.SetItem(service, placement);
+        var result = this with { Placements = placements };
+        foreach (var address in (previous?.Addresses ?? []).Union(placement?.Addresses ?? []))
         {
-            var names = placement.Interfaces.ToImmutableSortedSet(StringComparer.Ordinal);
-            foreach (var address in placement.Addresses)
-            {
-                if (!interfaces.TryGetValue(address, out var existing))
-                    interfaces[address] = names;
-                else if (existing.IsEmpty || names.IsEmpty)
-                    interfaces[address] = [];
-                else
-                    interfaces[address] = existing.Union(names);
-            }
+            var users = PlacementsByAddress.GetValueOrDefault(address, []).Where(user => user.Service != service);
+            if (placement?.Addresses.Contains(address) == true)
+                users = users.Append(placement);
+            result = result.WithAddress(address, [.. users]);
         }
 
-        var inService = Placements.Values
-            .SelectMany(placement => placement.Addresses.Except(placement.NewAddresses)).ToHashSet();
-        return
-        [
-            .. interfaces.Select(entry => new AnnouncedAddress(entry.Key, [.. entry.Value])
+        return result;
+    }
+
+    private LocalAnnouncements WithAddress(IpAddress address, ServicePlacement[] users)
+    {
+        if (users.Length == 0)
+        {
+            return this with
             {
-                IsNew = !inService.Contains(entry.Key),
-            }),
-        ];
+                Addresses = Addresses.Remove(address),
+                PlacementsByAddress = PlacementsByAddress.Remove(address),
+            };
+        }
+
+        var interfaces = users.Any(user => user.Interfaces.IsEmpty) ? [] : users.SelectMany(user => user.Interfaces);
+        var announced = new AnnouncedAddress(address, [.. interfaces.Distinct().Order(StringComparer.Ordinal)])
+        {
+            IsNew = users.All(user => user.NewAddresses.Contains(address)),
+        };
+        return this with
+        {
+            Addresses = Addresses.SetItem(address, announced),
+            PlacementsByAddress = PlacementsByAddress.SetItem(address, users),
+        };
     }
 }

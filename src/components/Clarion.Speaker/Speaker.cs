@@ -73,8 +73,9 @@ public sealed class Speaker : IDisposable
             () => Links?.Current,
             time,
             logger);
-        configurations = new ConfigurationView(
-            informers.Configuration, () => Volatile.Read(ref planningLoop)?.Signal());
+        void WakePlanningLoop() => Volatile.Read(ref planningLoop)?.Signal();
+        configurations = new ConfigurationView(informers.Configuration, WakePlanningLoop);
+        AddLoop("previous owners", token => informers.StartupOwners.RunAsync(WakePlanningLoop, token));
         foreach (var informer in informers.All)
         {
             AddLoop(new HostedLoop(informer.Resource, informer.RunAsync)

@@ -137,7 +137,12 @@ public static class SpeakerFactory
         {
             var owner = $"Clarion {options.Version}, {options.Namespace}/{options.Pod} on {options.Node} "
                 + $"of the cluster at {client.ServerHost}";
-            speaker.AddLoop("snapshot", new SnapshotFile(file, owner, informers.All, time, logger).RunAsync);
+            var snapshot = new SnapshotFile(file, owner, informers.All, time, logger)
+            {
+                GetClaims = () => gossip.Owners,
+                OnClaimsRestored = claims => informers.StartupOwners.Restored = claims,
+            };
+            speaker.AddLoop("snapshot", snapshot.RunAsync);
         }
 
         return speaker;

@@ -159,7 +159,7 @@ internal sealed class SpeakerLoop : IDisposable
     private bool IsAnnouncerWaitOver(Instant now)
     {
         syncedSince ??= now;
-        return informers.Layer2Statuses.IsSynced || now - syncedSince >= AnnouncersSyncTimeout;
+        return informers.StartupOwners.IsSynced || now - syncedSince >= AnnouncersSyncTimeout;
     }
 
     private void PublishPlan()

@@ -61,6 +61,35 @@ public sealed class FloodTests
     }
 
     [Fact]
+    public async Task Cost_of_a_new_address_does_not_grow_with_the_number_of_addresses()
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await using var speaker = await Speaker.StartIdleAsync(lan.Node);
+
+        var fewAddresses = await MeasureAsync(320);
+        var manyAddresses = await MeasureAsync(5130);
+
+        Assert.InRange(manyAddresses, 1, 3 * fewAddresses);
+        // This address was added in a block that the socket filter did not cover yet.
+        await Wait.UntilAsync(
+            async () => (await lan.Client.RunAsync($"{Arping.Once} -I eth0 10.10.20.9")).Code == 0,
+            () => speaker.QueryAsync("unanswered"));
+        Assert.NotEqual(0, long.Parse((await ReadCounterAsync()).Split(' ')[2], null));
+
+        async Task<long> MeasureAsync(int count)
+        {
+            await speaker.Host.WriteLineAsync($"cost {count}");
+            return long.Parse((await speaker.Host.WaitForLineAsync("cost")).Split(' ')[1], null);
+        }
+
+        async Task<string> ReadCounterAsync()
+        {
+            await speaker.Host.WriteLineAsync("counters");
+            return await speaker.Host.WaitForLineAsync("counter 10.10.20.9 ");
+        }
+    }
+
+    [Fact]
     public async Task Speaker_replies_for_each_of_many_noncontiguous_addresses()
     {
         await using var lan = await LabLan.CreateAsync();

@@ -34,6 +34,8 @@ internal static class AnnounceCommand
     private static ImmutableArray<IpAddress> otherNodeAddresses = [];
     private static ImmutableHashSet<IpAddress> previouslyAnnounced = [];
     private static HostNetwork? network;
+    private static AnnouncedAddress[] requested = [];
+    private static bool isMeasuring;
 
     public static async Task<int> RunAsync(string[] arguments)
     {
@@ -56,7 +58,7 @@ internal static class AnnounceCommand
             },
             TimeProvider.System,
             loggers.CreateLogger<Layer2Announcer>(),
-            outcomes => Write($"outcome {string.Join(' ', outcomes.Select(Format))}"));
+            OnOutcomes);
         var runTask = Task.WhenAll(monitor.RunAsync(stopSource.Token), announcer.RunAsync(stopSource.Token));
         await monitor.WaitForChangeAsync(null, stopSource.Token);
         Write("ready");
@@ -68,13 +70,49 @@ internal static class AnnounceCommand
         return 0;
     }
 
+    private static void OnOutcomes(SnapshotMap<IpAddress, AnnouncementOutcome> outcomes)
+    {
+        if (isMeasuring)
+            return;
+        var addresses = requested.Select(item => item.Address).Union(outcomes.Keys).Where(outcomes.ContainsKey);
+        Write($"outcome {string.Join(' ', addresses.Select(address => Format(outcomes[address])))}");
+    }
+
+    /// <summary>
+    /// Announces consecutive addresses from 10.10.0.0, and the last 50 of them one at a time. Returns the fewest bytes
+    /// that one step allocated, because the repeated announcements of earlier addresses allocate too.
+    /// </summary>
+    private static long MeasureNewAddress(Layer2Announcer announcer, int count)
+    {
+        isMeasuring = true;
+        var addresses = SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
+        var fewestBytes = long.MaxValue;
+        for (var i = 0; i < count; i++)
+        {
+            var address = IpAddress.ParseOrThrow($"10.10.{i / 256}.{i % 256}");
+            addresses = addresses.SetItem(address, new AnnouncedAddress(address, []));
+            if (i < count - 50)
+                continue;
+            var before = GC.GetTotalAllocatedBytes(precise: true);
+            announcer.Announce(addresses);
+            SpinWait.SpinUntil(() => announcer.View.Outcomes.ContainsKey(address));
+            fewestBytes = Math.Min(fewestBytes, GC.GetTotalAllocatedBytes(precise: true) - before);
+        }
+
+        return fewestBytes;
+    }
+
     private static void HandleCommand(string[] tokens, Layer2Announcer announcer, LinkMonitor monitor)
     {
         switch (tokens[0])
         {
             case "set":
                 network = HostNetwork.Read(monitor.Current!, out _);
-                announcer.Announce([.. tokens.Skip(1).Select(Parse)]);
+                requested = [.. tokens.Skip(1).Select(Parse)];
+                announcer.Announce(requested.ToSnapshotMap(item => item.Address, item => item));
+                break;
+            case "cost":
+                Write($"cost {MeasureNewAddress(announcer, int.Parse(tokens[1], null))}");
                 break;
             case "nodes":
                 otherNodeAddresses = [.. tokens.Skip(1).Select(IpAddress.ParseOrThrow)];

@@ -27,6 +27,7 @@ internal sealed class BgpStatusReporter(
     TimeProvider time) : IDisposable
 {
     private readonly LoopSignal signal = new(time);
+    private readonly HashSet<ServiceName> advertised = [];
     private NodeRoutes? routes;
     private NodeRoutes? reportedRoutes;
 
@@ -52,7 +53,7 @@ internal sealed class BgpStatusReporter(
             if (Volatile.Read(ref routes) is { } current && !ReferenceEquals(current, reportedRoutes))
                 EnqueueChangedServices(current);
             var hasWritten = reportedRoutes is not null && await signal.WaitWithHeartbeatAsync(
-                statusReconciler.ReconcileBatchAsync(GetDesiredStatus, cancellationToken), cancellationToken);
+                statusReconciler.ReconcileBatchAsync(UpdateReport, cancellationToken), cancellationToken);
             if (!hasWritten)
                 await signal.WaitAsync(statusReconciler.NextDeadline, cancellationToken);
         }
@@ -71,17 +72,22 @@ internal sealed class BgpStatusReporter(
         var previous = reportedRoutes ?? NodeRoutes.None;
         reportedRoutes = current;
         foreach (var service in current.Services.GetChangedKeys(previous.Services))
-        {
             statusReconciler.Enqueue(service);
-            if (!previous.Services.ContainsKey(service) && !WasAdvertised(service))
-                RecordNodeAssignedEvent(service);
-        }
     }
 
-    private DesiredAnnouncement GetDesiredStatus(ServiceName service) =>
-        reportedRoutes!.Services.TryGetValue(service, out var peers)
-            ? new DesiredAnnouncement(true, peers)
-            : DesiredAnnouncement.None;
+    /// <summary>Runs when the status of a Service is due, so that Events are coalesced like the writes.</summary>
+    private DesiredAnnouncement UpdateReport(ServiceName service)
+    {
+        if (!reportedRoutes!.Services.TryGetValue(service, out var peers))
+        {
+            advertised.Remove(service);
+            return DesiredAnnouncement.None;
+        }
+
+        if (advertised.Add(service) && !WasAdvertised(service))
+            RecordNodeAssignedEvent(service);
+        return new DesiredAnnouncement(true, peers);
+    }
 
     private void RecordNodeAssignedEvent(ServiceName name)
     {

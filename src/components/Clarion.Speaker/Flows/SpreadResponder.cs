@@ -50,7 +50,10 @@ internal sealed class SpreadResponder(
             {
                 arp.SetFilter(PacketFilter.CreateArp(plan.Nodes.Keys));
                 ndp.SetFilter(PacketFilter.CreateNeighborDiscovery(plan.Nodes.Keys));
-                groups.TryUpdate(new InterfacePlan(index, interfaceName, mac, [.. plan.Nodes.Keys], 0));
+                groups.TryUpdate(new InterfacePlan(index, interfaceName, mac, Ipv6Epoch: 0, PathVersion: 0)
+                {
+                    Addresses = plan.Nodes.Keys.ToSnapshotMap(address => address, _ => new AddressCounters()),
+                });
                 spreader.SetPlan(plan, Instant.Now(time));
             }
 

@@ -1,11 +1,13 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Reports;
 using Clarion.Flows.Linux;
 using Clarion.Flows.Planning;
 using Clarion.Flows.Rules;
 using Clarion.Hosting.Loops;
+using Clarion.Inputs;
 using Clarion.Inputs.Flows;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
@@ -155,7 +157,7 @@ internal sealed class StableFlows : IPlanConsumer
     {
         using var changes = new ChangeDetector(signal.Set);
         FlowServices.Watch(changes, informers.Services, informers.EndpointSlices);
-        changes.Watch(informers.Nodes);
+        changes.Watch(informers.Nodes, AffectsFlows);
         changes.Watch(informers.SpeakerPods);
         changes.Watch(informers.ConfigurationStates!);
         MembershipState? membership = null;
@@ -178,6 +180,12 @@ internal sealed class StableFlows : IPlanConsumer
             await Task.Delay(DebounceInterval, time, cancellationToken);
         }
     }
+
+    /// <summary>Returns false for a kubelet's periodic status update, which changes nothing that flows use.</summary>
+    private bool AffectsFlows(ObjectChange<Node> change) => change is not { Before: { } before, After: { } after }
+        || before.Spec.Unschedulable != after.Spec.Unschedulable
+        || FactsReader.Read(before, options.Eligibility) != FactsReader.Read(after, options.Eligibility)
+        || !FlowNodes.GetInternalAddresses(before).SequenceEqual(FlowNodes.GetInternalAddresses(after));
 
     /// <summary>
     /// Returns whether Clarion is being uninstalled. An uninstall revokes the speaker's API permissions, whereas a

@@ -48,30 +48,45 @@ internal sealed class ActiveInterfaceSet(ResponderThread thread, NeighborBinding
 
     /// <summary>Opens, updates and closes sockets to match the plans.</summary>
     /// <param name="plans">The plan of every usable interface.</param>
-    /// <param name="counters">The counters, which must include every planned address.</param>
     /// <param name="scheduleInputs">Receives the inputs for the announcement schedule.</param>
-    public void Apply(
-        ImmutableArray<InterfacePlan> plans,
-        IReadOnlyDictionary<IpAddress, AddressCounters> counters,
-        List<AnnouncementInput> scheduleInputs)
+    public void Apply(ImmutableArray<InterfacePlan> plans, List<AnnouncementInput> scheduleInputs)
     {
+        var previouslyActive = interfaces.Values.ToList();
         CloseStaleInterfaces(plans, scheduleInputs);
-        foreach (var plan in plans)
-            OpenOrUpdate(plan, new ResponderTable(plan.Index, new OwnedAddresses(plan.Mac, plan.Addresses), counters));
-        thread.SetSockets([.. interfaces.Values.SelectMany(active => new[] { active.Arp, active.Ndp })]);
         AreAllGroupsJoined = true;
-        foreach (var plan in plans.Where(plan => interfaces.ContainsKey(plan.Index)))
+        foreach (var plan in plans)
         {
+            var previous = Find(plan.Index)?.Plan;
+            var owned = new OwnedAddresses(plan.Mac, plan.Addresses.ContainsKey);
+            OpenOrUpdate(plan, new ResponderTable(plan.Index, owned, plan.Addresses));
+            if (!interfaces.ContainsKey(plan.Index))
+                continue;
             AreAllGroupsJoined &= groups.TryUpdate(plan);
-            scheduleInputs.Add(new AnnouncementInput.AddressesOwned(plan.Index, plan.Mac, plan.Addresses)
-            {
-                PathVersion = plan.PathVersion,
-            });
+            scheduleInputs.Add(CreateScheduleInput(previous, plan));
         }
+
+        if (!interfaces.Values.SequenceEqual(previouslyActive))
+            thread.SetSockets([.. interfaces.Values.SelectMany(active => new[] { active.Arp, active.Ndp })]);
     }
 
     /// <summary>Leaves all multicast groups. The responder thread closes the sockets.</summary>
     public void Dispose() => groups.Dispose();
+
+    private static AnnouncementInput CreateScheduleInput(InterfacePlan? previous, InterfacePlan plan)
+    {
+        if (previous is null || previous.Mac != plan.Mac || previous.PathVersion != plan.PathVersion)
+        {
+            return new AnnouncementInput.AddressesOwned(plan.Index, plan.Mac, [.. plan.Addresses.Keys.Order()])
+            {
+                PathVersion = plan.PathVersion,
+            };
+        }
+
+        var changed = plan.Addresses.GetChangedKeys(previous.Addresses);
+        var added = changed.Where(plan.Addresses.ContainsKey).Order();
+        var removed = changed.Where(address => !plan.Addresses.ContainsKey(address));
+        return new AnnouncementInput.AddressesChanged(plan.Index, [.. added], [.. removed]);
+    }
 
     private void CloseStaleInterfaces(ImmutableArray<InterfacePlan> plans, List<AnnouncementInput> scheduleInputs)
     {

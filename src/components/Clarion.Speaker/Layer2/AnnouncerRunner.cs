@@ -10,7 +10,7 @@ namespace Clarion.Speaker.Layer2;
 /// </summary>
 internal sealed class AnnouncerRunner(
     AnnouncerFactory factory,
-    Action<ImmutableArray<AnnouncementOutcome>> onOutcome,
+    Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome,
     TimeProvider time,
     ILogger logger)
 {
@@ -18,7 +18,7 @@ internal sealed class AnnouncerRunner(
     private InterfaceExclusion? desiredExclusion;
     private IAnnouncer? currentAnnouncer;
     private long createdAtNanoseconds;
-    private DesiredAddresses? desired;
+    private SnapshotMap<IpAddress, AnnouncedAddress>? desired;
 
     /// <summary>Why the announcer is not ready, or <c>null</c> if it is ready.</summary>
     public string? NotReadyReason => Volatile.Read(ref currentAnnouncer) is { } announcer
@@ -62,10 +62,10 @@ internal sealed class AnnouncerRunner(
     }
 
     /// <summary>Replaces the complete set of addresses to announce.</summary>
-    public void Announce(ImmutableArray<AnnouncedAddress> addresses)
+    public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
     {
         // No announcer exists before the first list. The loop creates one and passes the list to it.
-        if (Interlocked.Exchange(ref desired, new DesiredAddresses(addresses)) is null)
+        if (Interlocked.Exchange(ref desired, addresses) is null)
             Volatile.Read(ref signal)?.Set();
         else
             Volatile.Read(ref currentAnnouncer)?.Announce(addresses);
@@ -111,11 +111,11 @@ internal sealed class AnnouncerRunner(
     /// </summary>
     private void AnnounceLatest(IAnnouncer announcer)
     {
-        DesiredAddresses? snapshot;
+        SnapshotMap<IpAddress, AnnouncedAddress>? snapshot;
         do
         {
             snapshot = Volatile.Read(ref desired);
-            announcer.Announce(snapshot!.Addresses);
+            announcer.Announce(snapshot!);
         }
         while (snapshot != Volatile.Read(ref desired));
     }
@@ -131,11 +131,5 @@ internal sealed class AnnouncerRunner(
                 return exclusion;
             await loopSignal.WaitAsync(null, cancellationToken);
         }
-    }
-
-    /// <summary>Wraps the address list in a reference type so that it can be exchanged atomically.</summary>
-    private sealed class DesiredAddresses(ImmutableArray<AnnouncedAddress> addresses)
-    {
-        public ImmutableArray<AnnouncedAddress> Addresses => addresses;
     }
 }

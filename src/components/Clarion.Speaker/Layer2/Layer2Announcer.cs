@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Clarion.Hosting.Loops;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Announcing;
+using Clarion.Neighbors.Interfaces;
 using Clarion.Speaker.Layer2.Conflicts;
 using Clarion.Speaker.Layer2.Responders;
 using Microsoft.Extensions.Logging;
@@ -14,9 +15,9 @@ namespace Clarion.Speaker.Layer2;
 /// </summary>
 /// <remarks>
 /// One loop owns all state, and a dedicated <see cref="ResponderThread"/> sends the replies. When the addresses, the
-/// interfaces or a conflict verdict change, the loop takes these steps:
+/// interfaces or a conflict verdict change, the loop takes these steps for the affected addresses:
 /// <list type="number">
-/// <item><see cref="Layer2Plan"/> assigns the addresses to the usable interfaces.</item>
+/// <item><see cref="Layer2Plan"/> finds the usable interfaces.</item>
 /// <item><see cref="ConflictMonitor"/> probes new addresses and holds back those that may be in use.</item>
 /// <item><see cref="ActiveInterfaceSet"/> opens the sockets and publishes the addresses to the responder thread.</item>
 /// <item><see cref="AnnouncementSchedule"/> schedules the announcements, which never precede step 3.</item>
@@ -36,23 +37,12 @@ public sealed class Layer2Announcer(
     Layer2Options options,
     TimeProvider clock,
     ILogger<Layer2Announcer> logger,
-    Action<ImmutableArray<AnnouncementOutcome>> onOutcome) : IAnnouncer
+    Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome) : IAnnouncer
 {
     /// <summary>
     /// The delay before a failed socket operation is retried, unless another change triggers a new plan first.
     /// </summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
-
-    /// <summary>
-    /// The pause between two plans, per address. Every plan covers all addresses and takes about 15 µs per address. The
-    /// pause keeps planning from using most of the CPU when thousands of addresses arrive one after another.
-    /// </summary>
-    private static readonly TimeSpan PlanPausePerAddress = TimeSpan.FromMicroseconds(50);
-
-    /// <summary>
-    /// The longest pause between two plans. A longer pause would delay the reaction to a second node failure.
-    /// </summary>
-    private static readonly TimeSpan MaxPlanPause = TimeSpan.FromMilliseconds(50);
 
     private const string WaitingForSockets = "waiting for sockets on the network interfaces";
 
@@ -60,14 +50,13 @@ public sealed class Layer2Announcer(
     private readonly Outbox<Announcement> outbox = new();
     private readonly ConcurrentQueue<ImmutableArray<IpAddress>> reannounceRequests = new();
     private readonly byte[] frame = new byte[Announcement.MaxLength];
-    private Layer2DesiredState desired = Layer2DesiredState.Empty;
-    private Layer2DesiredState? appliedDesired;
+    private SnapshotMap<IpAddress, AnnouncedAddress> desired = SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
+    private SnapshotMap<IpAddress, AnnouncedAddress> applied = SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
     private LinkSnapshot? appliedLinks;
+    private Layer2Plan plan = new([], []);
     private Instant? retryAt;
-    private Instant nextPlanAllowedAt;
-    private bool needsReplan;
-    private IReadOnlyDictionary<IpAddress, AddressCounters> counters = new Dictionary<IpAddress, AddressCounters>();
-    private ImmutableArray<AnnouncementOutcome> outcomes = [];
+    private SnapshotMap<IpAddress, AddressCounters> counters = SnapshotMap<IpAddress, AddressCounters>.Empty;
+    private SnapshotMap<IpAddress, AnnouncementOutcome> outcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
     private AnnouncerView view = AnnouncerView.Empty;
     private ResponderThread? responderThread;
     private LoopSignal? signal;
@@ -106,10 +95,9 @@ public sealed class Layer2Announcer(
     /// Replaces the complete set of addresses to announce. Unchanged addresses are not announced again. Does not block
     /// and may be called from any thread.
     /// </summary>
-    /// <param name="addresses">The addresses, without duplicates.</param>
-    public void Announce(ImmutableArray<AnnouncedAddress> addresses)
+    public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
     {
-        Volatile.Write(ref desired, new Layer2DesiredState(addresses));
+        Volatile.Write(ref desired, addresses);
         Signal();
     }
 
@@ -139,7 +127,6 @@ public sealed class Layer2Announcer(
         var conflicts = new ConflictMonitor(options, schedule.SharedPacer, bindings, logger);
         using var interfaces = new ActiveInterfaceSet(runningThread, bindings, logger);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        appliedDesired = null;
         appliedLinks = null;
         retryAt = null;
         Volatile.Write(ref responderThread, runningThread);
@@ -150,8 +137,8 @@ public sealed class Layer2Announcer(
             {
                 Iterate(runningThread, interfaces, conflicts);
                 var deadline = Instant.Earliest(schedule.NextDeadline, conflicts.NextDeadline);
-                if (needsReplan && appliedLinks is not null)
-                    deadline = Instant.Earliest(deadline, nextPlanAllowedAt);
+                if (conflicts.Changes.Count > 0)
+                    loopSignal.Set();
                 await loopSignal.WaitAsync(Instant.Earliest(deadline, retryAt), cancellationToken);
             }
         }
@@ -193,19 +180,8 @@ public sealed class Layer2Announcer(
             throw new InvalidOperationException("The ARP and NDP responder thread stopped unexpectedly.", exception);
         var now = Instant.Now(clock);
         var links = linkMonitor.Current;
-        var desiredState = Volatile.Read(ref desired);
-        needsReplan |= links != appliedLinks || desiredState != appliedDesired || interfaces.HasBrokenSockets
-            || now >= retryAt;
         if (links is not null)
-        {
-            needsReplan |= conflicts.RefreshSubnets();
-            if (needsReplan && now >= nextPlanAllowedAt)
-            {
-                ApplyDesiredState(links, desiredState, interfaces, conflicts);
-                var pause = PlanPausePerAddress * desiredState.Addresses.Length;
-                nextPlanAllowedAt = Instant.Now(clock) + (pause < MaxPlanPause ? pause : MaxPlanPause);
-            }
-        }
+            ApplyChanges(links, interfaces, conflicts, now);
 
         while (reannounceRequests.TryDequeue(out var addresses))
         {
@@ -220,56 +196,106 @@ public sealed class Layer2Announcer(
             conflicts.Iterate(links, interfaces, outbox, now);
         schedule.OnDeadline(now, outbox);
         SendAnnouncements(interfaces);
-        needsReplan |= conflicts.Changes.Count > 0;
-        conflicts.Changes.Clear();
     }
 
-    private void ApplyDesiredState(
-        LinkSnapshot links, Layer2DesiredState desiredState, ActiveInterfaceSet interfaces, ConflictMonitor conflicts)
+    /// <summary>Replans the addresses that have changed, or all addresses if a usable interface has changed.</summary>
+    private void ApplyChanges(LinkSnapshot links, ActiveInterfaceSet interfaces, ConflictMonitor conflicts, Instant now)
     {
-        appliedLinks = links;
-        appliedDesired = desiredState;
-        needsReplan = false;
-        var plan = Layer2Plan.Create(links, options.ExcludedInterfaces, desiredState.Addresses);
-        foreach (var removed in counters.Keys.Except(desiredState.Addresses.Select(item => item.Address)))
-            conflicts.RemoveAddress(removed);
-        Volatile.Write(ref counters, desiredState.Addresses.ToDictionary(
-            item => item.Address, item => counters.GetValueOrDefault(item.Address) ?? new AddressCounters()));
+        var current = Volatile.Read(ref desired);
+        var needsFullPlan = conflicts.RefreshSubnets() || interfaces.HasBrokenSockets || now >= retryAt;
+        if (!needsFullPlan && links == appliedLinks && current == applied && conflicts.Changes.Count == 0)
+            return;
+
+        SortedSet<IpAddress> changed = [.. current.GetChangedKeys(applied), .. conflicts.Changes.Items];
+        conflicts.Changes.Clear();
+        applied = current;
+        if (links != appliedLinks)
+        {
+            var previous = plan;
+            plan = Layer2Plan.Create(links, options.ExcludedInterfaces);
+            needsFullPlan |= appliedLinks is null || !plan.Interfaces.SequenceEqual(previous.Interfaces);
+            appliedLinks = links;
+            changed.UnionWith(
+                outcomes.Values.Where(item => !item.UnusableInterfaces.IsEmpty).Select(item => item.Address));
+        }
+
+        if (needsFullPlan || !interfaces.AreAllSocketsOpen)
+        {
+            foreach (var broken in interfaces.BrokenInterfaces)
+                conflicts.RemoveInterface(broken);
+            conflicts.SetInterfaces(plan.Interfaces);
+            changed.UnionWith(current.Keys.Concat(outcomes.Keys));
+        }
+
+        UpdateInterfaces(changed, interfaces, conflicts);
+        PublishOutcomes(changed, interfaces, conflicts);
+    }
+
+    private void UpdateInterfaces(
+        SortedSet<IpAddress> changed, ActiveInterfaceSet interfaces, ConflictMonitor conflicts)
+    {
+        foreach (var address in changed)
+        {
+            if (applied.TryGetValue(address, out var announced))
+            {
+                conflicts.SetAddress(announced);
+                counters = counters.SetItem(address, counters.GetValueOrDefault(address) ?? new AddressCounters());
+            }
+            else
+            {
+                conflicts.RemoveAddress(address);
+                counters = counters.Remove(address);
+            }
+        }
+
         var scheduleInputs = new List<AnnouncementInput>();
-        var now = Instant.Now(clock);
-        foreach (var broken in interfaces.BrokenInterfaces)
-            conflicts.RemoveInterface(broken);
-        conflicts.SetInterfaces(plan.Interfaces);
-        foreach (var address in desiredState.Addresses)
-            conflicts.SetAddress(address);
-        var allowed = plan.Interfaces.Select(item =>
-            item with { Addresses = item.Addresses.RemoveAll(address => !conflicts.IsAllowed(item.Index, address)) });
-        interfaces.Apply([.. allowed], counters, scheduleInputs);
+        interfaces.Apply([.. plan.Interfaces.Select(AddAllowedAddresses)], scheduleInputs);
         foreach (var closed in plan.Interfaces.Where(item => !interfaces.IsActive(item.Name)))
             conflicts.RemoveInterface(closed.Index);
+        var now = Instant.Now(clock);
         foreach (var input in scheduleInputs)
             schedule.Handle(input, now, outbox);
         SendAnnouncements(interfaces);
         retryAt = interfaces is { AreAllSocketsOpen: true, AreAllGroupsJoined: true } ? null : now + RetryDelay;
+
+        InterfacePlan AddAllowedAddresses(InterfacePlan item)
+        {
+            var allowed = (interfaces.Find(item.Index)?.Plan ?? item).Addresses;
+            foreach (var address in changed)
+            {
+                var isAllowed = applied.TryGetValue(address, out var announced)
+                    && InterfaceRules.IsSelected(item.Name, announced.Interfaces)
+                    && conflicts.IsAllowed(item.Index, address);
+                allowed = isAllowed ? allowed.SetItem(address, counters[address]) : allowed.Remove(address);
+            }
+
+            return item with { Addresses = allowed };
+        }
+    }
+
+    private void PublishOutcomes(SortedSet<IpAddress> changed, ActiveInterfaceSet interfaces, ConflictMonitor conflicts)
+    {
+        var previous = outcomes;
+        foreach (var address in changed)
+        {
+            var outcome = applied.TryGetValue(address, out var announced)
+                ? conflicts.ApplyVerdicts(plan.CreateOutcome(announced, interfaces.IsActive))
+                : null;
+            outcomes = outcome is null ? outcomes.Remove(address) : outcomes.SetItem(address, outcome);
+        }
+
         var areSocketsReady = interfaces is { HasActiveInterface: true, AreAllSocketsOpen: true };
         Volatile.Write(ref notReadyReason, plan.NoInterfaceMessage ?? (areSocketsReady ? null : WaitingForSockets));
-        var plannedOutcomes = plan.Outcomes.Select(
-            outcome => interfaces.AreAllSocketsOpen ? outcome : RemoveInactiveInterfaces(outcome, interfaces));
-        ImmutableArray<AnnouncementOutcome> currentOutcomes =
-            [.. plannedOutcomes.Select(conflicts.ApplyVerdicts).OfType<AnnouncementOutcome>()];
         Volatile.Write(ref view, new AnnouncerView(
             [.. plan.Interfaces.Select(item => item.Name).Where(interfaces.IsActive)], plan.UnusableInterfaces,
-            currentOutcomes, counters)
+            outcomes, counters)
         {
             NoInterfaceMessage = plan.NoInterfaceMessage,
             Unanswered = Unanswered,
         });
-        ReportOutcomes(currentOutcomes);
+        if (outcomes != previous)
+            onOutcome(outcomes);
     }
-
-    private static AnnouncementOutcome RemoveInactiveInterfaces(
-        AnnouncementOutcome outcome, ActiveInterfaceSet interfaces) =>
-        outcome with { Interfaces = [.. outcome.Interfaces.Where(interfaces.IsActive)] };
 
     private void SendAnnouncements(ActiveInterfaceSet interfaces)
     {
@@ -287,14 +313,6 @@ public sealed class Layer2Announcer(
         }
 
         outbox.Clear();
-    }
-
-    private void ReportOutcomes(ImmutableArray<AnnouncementOutcome> current)
-    {
-        if (current.AsSpan().SequenceEqual(outcomes.AsSpan()))
-            return;
-        outcomes = current;
-        onOutcome(current);
     }
 
     /// <summary>Clears the schedule, so that the next run announces every address again.</summary>

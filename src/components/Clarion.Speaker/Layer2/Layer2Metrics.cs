@@ -34,7 +34,7 @@ internal static class Layer2Metrics
     }
 
     private static IEnumerable<Measurement<long>> ObserveConflicts(Layer2Protocol layer2) =>
-        from outcome in layer2.AnnouncerView.Outcomes
+        from outcome in layer2.AnnouncerView.Outcomes.Values
         where outcome.Conflicts.Any(conflict => !conflict.IsNode)
         select new Measurement<long>(1, new KeyValuePair<string, object?>("ip", outcome.Address));
 }

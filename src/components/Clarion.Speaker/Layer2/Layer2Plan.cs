@@ -3,21 +3,16 @@ using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Speaker.Layer2;
 
-/// <summary>
-/// The assignment of addresses to interfaces. It is a pure function of the links, the exclusion list and the desired
-/// addresses.
-/// </summary>
+/// <summary>The interfaces on which this node can announce, given the links and the exclusion list.</summary>
 /// <param name="Interfaces">
 /// Every usable interface. Interfaces without addresses are included so that their sockets are already open when
 /// needed.
 /// </param>
-/// <param name="Outcomes">The outcome of every address, in the requested order.</param>
 /// <param name="UnusableInterfaces">
 /// Every unusable interface. Those that are down or have no carrier come first, because they are the easiest to fix.
 /// </param>
 internal sealed record Layer2Plan(
     ImmutableArray<InterfacePlan> Interfaces,
-    ImmutableArray<AnnouncementOutcome> Outcomes,
     ImmutableArray<UnusableInterface> UnusableInterfaces)
 {
     /// <summary>
@@ -43,8 +38,7 @@ internal sealed record Layer2Plan(
         }
     }
 
-    public static Layer2Plan Create(
-        LinkSnapshot links, InterfaceExclusion exclusion, ImmutableArray<AnnouncedAddress> desired)
+    public static Layer2Plan Create(LinkSnapshot links, InterfaceExclusion exclusion)
     {
         var stack = new LinkStack(links, exclusion);
         var verdicts = new Dictionary<string, InterfaceVerdict>();
@@ -52,8 +46,7 @@ internal sealed record Layer2Plan(
             verdicts[link.Name] = InterfaceRules.Evaluate(GetProperties(link, stack), exclusion);
         var usable = links.Links.Where(link => verdicts[link.Name] == InterfaceVerdict.Usable).ToImmutableArray();
         return new Layer2Plan(
-            [.. usable.Select(link => CreateInterfacePlan(link, stack, desired))],
-            [.. desired.Select(entry => CreateOutcome(entry, usable, verdicts))],
+            [.. usable.Select(link => CreateInterfacePlan(link, stack))],
             [
                 .. verdicts.Where(entry => entry.Value != InterfaceVerdict.Usable)
                     .OrderByDescending(entry => entry.Value).ThenBy(entry => entry.Key, StringComparer.Ordinal)
@@ -61,30 +54,19 @@ internal sealed record Layer2Plan(
             ]);
     }
 
-    private static InterfacePlan CreateInterfacePlan(
-        Link link, LinkStack stack, ImmutableArray<AnnouncedAddress> desired) =>
-        new InterfacePlan(link.Index, link.Name, link.Mac!.Value,
-            [
-                .. desired.Where(entry => InterfaceRules.IsSelected(link.Name, entry.Interfaces))
-                    .Select(entry => entry.Address),
-            ],
-            link.Ipv6Epoch,
-            stack.GetPathVersion(link));
+    /// <summary>Returns the outcome that an address has if no other host uses it.</summary>
+    /// <param name="isActive">Returns whether the sockets of an interface are open.</param>
+    public AnnouncementOutcome CreateOutcome(AnnouncedAddress desired, Func<string, bool> isActive)
+    {
+        var usable = Interfaces.Select(item => item.Name);
+        var selected = usable.Where(name => InterfaceRules.IsSelected(name, desired.Interfaces) && isActive(name));
+        var unusable = desired.Interfaces.Except(usable).Select(name => UnusableInterfaces.FirstOrDefault(
+            entry => entry.Name == name, new UnusableInterface(name, InterfaceVerdict.Missing)));
+        return new AnnouncementOutcome(desired.Address, [.. selected.Order(StringComparer.Ordinal)], [.. unusable]);
+    }
 
-    private static AnnouncementOutcome CreateOutcome(
-        AnnouncedAddress desired, ImmutableArray<Link> usable, Dictionary<string, InterfaceVerdict> verdicts) =>
-        new AnnouncementOutcome(desired.Address,
-            [
-                .. usable.Select(link => link.Name)
-                    .Where(name => InterfaceRules.IsSelected(name, desired.Interfaces))
-                    .Order(StringComparer.Ordinal),
-            ],
-            [
-                .. desired.Interfaces
-                    .Select(name => new UnusableInterface(
-                        name, verdicts.GetValueOrDefault(name, InterfaceVerdict.Missing)))
-                    .Where(unusable => unusable.Verdict != InterfaceVerdict.Usable),
-            ]);
+    private static InterfacePlan CreateInterfacePlan(Link link, LinkStack stack) =>
+        new(link.Index, link.Name, link.Mac!.Value, link.Ipv6Epoch, stack.GetPathVersion(link));
 
     private static InterfaceProperties GetProperties(Link link, LinkStack stack) => new()
     {
@@ -102,21 +84,11 @@ internal sealed record Layer2Plan(
 /// <param name="Index">The interface index.</param>
 /// <param name="Name">The interface name.</param>
 /// <param name="Mac">The MAC address of the interface.</param>
-/// <param name="Addresses">The addresses, in announcement order.</param>
 /// <param name="Ipv6Epoch">A counter that changes when the interface has lost its multicast group memberships.</param>
 /// <param name="PathVersion">A number that changes when the interface may have moved to another switch port.</param>
-internal sealed record InterfacePlan(
-    InterfaceIndex Index,
-    string Name,
-    MacAddress Mac,
-    ImmutableArray<IpAddress> Addresses,
-    int Ipv6Epoch,
-    int PathVersion = 0);
-
-/// <summary>
-/// The complete set of addresses to announce, wrapped in a reference type so that it can be replaced atomically.
-/// </summary>
-internal sealed record Layer2DesiredState(ImmutableArray<AnnouncedAddress> Addresses)
+internal sealed record InterfacePlan(InterfaceIndex Index, string Name, MacAddress Mac, int Ipv6Epoch, int PathVersion)
 {
-    public static Layer2DesiredState Empty { get; } = new([]);
+    /// <summary>The addresses, each with its counters. They are added after conflict detection.</summary>
+    public SnapshotMap<IpAddress, AddressCounters> Addresses { get; init; } =
+        SnapshotMap<IpAddress, AddressCounters>.Empty;
 }

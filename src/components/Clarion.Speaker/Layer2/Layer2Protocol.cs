@@ -37,7 +37,9 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     {
         statuses = new ServiceStatusReconciler<ServiceL2Status>(
             client, StatusKinds.Layer2, informers.Layer2Statuses, informers.Nodes, options, time, logger);
-        reporter = new Layer2Reporter(informers, events, statuses, options, time);
+        var staleStatuses = new StaleStatusCollector(
+            client, service => Announcements.Placements.ContainsKey(service), options, time, logger);
+        reporter = new Layer2Reporter(informers, events, statuses, staleStatuses, options, time);
         announcer = new AnnouncerRunner(network.CreateAnnouncer, OnOutcomesChanged, time, logger);
         var exclusion = new ExclusionWatcher(informers.ExcludedInterfaces, announcer, time, logger);
         var interfaceReporter = new InterfaceReporter(announcer, informers, events, options, time, logger);
@@ -52,6 +54,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
             new HostedLoop("interface exclusion", exclusion.RunAsync) { LastIteration = () => exclusion.LastIteration },
             new HostedLoop("interfaces", interfaceReporter.RunAsync),
             new HostedLoop("node settings", Host.RunAsync),
+            new HostedLoop("stale statuses", staleStatuses.RunAsync),
             new HostedLoop("reports", reporter.RunAsync) { LastIteration = () => reporter.LastIteration },
         ];
     }
@@ -100,7 +103,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
             return;
         hasPlan = true;
         Volatile.Write(ref announcements, plan.Owned);
-        announcer.Announce(plan.Owned?.GetAddresses() ?? []);
+        announcer.Announce(Announcements.Addresses);
         if (plan.Owned is { } owned)
             reporter.SetOwnedServices(owned);
     }
@@ -113,7 +116,8 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
         while (!ReferenceEquals(applied, Volatile.Read(ref announcements)))
         {
             applied = Volatile.Read(ref announcements);
-            announcer.Announce(applied?.GetAddresses().RemoveAll(entry => isExcluded(entry.Address)) ?? []);
+            var addresses = (applied ?? LocalAnnouncements.None).Addresses;
+            announcer.Announce(addresses.RemoveRange(addresses.Keys.Where(isExcluded)));
         }
     }
 
@@ -129,7 +133,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
 
     public void Dispose() => reporter.Dispose();
 
-    private void OnOutcomesChanged(ImmutableArray<AnnouncementOutcome> outcomes)
+    private void OnOutcomesChanged(SnapshotMap<IpAddress, AnnouncementOutcome> outcomes)
     {
         reporter.SetOutcomes(outcomes);
         OnChange?.Invoke();

@@ -20,28 +20,26 @@ internal static class Layer2ViewBuilder
     /// <param name="assigned">What the planner has assigned to this node.</param>
     public static Layer2View Build(AnnouncerView announcer, LocalAnnouncements assigned)
     {
-        var services = assigned.Placements.Values
-            .SelectMany(placement => placement.Addresses, (placement, address) => (address, placement.Service))
-            .ToLookup(pair => pair.address, pair => pair.Service.ToString());
+        var outcomes = announcer.Outcomes.Values.OrderBy(outcome => outcome.Address).Take(MaxAddresses);
         return new Layer2View()
         {
             Interfaces = announcer.Interfaces,
             UnusableInterfaces = [.. announcer.UnusableInterfaces.Take(MaxUnusableInterfaces).Select(ToView)],
             Addresses =
             [
-                .. announcer.Outcomes.Take(MaxAddresses).Select(outcome =>
-                    ToView(outcome, services[outcome.Address], announcer.Counters.GetValueOrDefault(outcome.Address))),
+                .. outcomes.Select(outcome =>
+                    ToView(outcome, assigned, announcer.Counters.GetValueOrDefault(outcome.Address))),
             ],
-            OmittedCount = Math.Max(0, announcer.Outcomes.Length - MaxAddresses)
+            OmittedCount = Math.Max(0, announcer.Outcomes.Count - MaxAddresses)
                 + Math.Max(0, announcer.UnusableInterfaces.Length - MaxUnusableInterfaces),
         };
     }
 
     private static AddressView ToView(
-        AnnouncementOutcome outcome, IEnumerable<string> services, AddressCounters? counters) => new AddressView()
+        AnnouncementOutcome outcome, LocalAnnouncements assigned, AddressCounters? counters) => new AddressView()
     {
         Address = outcome.Address.ToString(),
-        Services = [.. services.Order(StringComparer.Ordinal)],
+        Services = [.. assigned.GetServices(outcome.Address).Select(name => $"{name}").Order(StringComparer.Ordinal)],
         Interfaces = outcome.Interfaces,
         UnusableInterfaces = [.. outcome.UnusableInterfaces.Select(ToView)],
         Conflicts =

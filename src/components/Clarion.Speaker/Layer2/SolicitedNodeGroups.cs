@@ -12,7 +12,7 @@ internal sealed class SolicitedNodeGroups(ILogger logger) : IDisposable
 {
     private readonly MulticastMembership membership = new();
     private readonly Dictionary<InterfaceIndex, HashSet<IpAddress>> joinedAddressesByInterface = [];
-    private readonly Dictionary<InterfaceIndex, int> epochs = [];
+    private readonly Dictionary<InterfaceIndex, InterfacePlan> plans = [];
     private readonly HashSet<InterfaceIndex> interfacesWithJoinFailure = [];
 
     /// <summary>Joins the groups of new addresses on an interface and leaves those of removed addresses.</summary>
@@ -21,18 +21,27 @@ internal sealed class SolicitedNodeGroups(ILogger logger) : IDisposable
     {
         // A new epoch means that the kernel has dropped the interface's memberships. The sockets still record them and
         // would not join again, so leave the groups first.
-        if (epochs.TryGetValue(plan.Index, out var epoch) && epoch != plan.Ipv6Epoch)
+        var previous = plans.GetValueOrDefault(plan.Index);
+        if (previous?.Ipv6Epoch != plan.Ipv6Epoch)
+        {
             LeaveAll(plan.Index);
-        epochs[plan.Index] = plan.Ipv6Epoch;
+            previous = null;
+        }
+
+        plans[plan.Index] = plan;
         if (!joinedAddressesByInterface.TryGetValue(plan.Index, out var joinedAddresses))
         {
             joinedAddresses = [];
             joinedAddressesByInterface.Add(plan.Index, joinedAddresses);
         }
-        var desired = plan.Addresses.Where(address => address.Family == IpFamily.IPv6).ToImmutableHashSet();
-        foreach (var address in joinedAddresses.Except(desired).ToList())
+
+        var changed = previous is null || interfacesWithJoinFailure.Contains(plan.Index)
+            ? [.. plan.Addresses.Keys.Union(joinedAddresses)]
+            : plan.Addresses.GetChangedKeys(previous.Addresses);
+        var desired = changed.Where(address => address.Family == IpFamily.IPv6 && plan.Addresses.ContainsKey(address));
+        foreach (var address in changed.Except(desired).Where(joinedAddresses.Contains))
             Leave(plan.Index, joinedAddresses, address);
-        foreach (var address in desired.Except(joinedAddresses))
+        foreach (var address in desired.Where(address => !joinedAddresses.Contains(address)))
         {
             if (!membership.TryJoin(plan.Index, Ipv6Multicast.GetSolicitedNodeAddress(address), out var failure))
             {
@@ -52,7 +61,7 @@ internal sealed class SolicitedNodeGroups(ILogger logger) : IDisposable
     public void LeaveAll(InterfaceIndex index)
     {
         interfacesWithJoinFailure.Remove(index);
-        epochs.Remove(index);
+        plans.Remove(index);
         if (!joinedAddressesByInterface.Remove(index, out var joinedAddresses))
             return;
         foreach (var address in joinedAddresses.ToList())

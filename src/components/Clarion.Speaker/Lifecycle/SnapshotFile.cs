@@ -45,7 +45,21 @@ public sealed class SnapshotFile(
     /// </summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// The compressed size that may be written per <see cref="SaveInterval"/>. A larger snapshot is saved less often,
+    /// so its share of the CPU time does not grow with the cluster.
+    /// </summary>
+    private const double BytesPerInterval = 50_000;
+
     private bool isWritable = true;
+    private long savedBytes;
+
+    /// <summary>Returns the owner of each address. The informers have only this node's ServiceL2Statuses.</summary>
+    public Func<SnapshotMap<IpAddress, NodeName>> GetClaims { get; init; } =
+        () => SnapshotMap<IpAddress, NodeName>.Empty;
+
+    /// <summary>Receives the saved result of <see cref="GetClaims"/> before the informers are restored.</summary>
+    public Action<SnapshotMap<IpAddress, NodeName>>? OnClaimsRestored { get; init; }
 
     private long ChangeCount => informers.Sum(informer => informer.Counts.Changes);
 
@@ -65,15 +79,19 @@ public sealed class SnapshotFile(
         if (!initialSync.IsCompleted && TryRestore())
             savedChangeCount = ChangeCount;
         await initialSync;
+        var savedClaims = GetClaims();
         var nextSaveAt = Instant.Now(time);
         while (true)
         {
             var changeCount = ChangeCount;
-            if (changeCount != savedChangeCount && (Instant.Now(time) >= nextSaveAt || IsApiServerUnreachable))
+            var claims = GetClaims();
+            var hasChanged = changeCount != savedChangeCount || claims != savedClaims;
+            if (hasChanged && (Instant.Now(time) >= nextSaveAt || IsApiServerUnreachable))
             {
-                Save();
+                Save(claims);
+                savedClaims = claims;
                 savedChangeCount = changeCount;
-                nextSaveAt = Instant.Now(time) + SaveInterval;
+                nextSaveAt = Instant.Now(time) + (SaveInterval * Math.Max(1, savedBytes / BytesPerInterval));
             }
 
             await Task.Delay(CheckInterval, time, cancellationToken);
@@ -87,6 +105,7 @@ public sealed class SnapshotFile(
             // Read the whole file before restoring anything, because the gzip checksum is at the end.
             if (File.Exists(path) && ReadLines() is var lines && CheckOwner(lines))
             {
+                OnClaimsRestored?.Invoke(ParseClaims(lines[^1]));
                 foreach (var (informer, line) in informers.Zip(lines.Skip(1)))
                     informer.Restore(line);
                 var age = time.GetUtcNow() - File.GetLastWriteTimeUtc(path);
@@ -114,13 +133,25 @@ public sealed class SnapshotFile(
 
     private bool CheckOwner(List<string> lines)
     {
-        var isMatch = lines.Count == informers.Count + 1 && lines[0] == owner;
+        var isMatch = lines.Count == informers.Count + 2 && lines[0] == owner;
         if (!isMatch)
             Log.SnapshotIgnored(logger, path, $"it was written by '{lines.FirstOrDefault()}'");
         return isMatch;
     }
 
-    private void Save()
+    private static SnapshotMap<IpAddress, NodeName> ParseClaims(string line)
+    {
+        var claims = SnapshotMap<IpAddress, NodeName>.Empty;
+        foreach (var entry in line.Split(' '))
+        {
+            if (entry.Split('=') is [var text, var node] && IpAddress.TryParse(text, out var address))
+                claims = claims.SetItem(address, new NodeName(node));
+        }
+
+        return claims;
+    }
+
+    private void Save(SnapshotMap<IpAddress, NodeName> claims)
     {
         try
         {
@@ -133,7 +164,11 @@ public sealed class SnapshotFile(
                     stream.WriteByte((byte)'\n');
                     informer.Save(stream);
                 }
+
+                var entries = claims.Select(claim => $"{claim.Key}={claim.Value}");
+                stream.Write(Encoding.UTF8.GetBytes($"\n{string.Join(' ', entries)}\n"));
             });
+            savedBytes = new FileInfo(path).Length;
             isWritable = true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -21,6 +21,12 @@ internal sealed class ClusterInformers
 
     private const int MaxSecretNameLength = 253;
 
+    private const string NotHeadless = "!service.kubernetes.io/headless";
+
+    /// <summary>Kubernetes supports this field selector since version 1.31.</summary>
+    private static readonly InformerScope LoadBalancers =
+        new(FieldSelector: "spec.type=LoadBalancer") { IsFieldSelectorOptional = true };
+
     private readonly List<IInformer> all = [];
 
     public ClusterInformers(
@@ -36,15 +42,21 @@ internal sealed class ClusterInformers
         }
 
         var ownNamespace = new InformerScope(options.Namespace);
-        Services = AddInformer(Kinds.Service, InformerScope.All);
-        EndpointSlices = AddInformer(Kinds.EndpointSlice, InformerScope.All);
-        if (!options.IsStableFlowsEnabled)
-            EndpointSlices.SetTransform(HostInformers.DropPodAddresses);
+        var ownStatuses = ownNamespace with { LabelSelector = $"{Labels.AnnouncingNode}={options.Node}" };
+        Services = AddInformer(Kinds.Service, LoadBalancers);
+        Services.SetTransform(new ObjectCompactor().Compact);
+        EndpointSlices = AddInformer(Kinds.EndpointSlice, new InformerScope(LabelSelector: NotHeadless));
+        EndpointSlices.SetTransform(new ObjectCompactor { KeepsPodAddresses = options.IsStableFlowsEnabled }.Compact);
         Nodes = AddInformer(Kinds.Node, InformerScope.All);
+        Nodes.SetTransform(new ObjectCompactor().Compact);
         SpeakerPods = AddInformer(Kinds.Pod, ownNamespace with { LabelSelector = Labels.SpeakerPodSelector });
+        SpeakerPods.SetTransform(new ObjectCompactor().Compact);
         ExcludedInterfaces = AddInformer(
             Kinds.ConfigMap, ownNamespace with { FieldSelector = $"metadata.name={ExclusionConfigMap}" });
-        Layer2Statuses = AddInformer(Kinds.ServiceL2Status, ownNamespace);
+        Layer2Statuses = AddInformer(Kinds.ServiceL2Status, options.IsStableFlowsEnabled ? ownNamespace : ownStatuses);
+        Layer2Statuses.SetTransform(new ObjectCompactor().Compact);
+        StartupOwners = new StartupOwners(
+            new Informer<ServiceL2Status>(client, Kinds.ServiceL2Status, ownNamespace, time, logger), time);
         Configuration = new ConfigurationInformers(
             client, options.Namespace, new HostInformers(Nodes, EndpointSlices), time, logger);
         all.AddRange(Configuration.All);
@@ -57,8 +69,8 @@ internal sealed class ClusterInformers
             client, Kinds.Secret, Configuration.BgpPeers, peer => GetPasswordSecret(peer, options.Namespace), time,
             logger);
         all.Add(PeerPasswords);
-        BgpStatuses = AddInformer(
-            Kinds.ServiceBgpStatus, ownNamespace with { LabelSelector = $"{Labels.AnnouncingNode}={options.Node}" });
+        BgpStatuses = AddInformer(Kinds.ServiceBgpStatus, ownStatuses);
+        BgpStatuses.SetTransform(new ObjectCompactor().Compact);
         ConfigurationStates = options.IsStableFlowsEnabled ? AddInformer(Kinds.ConfigurationState, ownNamespace) : null;
         Layer2Statuses.AddIndex(ServiceIndex, status => FactsReader.GetServiceName(status)?.ToString());
         BgpStatuses.AddIndex(ServiceIndex, status => FactsReader.GetServiceName(status)?.ToString());
@@ -89,7 +101,14 @@ internal sealed class ClusterInformers
     /// <summary>The Secrets that BGPPeers reference for their passwords.</summary>
     public ReferencePoller<BgpPeer, Secret> PeerPasswords { get; }
 
+    /// <summary>
+    /// This node's ServiceL2Status objects. Stable flows need those of all nodes, because an address is spread only
+    /// after its owner has announced it.
+    /// </summary>
     public Informer<ServiceL2Status> Layer2Statuses { get; }
+
+    /// <summary>What all nodes announced when this speaker started. It is not part of <see cref="All"/>.</summary>
+    public StartupOwners StartupOwners { get; }
 
     /// <summary>
     /// This node's ServiceBGPStatus objects. Watching all nodes would cache one object per Service per node.

@@ -25,13 +25,15 @@ internal sealed class PreviousAnnouncers(ClusterInformers informers, NodeName se
     public void Restore(List<PlacementInput> inputs, bool hasDiscoveredSpeakers, Instant now)
     {
         NextDeadline = now + TimeoutWithoutGossip;
-        var statuses = informers.Layer2Statuses.Store.Objects;
+        var statuses = informers.StartupOwners.TakeStatuses().Concat(informers.Layer2Statuses.Store.Objects);
         // Speakers that are running but do not gossip with this one (MetalLB's, or those behind a firewall) choose
         // owners by rank alone. Ignore their statuses so that this node reaches the same result.
-        var trustedStatuses = hasDiscoveredSpeakers || !HasOtherReadySpeaker()
-            ? statuses
-            : statuses.Where(status => status.Status?.Node == self.Value);
-        inputs.Add(FactsReader.ReadAnnouncers(inputs, trustedStatuses) with { AreRestarting = true });
+        var trustsOtherNodes = hasDiscoveredSpeakers || !HasOtherReadySpeaker();
+        var trustedStatuses = statuses.Where(status => trustsOtherNodes || status.Status?.Node == self.Value);
+        var announcers = FactsReader.ReadAnnouncers(inputs, trustedStatuses).Announcers;
+        if (trustsOtherNodes && informers.StartupOwners.Restored is { } restored)
+            announcers = announcers.SetItems(restored);
+        inputs.Add(new PlacementInput.AnnouncersUpdated(announcers) { AreRestarting = true });
     }
 
     /// <summary>

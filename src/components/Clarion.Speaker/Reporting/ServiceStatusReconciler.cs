@@ -12,9 +12,9 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Reporting;
 
 /// <summary>
-/// Reconciles this node's status objects of one kind (ServiceL2Status or ServiceBGPStatus). For exclusively owned
-/// Services, it also deletes other nodes' stale objects. It writes only differences, in small batches, and retries
-/// failures. Only one loop may call this type.
+/// Reconciles this node's status objects of one kind (ServiceL2Status or ServiceBGPStatus). It writes only differences,
+/// in small batches, and retries failures. A Service that is over its budget waits and is then written in its latest
+/// state, so flapping causes a bounded number of writes. Only one loop may call this type.
 /// </summary>
 /// <param name="informer">
 /// The informer for the status objects. It must have the index <see cref="ClusterInformers.ServiceIndex"/>.
@@ -35,21 +35,27 @@ internal sealed class ServiceStatusReconciler<TStatus>(
     /// </summary>
     private const int MaxConcurrency = 8;
 
-    /// <summary>
-    /// How long another node has to delete its own object for a Service that this node announces. Two speakers may
-    /// briefly disagree about the owner, and the delay keeps them from deleting each other's objects.
-    /// </summary>
-    private static readonly TimeSpan ForeignStatusGracePeriod = TimeSpan.FromSeconds(5);
+    /// <summary>The number of updates of one Service without a delay, which allows three moves and returns.</summary>
+    private const int ServiceBurst = 6;
 
+    /// <summary>The number of updates of all Services without a delay, which covers most failovers.</summary>
+    private const int NodeBurst = 1000;
+
+    private static readonly TimeSpan ServiceUpdateInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NodeUpdateInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan SyncPollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PermanentErrorRetryDelay = TimeSpan.FromMinutes(1);
 
     private readonly WorkQueue<ServiceName> queue = new(
         new Backoff(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(15)));
     private readonly StatusOverlay<TStatus> overlay = new();
+    private readonly WriteBudget nodeBudget = new(NodeBurst, NodeUpdateInterval);
+    private readonly Dictionary<ServiceName, WriteBudget> serviceBudgets = [];
+    private bool isThrottled;
     private long failureCount;
 
     /// <summary>When the next delayed write is due, or null if there is none.</summary>
-    public Instant? NextDeadline => queue.NextDeadline;
+    public Instant? NextDeadline => isThrottled ? nodeBudget.AvailableAt : queue.NextDeadline;
 
     /// <summary>The number of failed writes, including those that were retried. Safe to read from any thread.</summary>
     public long FailureCount => Volatile.Read(ref failureCount);
@@ -59,65 +65,91 @@ internal sealed class ServiceStatusReconciler<TStatus>(
 
     public void OnStatusChanged(in ObjectChange<TStatus> change)
     {
-        overlay.OnInformerChange(change.Key, isDeleted: change.After is null);
-        if ((change.After ?? change.Before) is { } status && FactsReader.GetServiceName(status) is { } service)
-            queue.Add(service);
+        if ((change.After ?? change.Before) is not { } status || FactsReader.GetServiceName(status) is not { } service)
+            return;
+        overlay.OnChanged(service, change.Key, change.After);
+        queue.Add(service);
     }
 
     /// <summary>Reconciles the next batch of queued Services. Returns false if there was nothing to process.</summary>
-    /// <param name="getDesiredStatus">Returns the desired status of a Service.</param>
+    /// <param name="getDesiredStatus">Returns the desired status of a Service that is within its budget.</param>
     public async Task<bool> ReconcileBatchAsync(
         Func<ServiceName, DesiredAnnouncement> getDesiredStatus, CancellationToken cancellationToken)
     {
-        if (!informer.IsSynced)
-            return false;
-        var start = Instant.Now(time);
-        queue.AddDue(start);
-        var batch = new List<ServiceName>(MaxConcurrency);
-        while (batch.Count < MaxConcurrency && queue.TryTake(out var next))
-            batch.Add(next);
-        var outcomes = await Task.WhenAll(batch.Select(service =>
-            ReconcileAsync(service, getDesiredStatus(service), start, cancellationToken)));
-        var end = Instant.Now(time);
-        for (var i = 0; i < batch.Count; i++)
-            RecordResult(batch[i], outcomes[i].Error, outcomes[i].Created, end);
+        var now = Instant.Now(time);
+        queue.AddDue(now);
+        isThrottled = now < nodeBudget.AvailableAt;
+        var batch = new List<PendingWrite>();
+        while (!isThrottled && batch.Count < MaxConcurrency && queue.TryTake(out var service))
+        {
+            if (serviceBudgets.TryGetValue(service, out var budget) && now < budget.AvailableAt)
+                queue.AddAt(service, budget.AvailableAt);
+            else if (StartWrite(service, getDesiredStatus(service), now, cancellationToken) is { } write)
+                batch.Add(write);
+        }
+
+        foreach (var write in batch)
+        {
+            var (error, created) = await write.Result;
+            if (created is not null)
+                overlay.OnCreated(write.Service, created, Instant.Now(time));
+            RecordResult(write, error, Instant.Now(time));
+        }
+
         return batch.Count > 0;
     }
 
-    /// <summary>Computes the changes for a Service synchronously and then starts writing them.</summary>
-    private Task<(ApiError? Error, TStatus? Created)> ReconcileAsync(
+    /// <summary>Starts writing the changes of a Service. Returns null if there is nothing to write now.</summary>
+    private PendingWrite? StartWrite(
         ServiceName service, DesiredAnnouncement desired, Instant now, CancellationToken cancellationToken)
     {
+        if (!informer.IsSynced)
+        {
+            queue.AddAt(service, now + SyncPollInterval);
+            return null;
+        }
+
         var desiredObject = new DesiredStatusObject(
             options.Namespace, options.Node.Value, CreateNodeOwnerReference(), service, desired.Names);
         var existing = overlay.Merge(
             informer.Store.Find(ClusterInformers.ServiceIndex, service.ToString()), service, now);
         var changes = StatusChanges<TStatus>.Compute(existing, desired.IsAnnounced, desiredObject);
-        var toDelete = changes.ToDelete.ToBuilder();
-        foreach (var foreign in kind.IsExclusive ? changes.Foreign : [])
+        if (changes.IsEmpty)
         {
-            var deleteAt = overlay.GetOrRecordFirstSeen(foreign, now) + ForeignStatusGracePeriod;
-            if (deleteAt <= now)
-                toDelete.Add(foreign);
-            else
-                queue.AddAt(service, deleteAt);
+            ScheduleCleanup(service, now);
+            return null;
         }
 
-        return (changes with { ToDelete = toDelete.ToImmutable() }).WriteAsync(
-            client, kind, desiredObject, cancellationToken);
+        nodeBudget.Spend(now);
+        return new PendingWrite(service, changes, changes.WriteAsync(client, kind, desiredObject, cancellationToken));
+    }
+
+    /// <summary>
+    /// Visits a Service again when its budget can be forgotten or its tracked object expires. If an object is deleted
+    /// right after its creation, the subscription coalesces both changes and never queues the Service.
+    /// </summary>
+    private void ScheduleCleanup(ServiceName service, Instant now)
+    {
+        queue.Forget(service);
+        if (serviceBudgets.GetValueOrDefault(service)?.FullAt <= now)
+            serviceBudgets.Remove(service);
+        if (Instant.Earliest(serviceBudgets.GetValueOrDefault(service)?.FullAt, overlay.GetExpiry(service)) is { } due)
+            queue.AddAt(service, due);
     }
 
     /// <summary>
     /// Records the result of a write. A failed Service is retried later and does not block the others in the meantime.
     /// </summary>
-    private void RecordResult(ServiceName service, ApiError? error, TStatus? created, Instant now)
+    private void RecordResult(PendingWrite write, ApiError? error, Instant now)
     {
-        // If the object is deleted at once, the subscription coalesces both changes and never queues the Service.
-        if (created is not null)
-            queue.AddAt(service, overlay.OnCreated(created, now));
+        var service = write.Service;
         if (error is null)
         {
-            queue.Forget(service);
+            foreach (var deleted in write.Changes.ToDelete)
+                overlay.OnChanged(service, deleted.Metadata.Key, null);
+            serviceBudgets.TryAdd(service, new WriteBudget(ServiceBurst, ServiceUpdateInterval));
+            serviceBudgets[service].Spend(now);
+            ScheduleCleanup(service, now);
             return;
         }
 
@@ -140,6 +172,9 @@ internal sealed class ServiceStatusReconciler<TStatus>(
             return null;
         return new OwnerReference { ApiVersion = "v1", Kind = "Node", Name = node.Metadata.Name, Uid = uid };
     }
+
+    private sealed record PendingWrite(
+        ServiceName Service, StatusChanges<TStatus> Changes, Task<(ApiError? Error, TStatus? Created)> Result);
 }
 
 /// <summary>The status that this node should report for a Service.</summary>

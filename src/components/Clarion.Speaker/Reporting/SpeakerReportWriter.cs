@@ -27,6 +27,9 @@ internal sealed class SpeakerReportWriter(
     TimeProvider time,
     ILogger logger)
 {
+    /// <summary>A write costs one token for this number of IPs, so that a large report is written less often.</summary>
+    private const double AddressesPerToken = 2000;
+
     /// <summary>The minimum time between two writes, unless the status of a peer has changed.</summary>
     private static readonly TimeSpan MinWriteInterval = TimeSpan.FromSeconds(1);
 
@@ -40,6 +43,8 @@ internal sealed class SpeakerReportWriter(
     private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
 
     private readonly ObjectKey key = new(options.Namespace, options.Node.Value);
+    private readonly WriteBudget sizeBudget = new(burst: 15, MinWriteInterval);
+    private readonly WriteBudget urgentBudget = new(burst: 10, TimeSpan.FromSeconds(5));
     private LoopSignal? signal;
     private WrittenReport? written;
     private int failureCount;
@@ -57,6 +62,7 @@ internal sealed class SpeakerReportWriter(
     {
         var scope = new InformerScope(key.Namespace, FieldSelector: $"metadata.name={key.Name}");
         var reports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, scope, time, logger);
+        reports.SetTransform(report => new SpeakerReport { Metadata = report.Metadata, Speaker = report.Speaker });
         return Supervisor.RunTogetherAsync(
             cancellationToken, reports.RunAsync, token => WriteLoopAsync(reports, token));
     }
@@ -134,9 +140,13 @@ internal sealed class SpeakerReportWriter(
     {
         if (written is null)
             return true;
-        if (!GetPeerStatuses(report).SequenceEqual(GetPeerStatuses(written.Report)))
+        if (now >= urgentBudget.AvailableAt && !GetPeerStatuses(report).SequenceEqual(GetPeerStatuses(written.Report)))
+        {
+            urgentBudget.Spend(now);
             return true;
-        if (now < written.Time + MinWriteInterval)
+        }
+
+        if (now < written.Time + MinWriteInterval || now < sizeBudget.AvailableAt)
             return false;
         var isModified = stored?.Metadata.ResourceVersion != written.ResourceVersion;
         if ((isModified && now >= written.Time + WatchGracePeriod) || !HasSameContent(report, written.Report))
@@ -173,6 +183,8 @@ internal sealed class SpeakerReportWriter(
         if (result.TryGet(out var updated, out var error))
         {
             written = new WrittenReport(report, updated.Metadata.ResourceVersion, Instant.Now(time));
+            if (written.Time >= sizeBudget.AvailableAt)
+                sizeBudget.Spend(written.Time, report.Layer2.Addresses.Count / AddressesPerToken);
             failureCount = 0;
             return;
         }

@@ -13,14 +13,11 @@ namespace Clarion.Speaker.Reporting;
 /// This node's objects to delete, because they are redundant, have a different owner reference or describe another
 /// Service.
 /// </param>
-/// <param name="Foreign">Other nodes' objects, which are deleted later if their speakers do not remove them.</param>
-internal sealed record StatusChanges<TStatus>(
-    bool ShouldCreate,
-    TStatus? ToPatch,
-    ImmutableArray<TStatus> ToDelete,
-    ImmutableArray<TStatus> Foreign)
+internal sealed record StatusChanges<TStatus>(bool ShouldCreate, TStatus? ToPatch, ImmutableArray<TStatus> ToDelete)
     where TStatus : class, IServiceStatus
 {
+    public bool IsEmpty => !ShouldCreate && ToPatch is null && ToDelete.IsEmpty;
+
     /// <summary>Compares the existing objects with the desired state.</summary>
     /// <param name="existing">All objects that are labeled with the Service.</param>
     /// <param name="isAnnounced">
@@ -30,25 +27,20 @@ internal sealed record StatusChanges<TStatus>(
     public static StatusChanges<TStatus> Compute(
         IEnumerable<TStatus> existing, bool? isAnnounced, DesiredStatusObject desired)
     {
-        var byIsOwn = existing.OrderBy(status => status.Metadata.Name, StringComparer.Ordinal)
-            .ToLookup(status => status.Metadata.Labels?.GetValueOrDefault(Labels.AnnouncingNode) == desired.Node);
-        ImmutableArray<TStatus> ownObjects = [.. byIsOwn[true]];
+        var ownObjects = existing
+            .Where(status => status.Metadata.Labels?.GetValueOrDefault(Labels.AnnouncingNode) == desired.Node)
+            .OrderBy(status => status.Metadata.Name, StringComparer.Ordinal)
+            .ToImmutableArray();
         if (isAnnounced != true)
-            return new StatusChanges<TStatus>(false, null, isAnnounced is null ? [] : ownObjects, []);
+            return new StatusChanges<TStatus>(false, null, isAnnounced is null ? [] : ownObjects);
         var reusableObject = ownObjects.FirstOrDefault(desired.HasSameIdentity);
         if (reusableObject is null)
-            return new StatusChanges<TStatus>(
-                ShouldCreate: true, ToPatch: null, ToDelete: ownObjects, Foreign: [.. byIsOwn[false]]);
+            return new StatusChanges<TStatus>(ShouldCreate: true, ToPatch: null, ToDelete: ownObjects);
         var toPatch = desired.IsUpToDate(reusableObject) ? null : reusableObject;
-        return new StatusChanges<TStatus>(
-            ShouldCreate: false, ToPatch: toPatch, ToDelete: ownObjects.Remove(reusableObject),
-            Foreign: [.. byIsOwn[false]]);
+        return new StatusChanges<TStatus>(ShouldCreate: false, toPatch, ToDelete: ownObjects.Remove(reusableObject));
     }
 
-    /// <summary>
-    /// Creates, patches and deletes the objects, and stops at the first error. The objects in <c>Foreign</c> are
-    /// deleted only if the caller has added them to <c>ToDelete</c>.
-    /// </summary>
+    /// <summary>Creates, patches and deletes the objects, and stops at the first error.</summary>
     /// <returns>The error, if any, and the newly created object with its latest status.</returns>
     public async Task<(ApiError? Error, TStatus? Created)> WriteAsync(
         KubernetesClient client, StatusKind<TStatus> kind, DesiredStatusObject desired,

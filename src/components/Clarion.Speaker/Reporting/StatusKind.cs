@@ -16,23 +16,14 @@ internal sealed record StatusKind<TStatus>(
     Func<ObjectMeta, TStatus> Create,
     string NamesField,
     Func<string, JsonNode> ToItem)
-    where TStatus : class, IServiceStatus
-{
-    /// <summary>
-    /// Whether only one node announces each Service. If so, other nodes' objects are deleted after a grace period.
-    /// </summary>
-    public bool IsExclusive { get; init; }
-}
+    where TStatus : class, IServiceStatus;
 
 /// <summary>The descriptors of ServiceL2Status and ServiceBGPStatus.</summary>
 internal static class StatusKinds
 {
     public static readonly StatusKind<ServiceL2Status> Layer2 = new(
         Kinds.ServiceL2Status, "l2-", metadata => new ServiceL2Status() { Metadata = metadata },
-        "interfaces", name => new JsonObject { ["name"] = name })
-    {
-        IsExclusive = true,
-    };
+        "interfaces", name => new JsonObject { ["name"] = name });
 
     public static readonly StatusKind<ServiceBgpStatus> Bgp = new(
         Kinds.ServiceBgpStatus, "bgp-", metadata => new ServiceBgpStatus() { Metadata = metadata },

@@ -1,14 +1,10 @@
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
-using Clarion.Inputs;
 using Clarion.Model.Services;
 
 namespace Clarion.Speaker.Reporting;
 
-/// <summary>
-/// Tracks newly created objects that have not reached the informer cache yet. It also records when each of the other
-/// nodes' objects was first seen.
-/// </summary>
+/// <summary>Tracks newly created objects that have not reached the informer cache yet.</summary>
 internal sealed class StatusOverlay<TStatus>
     where TStatus : class, IServiceStatus
 {
@@ -18,43 +14,31 @@ internal sealed class StatusOverlay<TStatus>
     /// </summary>
     private static readonly TimeSpan CacheSyncTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<ObjectKey, (TStatus Status, Instant Until)> created = [];
-    private readonly Dictionary<ObjectKey, Instant> foreignSince = [];
+    private readonly Dictionary<ServiceName, (TStatus Status, Instant Until)> created = [];
 
-    /// <summary>Tracks a created object and returns the time at which the tracking ends.</summary>
-    public Instant OnCreated(TStatus status, Instant now)
-    {
-        var until = now + CacheSyncTimeout;
-        created[status.Metadata.Key] = (status, until);
-        return until;
-    }
+    public void OnCreated(ServiceName service, TStatus status, Instant now) =>
+        created[service] = (status, now + CacheSyncTimeout);
 
-    /// <summary>Records that the informer delivered an object or its deletion.</summary>
-    public void OnInformerChange(ObjectKey key, bool isDeleted)
-    {
-        created.Remove(key);
-        if (isDeleted)
-            foreignSince.Remove(key);
-    }
+    /// <summary>Returns when the tracking of a Service's object ends, or null if none is tracked.</summary>
+    public Instant? GetExpiry(ServiceName service) => created.TryGetValue(service, out var entry) ? entry.Until : null;
 
     /// <summary>
-    /// Returns the cached objects of a Service, together with the created objects that have not reached the cache yet.
+    /// Stops tracking an object that was deleted or has arrived with its status. The watch first delivers the object
+    /// without a status, which must not cause a second patch.
     /// </summary>
-    public IEnumerable<TStatus> Merge(IEnumerable<TStatus> stored, ServiceName service, Instant now) =>
-        stored.Concat(created.Values
-            .Where(entry => entry.Until > now && FactsReader.GetServiceName(entry.Status) == service)
-            .Select(entry => entry.Status)).DistinctBy(status => status.Metadata.Key);
-
-    /// <summary>
-    /// Returns when another node's conflicting object was first noticed. The first call for an object records the time.
-    /// </summary>
-    public Instant GetOrRecordFirstSeen(TStatus status, Instant now)
+    public void OnChanged(ServiceName service, ObjectKey key, TStatus? current)
     {
-        if (!foreignSince.TryGetValue(status.Metadata.Key, out var since))
-        {
-            since = now;
-            foreignSince[status.Metadata.Key] = since;
-        }
-        return since;
+        if (current is not { Announced: null } && created.GetValueOrDefault(service).Status?.Metadata.Key == key)
+            created.Remove(service);
+    }
+
+    /// <summary>Returns the cached objects of a Service, together with its tracked object.</summary>
+    public IEnumerable<TStatus> Merge(IEnumerable<TStatus> stored, ServiceName service, Instant now)
+    {
+        if (GetExpiry(service) <= now)
+            created.Remove(service);
+        return created.TryGetValue(service, out var entry)
+            ? stored.Prepend(entry.Status).DistinctBy(status => status.Metadata.Key)
+            : stored;
     }
 }

@@ -4,14 +4,16 @@ namespace Clarion.Neighbors.Frames;
 /// <param name="mac">
 /// The MAC address of the interface. It is the source of each reply and the address that the reply advertises.
 /// </param>
-/// <param name="addresses">The IPv4 and IPv6 addresses.</param>
-public sealed class OwnedAddresses(MacAddress mac, IEnumerable<IpAddress> addresses)
+/// <param name="contains">Returns whether the set has an IPv4 or IPv6 address. It must not allocate.</param>
+public sealed class OwnedAddresses(MacAddress mac, Func<IpAddress, bool> contains)
 {
-    private readonly HashSet<IpAddress> owned = [.. addresses];
+    /// <summary>Creates a set from a copy of the addresses.</summary>
+    public OwnedAddresses(MacAddress mac, IEnumerable<IpAddress> addresses)
+        : this(mac, addresses.ToHashSet().Contains)
+    {
+    }
 
     public MacAddress Mac => mac;
 
-    public IReadOnlySet<IpAddress> Addresses => owned;
-
-    public bool Contains(IpAddress address) => owned.Contains(address);
+    public bool Contains(IpAddress address) => contains(address);
 }

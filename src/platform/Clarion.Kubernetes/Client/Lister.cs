@@ -49,6 +49,7 @@ internal sealed class Lister(RequestSender requestSender)
                 ("limit", $"{query.PageSize}"),
                 ("labelSelector", query.LabelSelector),
                 ("fieldSelector", query.FieldSelector),
+                ("resourceVersion", query.AllowsStaleData && continueToken is null ? "0" : null),
                 ("continue", continueToken),
             ],
         };
@@ -74,6 +75,9 @@ public sealed record ListQuery(string? Namespace = null, string? LabelSelector =
     /// default of 500 matches kubectl and is about 0.7 MB of Services.
     /// </summary>
     public int PageSize { get; init; } = 500;
+
+    /// <summary>Gets whether the API server may respond from its cache instead of reading etcd.</summary>
+    public bool AllowsStaleData { get; init; }
 }
 
 /// <summary>One page of a list.</summary>

@@ -64,4 +64,9 @@ public sealed record InformerScope(
     string? Namespace = null, string? LabelSelector = null, string? FieldSelector = null)
 {
     public static readonly InformerScope All = new();
+
+    /// <summary>
+    /// Gets whether the field selector only saves work. If the API server rejects it, the informer omits it.
+    /// </summary>
+    public bool IsFieldSelectorOptional { get; init; }
 }

@@ -29,6 +29,7 @@ public sealed class Informer<T>(
     private int failedApiVersions;
     private string? resourceVersion;
     private bool isWatchListUnsupported;
+    private bool isFieldSelectorUnsupported;
     private bool shouldUseList;
     private string? streamingError;
     private int consecutiveFailures;
@@ -63,6 +64,8 @@ public sealed class Informer<T>(
     public Store<T> Store => Cache.Store;
 
     internal InformerCache<T> Cache { get; } = new(kind);
+
+    private string? FieldSelector => isFieldSelectorUnsupported ? null : scope.FieldSelector;
 
     /// <summary>Adds an index to the store. Call this only before <see cref="RunAsync"/>.</summary>
     /// <param name="name">The name to pass to <see cref="Store{T}.Find"/>.</param>
@@ -199,7 +202,7 @@ public sealed class Informer<T>(
     /// <summary>Lists all objects with a paginated LIST. This is the fallback for a failed streaming list.</summary>
     private async Task<ApiError?> ListAsync(CancellationToken cancellationToken)
     {
-        var query = new ListQuery(scope.Namespace, scope.LabelSelector, scope.FieldSelector);
+        var query = new ListQuery(scope.Namespace, scope.LabelSelector, FieldSelector);
         ListPage<T>? page = null;
         Cache.BeginRelist();
         do
@@ -237,7 +240,7 @@ public sealed class Informer<T>(
         ("allowWatchBookmarks", "true"),
         ("timeoutSeconds", $"{Math.Ceiling((ClientLimits.MinWatchTimeout * (1 + client.Jitter.Next())).TotalSeconds)}"),
         ("labelSelector", scope.LabelSelector),
-        ("fieldSelector", scope.FieldSelector),
+        ("fieldSelector", FieldSelector),
         ("resourceVersion", resumeVersion),
         ("sendInitialEvents", resumeVersion is null ? "true" : null),
         ("resourceVersionMatch", resumeVersion is null ? "NotOlderThan" : null),
@@ -279,6 +282,13 @@ public sealed class Informer<T>(
     /// </summary>
     private TimeSpan OnError(ApiError error)
     {
+        if (error.Reason == ApiErrorReason.BadRequest && scope.IsFieldSelectorOptional && !isFieldSelectorUnsupported)
+        {
+            isFieldSelectorUnsupported = true;
+            resourceVersion = null;
+            return TimeSpan.Zero;
+        }
+
         if (error.Reason == ApiErrorReason.KindNotServed)
         {
             // Try the next API version. The CRD counts as missing only after all versions have failed.

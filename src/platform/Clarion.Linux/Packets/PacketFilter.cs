@@ -10,6 +10,12 @@ namespace Clarion.Linux.Packets;
 public sealed class PacketFilter
 {
     /// <summary>
+    /// With more addresses than this, the ranges are widened to blocks of 256 addresses. Most new addresses are then
+    /// already covered and need no new filter.
+    /// </summary>
+    public const int MaxExactAddresses = 256;
+
+    /// <summary>
     /// The maximum number of address ranges. For every broadcast on the LAN, each range costs up to two comparisons for
     /// the sender address and two for the target address.
     /// </summary>
@@ -54,6 +60,8 @@ public sealed class PacketFilter
 
     internal ImmutableArray<BpfInstruction> Instructions { get; }
 
+    private ImmutableArray<(uint First, uint Last)> Ranges { get; init; } = [];
+
     /// <summary>Creates a filter that accepts all frames of a protocol except those for other hosts.</summary>
     public static PacketFilter CreateForEtherType(ushort etherType) => new(etherType, Arp.Instructions);
 
@@ -76,7 +84,7 @@ public sealed class PacketFilter
             LoadWordAt(ArpTargetOffset),
             .. AcceptIfInRanges(ranges),
             DropFrame,
-        ]);
+        ]) { Ranges = ranges };
     }
 
     /// <summary>
@@ -108,8 +116,15 @@ public sealed class PacketFilter
             LoadWordAt(NdpTargetLastWordOffset),
             .. AcceptIfInRanges(ranges),
             DropFrame,
-        ]);
+        ]) { Ranges = ranges };
     }
+
+    /// <summary>
+    /// Returns whether an ARP or NDP filter needs no change for an address, because the address is in its ranges or
+    /// belongs to the other family.
+    /// </summary>
+    public bool Covers(IpAddress address) => (address.Family == IpFamily.IPv4) != (EtherType == EthPArp)
+        || Ranges.Any(range => range.First <= (uint)address.Value && (uint)address.Value <= range.Last);
 
     /// <summary>
     /// Returns the instructions for a socket on one interface. The kernel also delivers the frames of VLANs and
@@ -124,9 +139,14 @@ public sealed class PacketFilter
     }
 
     private static ImmutableArray<(uint First, uint Last)> GetRanges(
-        IEnumerable<IpAddress> addresses, IpFamily family) =>
-        CoveringRanges.Compute(
-            addresses.Where(address => address.Family == family).Select(address => (uint)address.Value), MaxRanges);
+        IEnumerable<IpAddress> addresses, IpFamily family)
+    {
+        var all = addresses.ToList();
+        var ranges = CoveringRanges.Compute(
+            all.Where(address => address.Family == family).Select(address => (uint)address.Value), MaxRanges);
+        var blockMask = all.Count > MaxExactAddresses ? 0xffu : 0;
+        return [.. ranges.Select(range => (range.First & ~blockMask, range.Last | blockMask))];
+    }
 
     /// <summary>
     /// Creates instructions that accept the frame if the accumulator is in one of the ranges, and otherwise fall

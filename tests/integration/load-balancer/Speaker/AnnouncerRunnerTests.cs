@@ -28,7 +28,7 @@ public sealed class AnnouncerRunnerTests
             },
             _ => { }, TimeProvider.System, new CapturingLogger());
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        runner.Announce([]);
+        runner.Announce(CreateAddresses());
         runner.SetExclusion(CreateExclusion("^a"));
         var runTask = runner.RunAsync(stop.Token);
 
@@ -49,19 +49,20 @@ public sealed class AnnouncerRunnerTests
         var announcer = new FakeAnnouncer(InterfaceExclusion.Default, ["eth0"], _ => { });
         AnnouncerRunner? runner = null;
         runner = new AnnouncerRunner(
-            (_, _) => new InterceptingAnnouncer(announcer, () => runner!.Announce([CreateAddress("10.7.0.2")])),
+            (_, _) => new InterceptingAnnouncer(announcer, () => runner!.Announce(CreateAddresses("10.7.0.2"))),
             _ => { }, TimeProvider.System, new CapturingLogger());
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        runner.Announce([CreateAddress("10.7.0.1")]);
+        runner.Announce(CreateAddresses("10.7.0.1"));
         runner.SetExclusion(InterfaceExclusion.Default);
 
         var runTask = runner.RunAsync(stop.Token);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => runTask);
-        Assert.Equal("10.7.0.2", Assert.Single(announcer.View.Outcomes).Address.ToString());
+        Assert.Equal("10.7.0.2", Assert.Single(announcer.View.Outcomes).Key.ToString());
     }
 
-    private static AnnouncedAddress CreateAddress(string text) => new(IpAddress.ParseOrThrow(text), []);
+    private static SnapshotMap<IpAddress, AnnouncedAddress> CreateAddresses(params string[] addresses) =>
+        addresses.Select(IpAddress.ParseOrThrow).ToSnapshotMap(ip => ip, ip => new AnnouncedAddress(ip, []));
 
     private static InterfaceExclusion CreateExclusion(string pattern) =>
         InterfaceExclusion.TryParse([pattern], out var exclusion, out var error)
@@ -80,7 +81,7 @@ public sealed class AnnouncerRunnerTests
 
         public AnnouncerView View => announcer.View;
 
-        public void Announce(ImmutableArray<AnnouncedAddress> addresses)
+        public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
         {
             Interlocked.Exchange(ref pendingCallback, null)?.Invoke();
             announcer.Announce(addresses);

@@ -15,17 +15,17 @@ namespace Clarion.Tests.Integration.Speaker;
 internal sealed class FakeAnnouncer(
     InterfaceExclusion exclusion,
     ImmutableArray<string> interfaces,
-    Action<ImmutableArray<AnnouncementOutcome>> onOutcome) : IAnnouncer
+    Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome) : IAnnouncer
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly Channel<ImmutableArray<AnnouncedAddress>> calls =
-        Channel.CreateUnbounded<ImmutableArray<AnnouncedAddress>>();
+    private readonly Channel<SnapshotMap<IpAddress, AnnouncedAddress>> calls =
+        Channel.CreateUnbounded<SnapshotMap<IpAddress, AnnouncedAddress>>();
 
     private readonly TaskCompletionSource<CancellationToken> started =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private ImmutableArray<AnnouncementOutcome> outcomes = [];
+    private SnapshotMap<IpAddress, AnnouncementOutcome> outcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
     private int callCount;
 
     public string? NotReadyReason { get; private set; } = "the announcer is not running";
@@ -75,11 +75,11 @@ internal sealed class FakeAnnouncer(
     {
     }
 
-    public void Announce(ImmutableArray<AnnouncedAddress> addresses)
+    public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
     {
         Interlocked.Increment(ref callCount);
-        outcomes = [.. addresses.Select(CreateOutcome)];
-        NewAddresses = string.Join(' ', addresses.Where(item => item.IsNew).Select(item => item.Address));
+        outcomes = addresses.Values.ToSnapshotMap(item => item.Address, CreateOutcome);
+        NewAddresses = string.Join(' ', addresses.Values.Where(item => item.IsNew).Select(item => item.Address));
         calls.Writer.TryWrite(addresses);
         onOutcome(outcomes);
     }
@@ -88,15 +88,12 @@ internal sealed class FakeAnnouncer(
     /// <param name="host">The MAC address of the host, or <c>null</c> to end the conflict.</param>
     public void SetConflictingHost(MacAddress? host)
     {
-        outcomes =
-        [
-            .. outcomes.Select(outcome => outcome with
-            {
-                Interfaces = host is null ? interfaces : [],
-                Conflicts = host is not { } mac ? []
-                    : [.. interfaces.Select(name => new AddressConflict(name, mac, IsNode: false))],
-            }),
-        ];
+        outcomes = outcomes.Values.ToSnapshotMap(outcome => outcome.Address, outcome => outcome with
+        {
+            Interfaces = host is null ? interfaces : [],
+            Conflicts = host is not { } mac ? []
+                : [.. interfaces.Select(name => new AddressConflict(name, mac, IsNode: false))],
+        });
         onOutcome(outcomes);
     }
 
@@ -132,8 +129,8 @@ internal sealed class FakeAnnouncer(
         }
     }
 
-    private static string FormatAddresses(ImmutableArray<AnnouncedAddress> addresses) =>
-        string.Join(' ', addresses.Select(announced => announced.Interfaces.IsEmpty
+    private static string FormatAddresses(SnapshotMap<IpAddress, AnnouncedAddress> addresses) =>
+        string.Join(' ', addresses.Values.OrderBy(item => item.Address).Select(announced => announced.Interfaces.IsEmpty
             ? $"{announced.Address}"
             : $"{announced.Address}@{string.Join('+', announced.Interfaces)}"));
 

@@ -44,7 +44,7 @@ public sealed class Layer2PlanTests
     }
 
     private static Layer2Plan CreatePlan(IEnumerable<Link> links) =>
-        Layer2Plan.Create(new LinkSnapshot([.. links]), InterfaceExclusion.Default, []);
+        Layer2Plan.Create(new LinkSnapshot([.. links]), InterfaceExclusion.Default);
 
     private static Link CreateLink(int index, string name, string kind, int? master = null) => new()
     {

@@ -21,8 +21,9 @@ public sealed class Layer2ViewBuilderTests
         var announcer = AnnouncerView.Empty with
         {
             UnusableInterfaces = [.. rejected],
-            Outcomes =
-                [new AnnouncementOutcome(Address, ["eth0"], [new UnusableInterface("eth9", InterfaceVerdict.Missing)])],
+            Outcomes = AnnouncerView.Empty.Outcomes.SetItem(
+                Address,
+                new AnnouncementOutcome(Address, ["eth0"], [new UnusableInterface("eth9", InterfaceVerdict.Missing)])),
         };
         var view = Layer2ViewBuilder.Build(announcer, LocalAnnouncements.None);
         Assert.Equal(Layer2ViewBuilder.MaxUnusableInterfaces, view.UnusableInterfaces.Count);

@@ -110,6 +110,67 @@ public abstract class ReportingTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Flapping_ownership_causes_a_bounded_number_of_writes_and_ends_with_the_true_status()
+    {
+        await using var cluster = await StartAsync();
+        var time = new ManualTime();
+        var options = new SpeakerOptions(new NodeName("a"), "speaker-a", cluster.Namespace);
+        var informers = new ClusterInformers(cluster.Client, options, time, NullLoggerFactory.Instance);
+        informers.Layer2Statuses.Restore("""{"items":[]}""");
+        var reconciler = new ServiceStatusReconciler<ServiceL2Status>(
+            cluster.Client, StatusKinds.Layer2, informers.Layer2Statuses, informers.Nodes, options, time,
+            NullLogger.Instance);
+        var createdNames = new HashSet<string>();
+        for (var flap = 0; flap <= 40; flap++)
+        {
+            reconciler.Enqueue(new ServiceName(cluster.Namespace, "web"));
+            await reconciler.ReconcileBatchAsync(_ => new DesiredAnnouncement(flap % 2 == 0, []), Cancellation);
+            var statuses = await cluster.ListStatusesAsync(Cancellation);
+            createdNames.UnionWith(statuses.Select(status => status.Metadata.Name));
+        }
+
+        Assert.Equal(3, createdNames.Count);
+        Assert.Empty(await cluster.ListStatusesAsync(Cancellation));
+        time.Advance(TimeSpan.FromSeconds(10));
+        await reconciler.ReconcileBatchAsync(_ => new DesiredAnnouncement(true, []), Cancellation);
+        Assert.Single(await cluster.ListStatusesAsync(Cancellation));
+    }
+
+    [Fact]
+    public async Task Speaker_caches_no_object_that_it_does_not_need()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.CreateServiceAsync("web", "10.7.0.1");
+        await WriteStatusAsync(cluster, "own", "a", "web");
+        await WriteStatusAsync(cluster, "foreign", "b", "web");
+        await cluster.SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{cluster.Namespace}/services",
+            """{"metadata":{"name":"db"},"spec":{"clusterIP":"None"}}""");
+        await cluster.SendAsync(
+            HttpMethod.Post, $"/apis/discovery.k8s.io/v1/namespaces/{cluster.Namespace}/endpointslices", """
+            {"apiVersion":"discovery.k8s.io/v1","kind":"EndpointSlice","addressType":"IPv4","endpoints":[],
+             "metadata":{"name":"db-1","labels":{"service.kubernetes.io/headless":""}}}
+            """);
+        var options = new SpeakerOptions(new NodeName(cluster.GetNodeName("a")), "speaker-a", cluster.Namespace);
+        var informers = new ClusterInformers(cluster.Client, options, TimeProvider.System, NullLoggerFactory.Instance);
+
+        Assert.Equal(["own"], await ListNamesAsync(informers.Layer2Statuses, cluster));
+        Assert.Equal(["web-1"], await ListNamesAsync(informers.EndpointSlices, cluster));
+        Assert.Equal(["web"], await ListNamesAsync(informers.Services, cluster));
+    }
+
+    [Fact]
+    public async Task Optional_field_selector_is_omitted_if_the_API_server_rejects_it()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.CreateServiceAsync("web", "10.7.0.1");
+        var scope = new InformerScope(FieldSelector: "spec.unknown=1") { IsFieldSelectorOptional = true };
+        var services = new Informer<Service>(
+            cluster.Client, Kinds.Service, scope, TimeProvider.System, NullLogger.Instance);
+
+        Assert.Equal(["web"], await ListNamesAsync(services, cluster));
+    }
+
+    [Fact]
     public async Task Failing_status_writes_do_not_block_other_Services()
     {
         var server = await api.GetServerAsync();
@@ -215,6 +276,18 @@ public abstract class ReportingTests(ServerFixture api)
             StringComparison.Ordinal);
         Assert.Equal(["This node cannot announce load balancer IPs: no usable network interface: eth0 (Excluded)"],
             speaker.Log.GetMessages(1359));
+    }
+
+    private static async Task<IEnumerable<string>> ListNamesAsync<T>(Informer<T> informer, Cluster cluster)
+        where T : class, Api.Meta.IObject
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        var run = informer.RunAsync(stop.Token);
+        await informer.WaitForSyncAsync(Cancellation).WaitAsync(WaitTimeout, TimeProvider.System, Cancellation);
+        await stop.CancelAsync();
+        await run;
+        return informer.Store.Objects.Where(item => item.Metadata.Namespace == cluster.Namespace)
+            .Select(item => item.Metadata.Name);
     }
 
     private async Task<Cluster> StartAsync(string? advertisement = null) =>

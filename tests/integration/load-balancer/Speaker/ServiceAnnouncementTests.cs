@@ -25,7 +25,7 @@ public sealed class ServiceAnnouncementTests
                 CreatePlacement("three") with { Owner = new NodeName("n2") }],
             Self);
 
-        var announced = Assert.Single(announcements.GetAddresses());
+        var announced = Assert.Single(announcements.Addresses.Values);
         Assert.Equal(Address, announced.Address);
         Assert.Equal(["eth0", "eth1"], announced.Interfaces);
     }
@@ -39,8 +39,8 @@ public sealed class ServiceAnnouncementTests
         var unrestrictedFirst = LocalAnnouncements.None.Apply(
             [CreatePlacement("one"), CreatePlacement("two", "eth1")], Self);
 
-        Assert.Empty(Assert.Single(unrestrictedLast.GetAddresses()).Interfaces);
-        Assert.Empty(Assert.Single(unrestrictedFirst.GetAddresses()).Interfaces);
+        Assert.Empty(Assert.Single(unrestrictedLast.Addresses.Values).Interfaces);
+        Assert.Empty(Assert.Single(unrestrictedFirst.Addresses.Values).Interfaces);
     }
 
     [Fact]
@@ -60,8 +60,8 @@ public sealed class ServiceAnnouncementTests
         var alone = LocalAnnouncements.None.Apply([CreatePlacement("one") with { NewAddresses = [Address] }], Self);
         var shared = alone.Apply([CreatePlacement("two")], Self);
 
-        Assert.True(Assert.Single(alone.GetAddresses()).IsNew);
-        Assert.False(Assert.Single(shared.GetAddresses()).IsNew);
+        Assert.True(Assert.Single(alone.Addresses.Values).IsNew);
+        Assert.False(Assert.Single(shared.Addresses.Values).IsNew);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
+using Clarion.Primitives;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Logging;
@@ -36,6 +37,7 @@ public sealed class SnapshotFileTests : IAsyncDisposable
             firstRun.Sync(
                 CreateConfigMap("a", "zwei\nZeilen ü"), CreateConfigMap("b", "1"), CreateUnreadableConfigMap("c"));
             await firstRun.WaitForSaveAsync();
+            firstRun.Claims = firstRun.Claims.SetItem(IpAddress.ParseOrThrow("fd00::1"), new NodeName("n2"));
             firstRun.Sync(CreateConfigMap("a", "2"), CreateConfigMap("b", "1"), CreateUnreadableConfigMap("c"));
             firstRun.Time.Advance(SnapshotFile.SaveInterval);
             await firstRun.WaitForSaveAsync();
@@ -46,6 +48,7 @@ public sealed class SnapshotFileTests : IAsyncDisposable
         await secondRun.ExpireSyncTimeoutAsync(RestoredEventId);
         Assert.True(secondRun.ConfigMaps.IsSynced && secondRun.Secrets.IsSynced);
         Assert.Equal(["a 2 ", "b 1 ", "c  data"], secondRun.DescribeConfigMaps());
+        Assert.Equal("[fd00::1, n2]", Assert.Single(secondRun.Claims).ToString());
         Assert.Single(log.GetMessages(RestoredEventId));
         Assert.Empty(log.GetMessages(IgnoredEventId));
         secondRun.Sync(CreateConfigMap("b", "3"));
@@ -180,9 +183,14 @@ public sealed class SnapshotFileTests : IAsyncDisposable
             ConfigMaps = new Informer<ConfigMap>(
                 test.client, Kinds.ConfigMap, InformerScope.All, TimeProvider.System, test.log);
             Secrets = new Informer<Secret>(test.client, Kinds.Secret, InformerScope.All, TimeProvider.System, test.log);
-            runTask = new SnapshotFile(test.SnapshotPath, owner, [ConfigMaps, Secrets], Time, test.log).RunAsync(
-                stop.Token);
+            runTask = new SnapshotFile(test.SnapshotPath, owner, [ConfigMaps, Secrets], Time, test.log)
+            {
+                GetClaims = () => Claims,
+                OnClaimsRestored = restored => Claims = restored,
+            }.RunAsync(stop.Token);
         }
+
+        public SnapshotMap<IpAddress, NodeName> Claims { get; set; } = SnapshotMap<IpAddress, NodeName>.Empty;
 
         public ManualTime Time { get; } = new();
 

@@ -31,7 +31,6 @@ public sealed class StatusChangesTests
 
         Assert.Equal((false, null), (changes.ShouldCreate, changes.ToPatch));
         Assert.Empty(changes.ToDelete);
-        Assert.Empty(changes.Foreign);
     }
 
     [Fact]
@@ -71,18 +70,16 @@ public sealed class StatusChangesTests
     }
 
     [Fact]
-    public void Every_node_deletes_its_own_stale_statuses_but_only_the_announcing_node_deletes_foreign_statuses()
+    public void Only_the_stale_statuses_of_this_node_are_deleted()
     {
         var ownStatus = CreateStatus("l2-a");
         var foreignStatus = CreateStatus("l2-b", node: "n2");
         StatusChanges<ServiceL2Status> GetChanges(bool? isAnnounced) =>
             StatusChanges<ServiceL2Status>.Compute([ownStatus, foreignStatus], isAnnounced, DesiredStatus);
 
-        Assert.Equal([foreignStatus], GetChanges(true).Foreign);
+        Assert.Empty(GetChanges(true).ToDelete);
         Assert.Equal([ownStatus], GetChanges(false).ToDelete);
-        Assert.Empty(GetChanges(false).Foreign);
         Assert.Empty(GetChanges(null).ToDelete);
-        Assert.Empty(GetChanges(null).Foreign);
     }
 
     private static ServiceL2Status CreateStatus(string name, string? @interface = null, string node = "n1") => new()

@@ -97,8 +97,7 @@ internal sealed class HostMonitor(
         findings = currentFindings;
         Volatile.Write(ref network, current);
         var observed = HostSectionBuilder.Build(current, view, currentFindings);
-        Volatile.Write(
-            ref section, subnetHistory.AddLostSubnets(observed, [.. view.Outcomes.Select(entry => entry.Address)]));
+        Volatile.Write(ref section, subnetHistory.AddLostSubnets(observed, view.Outcomes.Keys));
         OnChecked?.Invoke();
     }
 }

@@ -18,6 +18,7 @@ internal sealed class Layer2Reporter(
     ClusterInformers informers,
     EventRecorder events,
     ServiceStatusReconciler<ServiceL2Status> statuses,
+    StaleStatusCollector staleStatuses,
     SpeakerOptions options,
     TimeProvider time)
     : IDisposable
@@ -29,15 +30,12 @@ internal sealed class Layer2Reporter(
     private static readonly TimeSpan StatusSyncTimeout = TimeSpan.FromSeconds(10);
 
     private readonly LoopSignal signal = new(time);
-    private LocalAnnouncements? ownedServices;
-    private ImmutableDictionary<IpAddress, AnnouncementOutcome> outcomes =
-        ImmutableDictionary<IpAddress, AnnouncementOutcome>.Empty;
 
-    /// <summary>
-    /// The last report for each Service that this node owns, or <c>null</c> if its outcome is not known yet.
-    /// </summary>
-    private ImmutableDictionary<ServiceName, ServiceAnnouncement?> reports =
-        ImmutableDictionary<ServiceName, ServiceAnnouncement?>.Empty;
+    /// <summary>The last report for each Service that this node owns and whose outcome is known.</summary>
+    private readonly Dictionary<ServiceName, ServiceAnnouncement> reports = [];
+
+    private LocalAnnouncements? ownedServices;
+    private SnapshotMap<IpAddress, AnnouncementOutcome> outcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
 
     public Instant LastIteration => signal.LastIteration;
 
@@ -49,9 +47,9 @@ internal sealed class Layer2Reporter(
     }
 
     /// <summary>Sets the outcomes of all addresses.</summary>
-    public void SetOutcomes(ImmutableArray<AnnouncementOutcome> latestOutcomes)
+    public void SetOutcomes(SnapshotMap<IpAddress, AnnouncementOutcome> latestOutcomes)
     {
-        Volatile.Write(ref outcomes, latestOutcomes.ToImmutableDictionary(outcome => outcome.Address));
+        Volatile.Write(ref outcomes, latestOutcomes);
         signal.Set();
     }
 
@@ -64,24 +62,31 @@ internal sealed class Layer2Reporter(
         using var changes = informers.Layer2Statuses.Subscribe(signal.Set);
         foreach (var service in reports.Keys)
             statuses.Enqueue(service);
-        LocalAnnouncements? reportedServices = null;
-        ImmutableDictionary<IpAddress, AnnouncementOutcome>? reportedOutcomes = null;
+        var reportedServices = LocalAnnouncements.None;
+        var reportedOutcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
         while (true)
         {
             while (changes.TryTake(out var change))
                 statuses.OnStatusChanged(change);
             var currentServices = Volatile.Read(ref ownedServices);
             var currentOutcomes = Volatile.Read(ref outcomes);
-            if (currentServices is not null
-                && (currentServices != reportedServices || currentOutcomes != reportedOutcomes))
-                UpdateReports(currentServices, currentOutcomes);
-            reportedServices = currentServices;
-            reportedOutcomes = currentOutcomes;
             var hasWritten = false;
             if (currentServices is not null)
             {
-                hasWritten = await signal.WaitWithHeartbeatAsync(
-                    statuses.ReconcileBatchAsync(GetDesiredStatus, cancellationToken), cancellationToken);
+                var changed = currentOutcomes.GetChangedKeys(reportedOutcomes).SelectMany(currentServices.GetServices)
+                    .Concat(currentServices.Placements.GetChangedKeys(reportedServices.Placements));
+                foreach (var service in changed)
+                {
+                    statuses.Enqueue(service);
+                    if (!reportedServices.Placements.ContainsKey(service))
+                        staleStatuses.Enqueue(service);
+                }
+
+                reportedServices = currentServices;
+                reportedOutcomes = currentOutcomes;
+                var batch = statuses.ReconcileBatchAsync(
+                    service => UpdateReport(service, currentServices, currentOutcomes), cancellationToken);
+                hasWritten = await signal.WaitWithHeartbeatAsync(batch, cancellationToken);
             }
 
             if (!hasWritten)
@@ -91,30 +96,21 @@ internal sealed class Layer2Reporter(
 
     public void Dispose() => signal.Dispose();
 
-    private DesiredAnnouncement GetDesiredStatus(ServiceName service)
+    /// <summary>
+    /// Updates the report of a Service when its status is due, so that Events are coalesced like the status writes.
+    /// </summary>
+    private DesiredAnnouncement UpdateReport(
+        ServiceName service, LocalAnnouncements services, SnapshotMap<IpAddress, AnnouncementOutcome> latestOutcomes)
     {
-        if (!reports.TryGetValue(service, out var report))
+        reports.Remove(service, out var previous);
+        if (!services.Placements.TryGetValue(service, out var placement))
             return DesiredAnnouncement.None;
-        return new DesiredAnnouncement(report?.IsAnnounced, report?.Interfaces ?? []);
-    }
+        if ((ServiceAnnouncement.Create(placement, latestOutcomes) ?? previous) is not { } report)
+            return new DesiredAnnouncement(IsAnnounced: null, []);
 
-    private void UpdateReports(
-        LocalAnnouncements services, ImmutableDictionary<IpAddress, AnnouncementOutcome> latestOutcomes)
-    {
-        var previous = reports;
-        reports = services.Placements.ToImmutableDictionary(
-            entry => entry.Key,
-            entry => ServiceAnnouncement.Create(entry.Value, latestOutcomes) ?? previous.GetValueOrDefault(entry.Key));
-        foreach (var (service, report) in reports)
-        {
-            if (report is null || report.Equals(previous.GetValueOrDefault(service)))
-                continue;
-            RecordChanges(service, report, previous.GetValueOrDefault(service));
-            statuses.Enqueue(service);
-        }
-
-        foreach (var removed in previous.Keys.Where(service => !reports.ContainsKey(service)))
-            statuses.Enqueue(removed);
+        reports[service] = report;
+        RecordChanges(service, report, previous);
+        return new DesiredAnnouncement(report.IsAnnounced, report.Interfaces);
     }
 
     /// <summary>Records Events for the differences between the previous and the current report.</summary>

@@ -5,26 +5,43 @@ namespace Clarion.Speaker.Layer2.Reporting;
 /// <summary>Builds the layer 2 section of the speaker's report. The report writer's loop owns it.</summary>
 internal sealed class Layer2SectionBuilder(Layer2Protocol layer2)
 {
-    /// <summary>The maximum number of IPs in a report, which is about 600 kB. An object may have 1.5 MB.</summary>
-    private const int MaxAddresses = 6_000;
+    /// <summary>The size limit of the section, which is enough for 10,000 IPs. An object may have 1.5 MiB.</summary>
+    private const int MaxBytes = 1_000_000;
 
-    private AnnouncerView? source;
+    /// <summary>The size of an entry's JSON without its values.</summary>
+    private const int EntryBytes = 70;
+
+    /// <summary>The largest size of a conflict or an unusable interface.</summary>
+    private const int ProblemBytes = 100;
+
+    private SnapshotMap<IpAddress, AnnouncementOutcome>? source;
     private Layer2Section section = new();
 
     /// <summary>Returns the section, which is the same instance until the announcer's state changes.</summary>
     public Layer2Section Build()
     {
-        var view = layer2.AnnouncerView;
-        if (ReferenceEquals(view, source))
+        var outcomes = layer2.AnnouncerView.Outcomes;
+        if (ReferenceEquals(outcomes, source))
             return section;
-        source = view;
-        section = new Layer2Section
+        source = outcomes;
+        var entries = new List<Layer2Address>(outcomes.Count);
+        var size = 0;
+        foreach (var address in outcomes.Keys.Order())
         {
-            Addresses = [.. view.Outcomes.OrderBy(outcome => outcome.Address).Take(MaxAddresses).Select(CreateEntry)],
-            OmittedAddresses = Math.Max(0, view.Outcomes.Length - MaxAddresses),
-        };
+            var entry = CreateEntry(outcomes[address]);
+            size += EstimateSize(entry);
+            if (size > MaxBytes)
+                break;
+            entries.Add(entry);
+        }
+
+        section = new Layer2Section { Addresses = entries, OmittedAddresses = outcomes.Count - entries.Count };
         return section;
     }
+
+    private static int EstimateSize(Layer2Address entry) => EntryBytes + entry.Address.Length
+        + entry.Interfaces.Sum(name => name.Length + "\"\",".Length)
+        + ((entry.Conflicts.Count + entry.UnusableInterfaces.Count) * ProblemBytes);
 
     private static Layer2Address CreateEntry(AnnouncementOutcome outcome) => new()
     {

@@ -19,7 +19,7 @@ internal sealed class SubnetHistory
 
     /// <summary>Returns the section with the subnets that the node or one of its interfaces has lost.</summary>
     /// <param name="announced">The load balancer IPs that this node announces.</param>
-    public HostSection AddLostSubnets(HostSection section, IReadOnlyCollection<IpAddress> announced)
+    public HostSection AddLostSubnets(HostSection section, IEnumerable<IpAddress> announced)
     {
         var interfaces = KeepSubnetsWithoutCarrier(section);
         var current = interfaces.SelectMany(ParseSubnets).Where(subnet => subnet.Length < subnet.Network.BitCount)

@@ -23,6 +23,7 @@ internal sealed class ResponderSocket : IDisposable
     private readonly byte[] reply;
     private readonly NeighborBindingQueue bindings;
     private ResponderTable table;
+    private PacketFilter? publishedFilter;
     private bool isBroken;
 
     private ResponderSocket(
@@ -54,7 +55,7 @@ internal sealed class ResponderSocket : IDisposable
         ResponderTable table, NeighborBindingQueue bindings, out ResponderSocket? responderSocket,
         out LinuxFailure failure)
     {
-        var filter = PacketFilter.CreateArp(table.Owned.Addresses);
+        var filter = PacketFilter.CreateArp(table.Counters.Keys);
         responderSocket = PacketSocket.TryOpen(table.Interface, filter, out var socket, out failure)
             ? new ResponderSocket(
                 socket!, PacketFilter.CreateArp, ArpResponder.TryReply, ArpFrame.Length, table, bindings)
@@ -67,7 +68,7 @@ internal sealed class ResponderSocket : IDisposable
         ResponderTable table, NeighborBindingQueue bindings, out ResponderSocket? responderSocket,
         out LinuxFailure failure)
     {
-        var filter = PacketFilter.CreateNeighborDiscovery(table.Owned.Addresses);
+        var filter = PacketFilter.CreateNeighborDiscovery(table.Counters.Keys);
         responderSocket = PacketSocket.TryOpen(table.Interface, filter, out var socket, out failure)
             ? new ResponderSocket(socket!, PacketFilter.CreateNeighborDiscovery, NdpResponder.TryReply,
                 NdpFrame.MaxLength, table, bindings)
@@ -80,8 +81,16 @@ internal sealed class ResponderSocket : IDisposable
     /// </summary>
     public void Publish(ResponderTable newTable)
     {
-        if (!newTable.Owned.Addresses.SetEquals(table.Owned.Addresses))
-            Socket.SetFilter(createFilter(newTable.Owned.Addresses));
+        var addresses = newTable.Counters;
+        var changed = addresses.GetChangedKeys(table.Counters);
+        var canKeepFilter = addresses.Count > PacketFilter.MaxExactAddresses
+            && publishedFilter is not null && changed.All(publishedFilter.Covers);
+        if (changed.Count > 0 && !canKeepFilter)
+        {
+            publishedFilter = createFilter(addresses.Keys);
+            Socket.SetFilter(publishedFilter);
+        }
+
         Volatile.Write(ref table, newTable);
     }
 
@@ -152,7 +161,7 @@ internal sealed class ResponderSocket : IDisposable
 /// The immutable state that a responder socket needs: its interface, the addresses to reply for, and their counters.
 /// </summary>
 internal sealed record ResponderTable(
-    InterfaceIndex Interface, OwnedAddresses Owned, IReadOnlyDictionary<IpAddress, AddressCounters> Counters);
+    InterfaceIndex Interface, OwnedAddresses Owned, SnapshotMap<IpAddress, AddressCounters> Counters);
 
 /// <summary>
 /// Writes the reply to a frame. It is implemented by <see cref="ArpResponder.TryReply"/> and
