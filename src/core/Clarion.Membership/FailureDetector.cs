@@ -44,20 +44,20 @@ internal sealed class FailureDetector(
     private const int QueriesPerSuspicion = 4;
 
     private readonly RingSweep sweep = new(self, peers, timing, challenger);
-
     private readonly GatewayProbeSchedule gateway = new(timing);
+
     /// <summary>Whether any peer or gateway responded in the current round.</summary>
     private bool hasResponseInRound;
     private bool hasWatchedAckInRound;
     private int roundsWithoutWatchedAck;
     private bool hasMembershipChanged;
     private Instant roundStartedAt;
-
     private TimeSpan roundInterval;
     private TimeSpan timeWithoutResponse;
 
     /// <summary>How much longer this node must be connected before its verdicts are final.</summary>
     private TimeSpan provisionalTimeLeft;
+
     /// <summary>The number of the current round, which probes carry as their ICMP sequence number.</summary>
     public ushort Round { get; private set; }
 

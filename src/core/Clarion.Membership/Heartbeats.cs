@@ -38,6 +38,7 @@ internal sealed class Heartbeats(
 
     /// <inheritdoc cref="GossipMessage.Digest.IsRestarting"/>
     public bool IsRestarting { get; set; }
+
     public void OnDigestReceived(Instant now) => lastDigestReceivedAt = now;
 
     /// <summary>Returns whether digests arrive, which shows that unsolicited messages reach this speaker.</summary>

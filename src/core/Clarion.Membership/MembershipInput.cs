@@ -64,6 +64,7 @@ public abstract record MembershipInput
     /// meanwhile, so that its peers treat it like a hung process.
     /// </summary>
     public sealed record LoopStallChanged(bool IsStalled) : MembershipInput;
+
     /// <summary>Delivers a message from another speaker.</summary>
     /// <param name="Message">The decoded message.</param>
     /// <param name="From">The source of the datagram. Responses are sent to this endpoint.</param>

@@ -68,6 +68,7 @@ internal sealed class Peer(Member member)
 
     /// <summary>The peer's position on the <see cref="WatchRing"/>.</summary>
     public ulong RingPosition { get; } = WatchRing.GetPosition(member.Node);
+
     public PeerLiveness State { get; private set; } = PeerLiveness.Alive;
 
     /// <summary>The suspicion in progress, or null. A dead peer has none.</summary>
@@ -77,6 +78,7 @@ internal sealed class Peer(Member member)
 
     /// <summary>Whether the node or its speaker has been declared dead.</summary>
     public bool HasFailed => State is PeerLiveness.Dead or PeerLiveness.SpeakerDead;
+
     /// <summary>Whether the peer is dead because a kernel that used to ack probes has stopped doing so.</summary>
     public bool IsKernelDead { get; private set; }
 

@@ -24,8 +24,8 @@ internal sealed class GatewayProber(Func<ImmutableArray<InterfaceSubnet>> readAd
     private readonly byte[] buffer = new byte[PacketSocket.MaxFrameLength];
     private readonly List<GatewayLink> links = [];
     private Instant? refreshAt;
-
     private bool isAwaitingReply;
+
     /// <summary>Sends a probe to every gateway.</summary>
     public void SendRequests(Instant now)
     {

@@ -35,8 +35,8 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
     private NodeInterfaces? local;
     private int queriesInRound;
     private int unwatchedCursor;
-
     private int repetitionsLeft;
+
     /// <summary>The known interfaces of all nodes, including this one. Every change produces a new instance.</summary>
     public ImmutableDictionary<NodeName, NodeInterfaces> Known { get; private set; } =
         ImmutableDictionary<NodeName, NodeInterfaces>.Empty;

@@ -80,8 +80,8 @@ public abstract record GossipMessage(NodeName Sender)
     {
         internal const byte BroadcastFlag = 1;
         internal const byte StaleReportFlag = 2;
-
         internal const byte RestartFlag = 4;
+
         /// <summary>
         /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
         /// </summary>
@@ -95,6 +95,7 @@ public abstract record GossipMessage(NodeName Sender)
 
         /// <summary>Whether the sender is about to stop, and another speaker replaces it on the same node.</summary>
         public bool IsRestarting { get; init; }
+
         internal override GossipKind Kind => GossipKind.Digest;
 
         internal override void WriteBody(ref GossipWriter writer)

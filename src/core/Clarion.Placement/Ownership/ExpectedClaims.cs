@@ -20,6 +20,7 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
 
     /// <summary>The additional wait while this node is overloaded, because the chosen node probably is too.</summary>
     private static readonly TimeSpan OverloadGracePeriod = TimeSpan.FromSeconds(8);
+
     /// <summary>
     /// The claim timeout in a failover, 250 ms by default. All nodes detect a failure within one probe round, and the
     /// rest of the time covers one retransmission of the claim.
