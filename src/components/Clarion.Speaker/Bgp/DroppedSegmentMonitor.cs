@@ -7,28 +7,41 @@ namespace Clarion.Speaker.Bgp;
 /// a TCP MD5 or TTL security mismatch looks like a timeout. The counters do not identify the peer that sent the
 /// segments.
 /// </summary>
-internal sealed class DroppedSegmentMonitor
+/// <param name="readCounters">Returns the kernel's current counters.</param>
+internal sealed class DroppedSegmentMonitor(Func<DroppedSegments> readCounters)
 {
-    private DroppedSegments? baseline = DroppedSegments.Read();
+    /// <summary>How long a cause outlasts the last dropped segment. Routers retry at least every two minutes.</summary>
+    private static readonly TimeSpan CauseLifetime = TimeSpan.FromMinutes(3);
+
+    private DroppedSegments? baseline = readCounters();
+    private string? cause;
+    private Instant lastDropAt;
 
     /// <summary>
     /// Adds a probable cause to the session's error if segments were dropped while the session was down.
     /// </summary>
     /// <param name="isUp">Whether the session is established.</param>
     /// <param name="error">The session's last error, or null if there is none.</param>
+    /// <param name="now">The current time.</param>
     /// <returns>The error, preceded by the probable cause if one was found.</returns>
-    public string? Diagnose(bool isUp, string? error)
+    public string? Diagnose(bool isUp, string? error, Instant now)
     {
         if (isUp)
         {
             baseline = null;
+            cause = null;
             return error;
         }
 
-        var current = DroppedSegments.Read();
-        baseline ??= current;
-        var cause = FindCause(baseline.Value, current);
-        if (cause is null)
+        var current = readCounters();
+        if (FindCause(baseline ?? current, current) is { } found)
+        {
+            cause = found;
+            lastDropAt = now;
+        }
+
+        baseline = current;
+        if (cause is null || now - lastDropAt >= CauseLifetime)
             return error;
         return error is null ? cause : $"{cause}; {error}";
     }

@@ -3,6 +3,7 @@ using Clarion.Bgp.Messages;
 using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Loops;
+using Clarion.Linux.Streams;
 using Clarion.Placement.Bgp;
 using Clarion.Speaker.Bfd;
 using Microsoft.Extensions.Logging;
@@ -27,7 +28,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     private readonly List<PeerConnection> connections = [];
     private readonly byte[] messageBuffer = new byte[ushort.MaxValue];
     private readonly BfdBinding bfdBinding = new(bfd);
-    private readonly DroppedSegmentMonitor droppedSegments = new();
+    private readonly DroppedSegmentMonitor droppedSegments = new(DroppedSegments.Read);
     private PeerConnector? connector;
     private DesiredSession desired = initialDesired;
     private PeerStatus status = PeerStatus.Create(initialDesired.Peer, PeerState.Idle);
@@ -254,7 +255,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             Endpoints = isUp ? (addresses!.Local, addresses.Peer) : connector!.LastAttempt,
             NextHops = isUp ? addresses!.NextHops : ImmutableDictionary<IpFamily, IpAddress>.Empty,
             LastError = conflict?.ToString() ?? connector!.DiscoveryError
-                ?? droppedSegments.Diagnose(isUp, machine.LastCloseReason?.Detail),
+                ?? droppedSegments.Diagnose(isUp, machine.LastCloseReason?.Detail, now),
             Problems = [.. GetProblems(machine, conflict, now).OrderBy(problem => problem.Kind)],
         };
         Volatile.Write(ref status, next);

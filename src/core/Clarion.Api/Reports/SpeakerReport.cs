@@ -72,7 +72,7 @@ public sealed record UnavailablePort
     /// <summary>The <see cref="Purpose"/> of the gossip port.</summary>
     public const string Gossip = "gossip";
 
-    /// <summary>What the port is used for: gossip, BGP, metrics or status queries.</summary>
+    /// <summary>The purpose of the port: gossip, BGP, metrics or status queries.</summary>
     public string Purpose { get; init => field = value ?? ""; } = "";
 
     /// <summary>The protocol: TCP or UDP.</summary>

@@ -15,7 +15,7 @@ public sealed record ObservedNode(Node Resource, Pod? Pod, SpeakerReport? LastRe
     public SpeakerReport? Report => State == ReportState.Current ? LastReport : null;
 
     /// <summary>
-    /// What a running speaker reports about itself, or null. It explains why the speaker is not ready, or why its peers
+    /// The speaker section of a running speaker, or null. It explains why the speaker is not ready, or why its peers
     /// report it as stopped, for example after the leave messages of a speaker that has lost its link.
     /// </summary>
     public SpeakerSection? RunningSpeaker

@@ -92,7 +92,9 @@ internal static class InterfaceEligibility
         var bestScore = 0;
         foreach (var item in node.Interfaces!.Items)
         {
-            var score = (item.IsOnLink(address) ? OnSubnetScore : 0) + (item.IsDisconnected ? 0 : ConnectedScore);
+            var score = item.IsDisconnected ? 0 : ConnectedScore;
+            if (item.IsOnLink(address))
+                score += OnSubnetScore;
             if (score > bestScore && IsSelected(rules, node, item))
                 bestScore = score;
         }

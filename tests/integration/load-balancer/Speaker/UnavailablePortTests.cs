@@ -1,8 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Linux.Interop;
+using Clarion.Linux.Streams;
+using Clarion.Primitives;
+using Clarion.Speaker.Bgp;
 using Clarion.Speaker.Reporting;
 using Clarion.Testing.Clocks;
+using Clarion.Testing.Logging;
 using Clarion.Tests.Integration.Speaker.Gossip;
 
 namespace Clarion.Tests.Integration.Speaker;
@@ -20,6 +24,20 @@ public sealed class UnavailablePortTests
 
         speakers.Run(seconds: 1);
         Assert.Equal(Errno.None, speakers.Statistics[0].BindError);
+    }
+
+    [Fact]
+    public async Task BGP_port_has_an_error_only_if_it_is_taken_in_the_family_of_a_peer()
+    {
+        using var log = new CapturingLogger();
+        using var other = new TcpListener(IPAddress.Any, 0);
+        other.Start();
+        await using var listener = new PeerListener(
+            ((IPEndPoint)other.LocalEndpoint).Port, null, TimeProvider.System, log);
+        Assert.Null(listener.Error);
+
+        listener.Register(new TcpTarget(IpAddress.ParseOrThrow("192.0.2.1"), 179), socket => socket.Dispose());
+        Assert.Contains("in use", listener.Error, StringComparison.Ordinal);
     }
 
     [Fact]
