@@ -83,7 +83,8 @@ expect_failures_at_most() { expect_at_most "$1" "$(grep -c failed "$STATE/$NAME.
 # Prints the findings of `clarion warnings`, except those that concern only other scenarios.
 list_findings() {
     { clarion warnings -o json || true; } | jq --null-input --raw-output --arg name "$NAME" '
-        input.warnings[] | "\(.severity) \(.finding.code) \(.object.name): \(.finding.detail) \(.finding.fix)"
+        input.warnings[] | select(.object.name | startswith($name) or (startswith("scenario-") | not))
+        | "\(.severity) \(.finding.code) \(.object.name): \(.finding.detail) \(.finding.fix)"
         | select(contains($name) or (test("scenario-[0-9]") | not))'
 }
 

@@ -5,7 +5,7 @@
 # The default is a dual-stack layer 2 Service on the nodes' LAN.
 use_defaults() {
     NAME=scenario-$N CLIENT=client PROTOCOL=TCP ENDPOINTS=n3 SPEC='' ANNOTATIONS=''
-    ADVERTISEMENT_KIND=L2Advertisement ADVERTISEMENT=''
+    ADVERTISEMENT_KIND=L2Advertisement ADVERTISEMENT='' ACKNOWLEDGE=''
     use_range 10.89.0 fd89
 
     # The scenario's own host on the nodes' LAN, its second LAN, and its prefixes outside all LANs.
@@ -24,7 +24,7 @@ use_range() {
 
 name_ips_individually() { POOL="$IP4/32${IP6:+, '$IP6/128'}"; }
 request_ips() { ANNOTATIONS="metallb.io/loadBalancerIPs: '$IP4${IP6:+,$IP6}'"; }
-annotate_pool() { system annotate ipaddresspool "$NAME" "clarion-lb.dev/$1"; }
+annotate_pool() { system annotate --overwrite ipaddresspool "$NAME" "clarion-lb.dev/$1"; }
 
 # use_local_endpoint NODE: only this node can then serve the client.
 use_local_endpoint() { SPEC='externalTrafficPolicy: Local' ENDPOINTS=$1; }
@@ -94,6 +94,7 @@ join_second_lan() {
 # wait_for_interface NODE INTERFACE: MetalLB looks for new interfaces every 10 s, and announces on them only the IPv6
 # addresses that are assigned afterwards.
 wait_for_interface() {
+    wait_for_report "$1" "$2"
     is_clarion || retry grep -rqE "\"$2\".*created NDP responder" "$STATE/node/$1/disk/var/log/pods"
 }
 
@@ -136,9 +137,9 @@ start_router() {
     local neighbor
     run_bird "$HOST" <<EOF
 router id $HOST_IP4;
-protocol device {}
+protocol device { scan time 1; }
 protocol direct { ipv4; }
-protocol kernel { learn; merge paths; ipv4 { import all; export where source = RTS_BGP; }; }
+protocol kernel { scan time 1; learn; merge paths; ipv4 { import all; export where source = RTS_BGP; }; }
 template bgp nodes {
     local as $ROUTER_ASN; passive; error wait time 0, 0; ${1:-}
     ipv4 { import $IMPORT; export none; };

@@ -159,7 +159,7 @@ external_ips_of_service_on_another_port() {
     request_ips
     create_service
     expect_finding externalIPs
-    on_clarion patch_service "spec: {externalIPs: [$IP4, '$IP6']}"
+    on_clarion kubectl patch service "$NAME" -p "spec: {externalIPs: [$IP4, '$IP6']}"
     expect_working
 }
 
@@ -187,10 +187,13 @@ pool_is_replaced() {
     expect_working
 }
 
+# An intended difference: Clarion honors the request, which MetalLB ignores.
 # Scenario: concurrent
 obsolete_annotation_of_kube_vip() {
     ANNOTATIONS="kube-vip.io/loadbalancerIPs: $ROUTED4.1"
     create_service
+    expect_finding "$ROUTED4.1"
+    on_clarion kubectl annotate service "$NAME" kube-vip.io/loadbalancerIPs-
     expect_working
 }
 

@@ -115,11 +115,10 @@ leftover_address_on_another_node() {
     use_local_endpoint n1
     create_service
     expect_working
-    undo "NAME=$NAME-leftover restore"
-    NAME=$NAME-leftover add_service_ips n2
+    PHASE=inject add_service_ips n2
     expect_finding "^error .*($IP4.*n2|n2.*$IP4)"
     expect_finding "^error .*($IP6.*n2|n2.*$IP6)"
     retry prints Degraded clarion services "$NAME"
-    NAME=$NAME-leftover restore
+    revert inject
     expect_working
 }

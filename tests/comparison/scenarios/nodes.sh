@@ -16,7 +16,7 @@ speaker_hangs() {
     undo signal_speaker n1 CONT
     signal_speaker n1 STOP
     measure_outage
-    # A failover that waits for the readiness probe costs about 15 attempts.
+    # A failover that waits for the readiness probe costs about 13 attempts.
     on_clarion expect_failures_at_most 7
     signal_speaker n1 CONT
     expect_connection
@@ -67,8 +67,7 @@ speakers_are_updated() {
 gossip_port_is_taken() {
     create_service_on_n1
     undo replace_speaker n1
-    undo "NAME=$NAME-port restore"
-    NAME=$NAME-port background nsenter --net=/run/netns/kl-n1 python3 -uc '
+    PHASE=inject background nsenter --net=/run/netns/kl-n1 python3 -uc '
 import signal, socket, time
 holder = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
 print("waiting")
@@ -79,33 +78,26 @@ while True:
         signal.pause()
     except OSError:
         time.sleep(0.02)'
-    retry grep -s waiting "$STATE/log/$NAME-port.log"
+    retry grep -s waiting "$STATE/log/$NAME.log"
     signal_speaker n1 KILL
-    retry grep bound "$STATE/log/$NAME-port.log"
-    expect_finding '^error GossipPortUnavailable .*n1.*7946'
+    retry grep bound "$STATE/log/$NAME.log"
+    expect_finding '^error PortUnavailable .*n1.*7946'
     expect_stable_connection
-    NAME=$NAME-port restore
+    revert inject
     expect_no_problems
 }
 
-# The node is without its addresses for 8 s, as after a lost DHCP lease.
+# The loss outlasts the 30 s after which a speaker reads its interfaces at the latest, so that n1 sends beacons.
 # Scenario: two-nodes
 node_loses_its_address() {
-    local family
     ADVERTISEMENT=$(only n3)
     create_service
     expect_connection
-    undo "NAME=$NAME-address restore"
-    for family in -4 -6; do
-        on n1 ip "$family" route | sed -n 's/.* via .*/route replace &/p' >"$STATE/$NAME$family.routes"
-        NAME=$NAME-address undo "on n1 ip $family -batch $STATE/$NAME$family.routes"
-    done
-    NAME=$NAME-address undo on n1 ip address add 10.89.0.11/24 dev eth0
-    NAME=$NAME-address undo on n1 ip address add fd89::11/64 dev eth0 nodad
-    on n1 ip address flush dev eth0 scope global
-    sleep 8
-    NAME=$NAME-address restore
-    # The beacons that n1 has sent in the meantime would be missed only after about 10 s.
+    is_clarion || undo replace_speaker n1
+    lose_addresses n1 32
+    kubectl wait node/n1 --for=condition=Ready --timeout=90s
+    # The change makes n1 read its interfaces again and stop the beacons. n3 would miss them after about 10 s.
+    advertise "$(only n2 n3)"
     on_clarion stays_connected 12
     expect_working
 }
@@ -133,6 +125,8 @@ firewall_drops_gossip() {
         add_chain lan netdev "$hook device kl-n1 priority 0" 'ether type 0x88b5 drop; udp dport 7946 drop'
     done
     stays_connected 12
+    expect_finding '^error .*n1'
+    expect_connection
 }
 
 # The switch lets n1 reach the client, but neither the other nodes nor the gateway. A second LAN still connects the
@@ -149,6 +143,8 @@ switch_isolates_node_from_peers() {
     is_clarion || undo replace_speaker n1
     filter_port n1 "ether saddr { $(get_mac n2), $(get_mac n3), $(get_mac router) } drop"
     stays_connected 12
+    expect_finding '^error .*n1'
+    expect_connection
 }
 
 # The taint makes kube-proxy's health check fail, although its rules work.
@@ -181,11 +177,12 @@ owner_loses_cable_while_speakers_lack_api() {
     measure_outage
 }
 
-# The survivor has no tiebreaker, so it could be the isolated node.
+# The survivor reaches neither a gateway nor the API server, so it could be the isolated node.
 # Scenario: two-nodes
 owner_fails_without_gateway() {
     unplug kl-router
     create_service_on_n1
+    block_api_access n3
     start_client
     is_clarion || undo replace_speaker n1
     unplug kl-n1
