@@ -2047,7 +2047,7 @@ spec:
                             description: "The interface on which the other host was detected."
                           isDefended:
                             type: boolean
-                            description: "Whether the other host appeared after the IP was announced. The IP then stays announced."
+                            description: "Whether the IP is announced although the other host is outside the cluster."
                           isNode:
                             type: boolean
                             description: "Whether the other host is a cluster node. The IP is then announced despite the conflict."
@@ -2114,7 +2114,7 @@ spec:
                       description: "The name of the node."
                     status:
                       type: string
-                      description: "The membership status: Unknown, Present, Silent, SpeakerGone, Leaving, Gone or Unheard. Gone means that the node is dead."
+                      description: "The membership status: Unknown, Present, Silent, SpeakerGone, SpeakerUnheard, Leaving, Gone or Unheard. Gone means that the node is dead."
                 description: "The nodes that the speaker monitors, sorted by name."
               phase:
                 type: string
@@ -2142,13 +2142,13 @@ spec:
                       type: boolean
                       description: "Whether beacons of another peer still arrive on the local interface."
                 description: "The peers that are reachable on the cluster network, but no longer on a served network."
-              tiebreaker:
-                type: string
-                description: "How the node distinguishes a failure of its only peer from a local link failure: Gateway, ApiServer or None. It is absent unless the cluster has exactly two speakers."
             description: "The other nodes, as the failure detector observes them."
           speaker:
             type: object
             properties:
+              isDroppingRequests:
+                type: boolean
+                description: "Whether ARP or NDP requests were dropped in the last minute, because they arrived too fast."
               isKubeProxyUnhealthy:
                 type: boolean
                 description: "Whether the health endpoint of the node's kube-proxy reports that its rules are out of date."
@@ -2164,6 +2164,28 @@ spec:
               podUid:
                 type: string
                 description: "The UID of the speaker's pod. It is absent if the speaker has not found its pod."
+              unavailablePorts:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    error:
+                      type: string
+                      description: "The error of the last attempt to open the port."
+                    option:
+                      type: string
+                      description: "The command-line option that selects the port."
+                    port:
+                      type: integer
+                      format: int32
+                      description: "The port number."
+                    protocol:
+                      type: string
+                      description: "The protocol: TCP or UDP."
+                    purpose:
+                      type: string
+                      description: "The purpose of the port: gossip, BGP, metrics or status queries."
+                description: "The ports that the speaker has been unable to open for 10 seconds or longer."
               version:
                 type: string
                 description: "The Clarion version of the speaker."
@@ -3429,6 +3451,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch]
+  # A stopping speaker checks whether its DaemonSet replaces it. If not, it hands its IPs over.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [get]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [config, metallb-excludel2]
@@ -3574,7 +3600,7 @@ spec:
           resources:
             requests:
               cpu: 100m
-              memory: 64Mi
+              memory: 48Mi
           args:
             - speaker
             - --snapshot-file=/run/clarion/snapshot
@@ -3582,9 +3608,6 @@ spec:
             - --port=9120
             - --log-level=info
           env:
-            # A generation 0 of 16 MiB (hexadecimal bytes) avoids garbage collections while the speaker starts.
-            - name: DOTNET_GCgen0size
-              value: "1000000"
             # A fixed threshold (glibc's initial value) keeps snapshot compression from fragmenting the heap.
             - name: MALLOC_MMAP_THRESHOLD_
               value: "131072"
