@@ -173,7 +173,7 @@ public sealed class ControllerComponent : IDisposable
         reporter.RegisterMetrics(Meter);
         if (!options.ShouldRemoveDeadEndpoints)
             return [];
-        informers.EndpointSlices.SetTransform(Inputs.HostInformers.KeepOnlyPodReferences);
+        informers.EndpointSlices.SetTransform(new Inputs.ObjectCompactor { KeepsPodReferences = true }.Compact);
         return new DeadEndpointRemover(informers, client, reporter, options, time, logger).Loops
             .Append(CreateInformerLoop(informers.ControllerPods));
     }

@@ -19,17 +19,21 @@ internal sealed class ControllerInformers
     public ControllerInformers(KubernetesClient client, string ownNamespace, TimeProvider time, ILogger logger)
     {
         Services = new Informer<Service>(client, Kinds.Service, InformerScope.All, time, logger);
+        Services.SetTransform(new ObjectCompactor { KeepsServiceDetails = true }.Compact);
         Namespaces = new Informer<Namespace>(client, Kinds.Namespace, InformerScope.All, time, logger);
         Nodes = new Informer<Node>(client, Kinds.Node, InformerScope.All, time, logger);
+        Nodes.SetTransform(new ObjectCompactor().Compact);
         EndpointSlices = new Informer<EndpointSlice>(client, Kinds.EndpointSlice, InformerScope.All, time, logger);
-        EndpointSlices.SetTransform(HostInformers.DropPodAddresses);
+        EndpointSlices.SetTransform(new ObjectCompactor().Compact);
         EndpointSlices.AddIndex(ServiceIndex, slice => FactsReader.GetServiceName(slice)?.ToString());
         var ownScope = new InformerScope(ownNamespace);
         SpeakerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.SpeakerPodSelector }, time, logger);
+        SpeakerPods.SetTransform(new ObjectCompactor().Compact);
         ControllerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.ControllerPodSelector }, time, logger);
         SpeakerReports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, ownScope, time, logger);
+        SpeakerReports.SetTransform(new ObjectCompactor().Compact);
         GossipSecret = new Informer<Secret>(
             client, Kinds.Secret, ownScope with { FieldSelector = $"metadata.name={GossipSecrets.ControllerManaged}" },
             time, logger);

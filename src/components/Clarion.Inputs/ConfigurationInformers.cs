@@ -103,28 +103,4 @@ public sealed class ConfigurationInformers
 /// <param name="EndpointSlices">
 /// An informer that includes at least <see cref="EndpointSlice.ApiServerSliceKey"/> with its addresses.
 /// </param>
-public sealed record HostInformers(Informer<Node> Nodes, Informer<EndpointSlice> EndpointSlices)
-{
-    /// <summary>
-    /// Removes the unused pod addresses, pod references and ports from an EndpointSlice to save memory. The API
-    /// server's slice is returned unchanged.
-    /// </summary>
-    public static EndpointSlice DropPodAddresses(EndpointSlice slice) =>
-        TrimEndpoints(slice, endpoint => endpoint with { Addresses = null, TargetRef = null });
-
-    /// <summary>Trims an EndpointSlice like <see cref="DropPodAddresses"/>, but keeps the pod references.</summary>
-    public static EndpointSlice KeepOnlyPodReferences(EndpointSlice slice) =>
-        TrimEndpoints(slice, endpoint => endpoint with { Addresses = null });
-
-    private static EndpointSlice TrimEndpoints(EndpointSlice slice, Func<Endpoint, Endpoint> trim)
-    {
-        if (slice.Metadata.Key == EndpointSlice.ApiServerSliceKey)
-            return slice;
-
-        return slice with
-        {
-            Ports = null,
-            Endpoints = slice.Endpoints is { } endpoints ? [.. endpoints.Select(trim)] : null,
-        };
-    }
-}
+public sealed record HostInformers(Informer<Node> Nodes, Informer<EndpointSlice> EndpointSlices);

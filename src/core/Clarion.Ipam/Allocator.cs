@@ -312,7 +312,9 @@ public sealed class Allocator
         withdrawer.OnAnnounced(previous.Announced);
         if (network.Update(node, facts))
         {
-            var concernsPool = previous.Hosts.Concat(facts.Hosts).Any(host => pools.Find(host.Address) is not null);
+            // Every node reports the same gateway and subnet, and only the first of those reports changes a pool.
+            var concernsPool = previous.Hosts.Any(host => pools.Find(host.Address) is not null)
+                || facts.Hosts.Any(host => pools.Find(host.Address)?.AccountsFor(host) == false);
             var hasPoolChanged = isSynced && concernsPool && UpdatePools(pools.Configuration);
             var affected = previous.Hosts.IsEmpty ? withdrawer.OnFirstReport(facts.Hosts) : [];
             ReconcileInOrder(hasPoolChanged ? services.Values : affected.Distinct());

@@ -1,4 +1,5 @@
 using Clarion.Api.MetalLb;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Informers;
 
 namespace Clarion.Speaker.Observers;

@@ -166,6 +166,9 @@ internal sealed class PoolState
     /// </summary>
     public bool IsAssignable(IpAddress address) => !IsAvoided(address) && FindProtectedHost(address) is null;
 
+    /// <summary>Returns whether the pool already treats an address at least as cautiously as a host requires.</summary>
+    public bool AccountsFor(HostAddress host) => HostAddress.Find(hosts, host.Address)?.Kind <= host.Kind;
+
     /// <summary>Returns the entry of <see cref="ProtectedHosts"/> for an address, or null.</summary>
     public HostAddress? FindProtectedHost(IpAddress address) => HostAddress.Find(ProtectedHosts, address);
 

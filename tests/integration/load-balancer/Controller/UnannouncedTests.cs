@@ -79,6 +79,23 @@ public abstract class UnannouncedTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Node_label_that_an_advertisement_selects_changes_the_verdict()
+    {
+        await using var cluster = await StartClusterAsync();
+        // The excluded node announces nothing, so no report can trigger the evaluation.
+        await cluster.LabelNodeAsync("a", "node.kubernetes.io/exclude-from-external-load-balancers", "");
+        await cluster.CreateL2AdvertisementAsync(
+            "all", $$$"""{"nodeSelectors":[{"matchLabels":{"test":"{{{cluster.Namespace}}}"}}]}""");
+        await cluster.CreateServiceAsync("web", "10.7.0.1");
+        await using var controller = await StartControllerAsync(cluster, TimeSpan.FromMilliseconds(100));
+        await WaitForReasonAsync(cluster, "NoMatchingAdvertisement");
+
+        await cluster.LabelNodeAsync("a", "test", cluster.Namespace);
+
+        await WaitForReasonAsync(cluster, "NodeLabeledExcludeBalancers");
+    }
+
+    [Fact]
     public async Task New_leader_keeps_the_condition_and_removes_it_once_the_Service_is_announced()
     {
         await using var cluster = await StartClusterAsync();

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Discovery;
 using Clarion.Inputs;
-using Clarion.Speaker.Observers;
 
 namespace Clarion.Tests.Integration.Speaker;
 

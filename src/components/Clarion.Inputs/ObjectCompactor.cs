@@ -3,15 +3,16 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Reports;
 using Clarion.Api.Vocabulary;
 
-namespace Clarion.Speaker.Observers;
+namespace Clarion.Inputs;
 
 /// <summary>
-/// Shrinks objects for a speaker's caches. It drops the fields that a speaker never reads, and shares equal values
+/// Shrinks objects for a component's caches. It drops the fields that are never read, and shares equal values
 /// among objects. For example, all ready endpoints on a node become one instance. One informer owns each compactor.
 /// </summary>
-internal sealed class ObjectCompactor
+public sealed class ObjectCompactor
 {
     /// <summary>The number of remembered values. At this limit, all are forgotten and sharing starts again.</summary>
     private const int MaxValues = 30_000;
@@ -20,6 +21,12 @@ internal sealed class ObjectCompactor
 
     /// <summary>Whether EndpointSlices keep their addresses and ports, which only stable flows need.</summary>
     public bool KeepsPodAddresses { get; init; }
+
+    /// <summary>Whether endpoints keep the reference to their pod, which only dead endpoint removal needs.</summary>
+    public bool KeepsPodReferences { get; init; }
+
+    /// <summary>Whether Services keep their selector and complete conditions, as the controller requires.</summary>
+    public bool KeepsServiceDetails { get; init; }
 
     public Service Compact(Service service) => service with
     {
@@ -32,9 +39,14 @@ internal sealed class ObjectCompactor
             ExternalTrafficPolicy = Share(service.Spec.ExternalTrafficPolicy),
             SessionAffinity = Share(service.Spec.SessionAffinity),
             Ports = ShareAll(service.Spec.Ports),
-            Selector = null,
+            Selector = KeepsServiceDetails ? service.Spec.Selector : null,
         },
-        Status = service.Status with { Conditions = Compact(service.Status.Conditions) },
+        Status = service.Status with
+        {
+            Conditions = KeepsServiceDetails
+                ? service.Status.Conditions?.Select(ShareCodes).ToArray()
+                : Compact(service.Status.Conditions),
+        },
     };
 
     public EndpointSlice Compact(EndpointSlice slice)
@@ -75,9 +87,34 @@ internal sealed class ObjectCompactor
 
     public ServiceBgpStatus Compact(ServiceBgpStatus status) => status with { Metadata = Compact(status.Metadata) };
 
+    public SpeakerReport Compact(SpeakerReport report) => report with
+    {
+        Metadata = Compact(report.Metadata with { Labels = null, OwnerReferences = null }),
+        Host = report.Host with { Gateways = ShareAll(report.Host.Gateways)! },
+        Layer2 = report.Layer2 with
+        {
+            Addresses =
+                [.. report.Layer2.Addresses.Select(item => item with { Interfaces = ShareAll(item.Interfaces)! })],
+        },
+        Membership = report.Membership with
+        {
+            Peers = [.. report.Membership.Peers.Select(peer => Share(peer))],
+            ServedInterfaces = ShareAll(report.Membership.ServedInterfaces)!,
+        },
+    };
+
+    private Condition ShareCodes(Condition condition) => condition with
+    {
+        Type = Share(condition.Type),
+        Status = Share(condition.Status),
+        Reason = Share(condition.Reason),
+    };
+
     private Endpoint Compact(Endpoint endpoint)
     {
         var shared = Share(new Endpoint(endpoint.NodeName, Conditions: endpoint.Conditions));
+        if (KeepsPodReferences && endpoint.TargetRef is { } pod)
+            shared = shared with { TargetRef = pod with { Kind = Share(pod.Kind), Namespace = Share(pod.Namespace) } };
         return KeepsPodAddresses ? shared with { Addresses = endpoint.Addresses } : shared;
     }
 
