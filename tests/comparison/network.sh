@@ -59,6 +59,8 @@ add_host() {
     on "$1" ip link set lo up
     connect "$1" eth0 "$2" "kl-$1" "$3" "$4"
     undo "on lan ip link delete kl-$1"
+    # A node redirects packets that arrive before kube-proxy's rules. Like a real router, the host must ignore that.
+    on "$1" sysctl -qw net.ipv4.conf.{all,eth0}.accept_redirects=0
 }
 
 add_lan_host() { add_host "$HOST" br0 "$HOST_IP4" "$HOST_IP6"; }
@@ -81,7 +83,7 @@ use_second_lan() {
 plug_in() {
     connect "$1" "$LAN" "$LAN" "$LAN-$1" "${@:2}"
     undo "on lan ip link delete $LAN-$1"
-    on "$1" sysctl -qw "net.ipv4.conf.$LAN.rp_filter=0"
+    on "$1" sysctl -qw "net.ipv4.conf.$LAN."{rp_filter,accept_redirects}=0
 }
 
 # join_second_lan NODE...
