@@ -315,8 +315,11 @@ public sealed class Allocator
             // Every node reports the same gateway and subnet, and only the first of those reports changes a pool.
             var concernsPool = previous.Hosts.Any(host => pools.Find(host.Address) is not null)
                 || facts.Hosts.Any(host => pools.Find(host.Address)?.AccountsFor(host) == false);
+            // A Service that has kept a known gateway's address does not lose it when another node reports that route.
+            var discovered = facts.Hosts.RemoveAll(
+                host => pools.Find(host.Address)?.FindProtectedHost(host.Address) is not null);
             var hasPoolChanged = isSynced && concernsPool && UpdatePools(pools.Configuration);
-            var affected = previous.Hosts.IsEmpty ? withdrawer.OnFirstReport(facts.Hosts) : [];
+            var affected = previous.Hosts.IsEmpty ? withdrawer.OnFirstReport(discovered) : [];
             ReconcileInOrder(hasPoolChanged ? services.Values : affected.Distinct());
         }
 

@@ -56,6 +56,18 @@ public sealed class NetworkAddressTests
     }
 
     [Fact]
+    public void Joining_node_does_not_take_away_an_address_that_other_nodes_already_route_through()
+    {
+        cluster.Report("n1", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("192.0.2.1") });
+        cluster.Put("vpn");
+        cluster.Report("n1", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0") });
+
+        cluster.Report("n2", new NodeNetwork { Hosts = Cluster.CreateHostAddresses("10.0.0.0") });
+
+        Assert.Equal("10.0.0.0", cluster["vpn"]);
+    }
+
+    [Fact]
     public void Gateway_address_that_was_requested_before_the_first_report_is_withdrawn()
     {
         cluster.Put("a", request => request with { RequestedAddresses = [First] });
