@@ -86,16 +86,26 @@ internal sealed class NeighborClassifier(ConflictContext context, SurveyProbeSen
     {
         if (rangeSurveys.Count >= MaxRanges)
             RemoveExpiredRanges(now);
-        var step = UInt128.Max(1, range.Count / (SampleCount - 1));
-        var samples = Enumerable.Range(0, SampleCount - 1)
-            .Select(i => range.First with { Value = range.First.Value + (step * (uint)i) })
-            .Append(range.Last)
-            .Where(sample => !context.IsReserved(sample));
+        var samples = GetSamples(range).Where(sample => !context.IsReserved(sample));
         var survey = NeighborSurvey.Start(samples, host, sendProbe, now);
         foreach (var sample in survey.Addresses)
             repliersBySample[sample] = [];
         rangeSurveys[range] = survey;
         return survey;
+    }
+
+    /// <summary>
+    /// Spreads samples over a range. The ends are left out if possible, because they may be the network and broadcast
+    /// addresses of a subnet behind the proxy.
+    /// </summary>
+    private static IEnumerable<IpAddress> GetSamples(IpRange range)
+    {
+        var margin = range.Count >= SampleCount + 2 ? 1u : 0u;
+        var first = range.First.Value + margin;
+        var last = range.Last.Value - margin;
+        var step = UInt128.Max(1, (last - first) / (SampleCount - 1));
+        return Enumerable.Range(0, SampleCount - 1).Select(i => first + (step * (uint)i)).Append(last)
+            .Select(value => range.First with { Value = value });
     }
 
     private void RemoveExpiredRanges(Instant now)
@@ -112,10 +122,13 @@ internal sealed class NeighborClassifier(ConflictContext context, SurveyProbeSen
 /// <summary>Queues a probe. When the probe is sent, <see cref="NeighborSurvey.OnProbeSent"/> must be called.</summary>
 internal delegate void SurveyProbeSender(IpAddress address, MacAddress? destination, NeighborSurvey survey);
 
-/// <summary>A set of addresses that are probed together to classify the hosts on a link.</summary>
-internal sealed class NeighborSurvey
+/// <summary>
+/// A set of addresses that are probed together to classify the hosts on a link. Only one probe is queued at a time, so
+/// that a survey of many nodes does not hold up the probes of new addresses.
+/// </summary>
+internal sealed class NeighborSurvey(SurveyProbeSender sendProbe)
 {
-    private int unsentProbes;
+    private readonly Queue<(IpAddress Address, MacAddress? Destination)> unsentProbes = new();
     private Instant lastProbeAt;
 
     public required IReadOnlySet<IpAddress> Addresses { get; init; }
@@ -127,26 +140,34 @@ internal sealed class NeighborSurvey
     public static NeighborSurvey Start(
         IEnumerable<IpAddress> addresses, MacAddress host, SurveyProbeSender sendProbe, Instant now)
     {
-        var survey = new NeighborSurvey { Addresses = addresses.ToHashSet(), lastProbeAt = now };
+        var survey = new NeighborSurvey(sendProbe) { Addresses = addresses.ToHashSet(), lastProbeAt = now };
         MacAddress?[] destinations = [host, null];
-        survey.unsentProbes = survey.Addresses.Count * destinations.Length;
         foreach (var destination in destinations)
         {
             foreach (var address in survey.Addresses)
-                sendProbe(address, destination, survey);
+                survey.unsentProbes.Enqueue((address, destination));
         }
 
+        survey.QueueNextProbe();
         return survey;
     }
 
     public void OnProbeSent(Instant now)
     {
-        unsentProbes--;
+        unsentProbes.Dequeue();
         lastProbeAt = now;
+        QueueNextProbe();
     }
 
     /// <summary>Returns whether all replies were due by the given time.</summary>
-    public bool HasEnded(Instant time) => unsentProbes == 0 && time >= lastProbeAt + ConflictDetector.LateReplyWindow;
+    public bool HasEnded(Instant time) =>
+        unsentProbes.Count == 0 && time >= lastProbeAt + ConflictDetector.LateReplyWindow;
+
+    private void QueueNextProbe()
+    {
+        if (unsentProbes.TryPeek(out var next))
+            sendProbe(next.Address, next.Destination, this);
+    }
 }
 
 /// <summary>

@@ -177,6 +177,61 @@ public sealed class ConflictDetectorTests
     }
 
     [Fact]
+    public void Proxy_need_not_reply_for_the_network_and_broadcast_addresses()
+    {
+        var link = new SimulatedLink();
+        for (var i = 1; i <= 6; i++)
+            link.Owners[TestHosts.ParseIp($"10.7.0.{i}")] = ExternalHostMac;
+        var address = TestHosts.ParseIp("10.7.0.5");
+        link.SetDesired(address);
+
+        link.Advance(5_000);
+
+        Assert.Equal(AddressVerdict.Free, link.GetVerdict(address));
+    }
+
+    [Fact]
+    public void Conflict_in_a_large_cluster_with_pacing_does_not_hold_up_another_address()
+    {
+        var link = new SimulatedLink(framesPerSecond: 10, nodeCount: 500);
+        link.Owners[Address] = ExternalHostMac;
+        link.SetDesired(Address);
+        link.Advance(100);
+        var other = TestHosts.ParseIp("10.9.0.205");
+
+        link.SetDesired(Address, other);
+        link.Advance(2_000);
+
+        Assert.Equal(AddressVerdict.Free, link.GetVerdict(other));
+    }
+
+    [Fact]
+    public void Cost_of_a_new_address_does_not_grow_with_the_number_of_addresses()
+    {
+        Assert.InRange(MeasureAllocatedBytes(10_000), 1, 2 * MeasureAllocatedBytes(100));
+
+        static long MeasureAllocatedBytes(uint existingCount)
+        {
+            var detector = new ConflictDetector(new ConflictContext());
+            var now = Instant.Zero;
+            var before = 0L;
+            for (var i = 0u; i <= existingCount; i++)
+            {
+                detector.Probes.Clear();
+                detector.Changes.Clear();
+                before = GC.GetAllocatedBytesForCurrentThread();
+                detector.SetAddress(SimulatedLink.Index, Address with { Value = Address.Value + i }, isNew: true);
+                for (; detector.NextDeadline is not null; now += TimeSpan.FromMilliseconds(4))
+                    detector.OnDeadline(now);
+            }
+
+            var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.Equal((3, 1), (detector.Probes.Count, detector.Changes.Count));
+            return allocated;
+        }
+    }
+
+    [Fact]
     public void Previously_announced_address_stays_allowed_after_a_failover_or_restart()
     {
         var link = new SimulatedLink();

@@ -7,20 +7,14 @@ namespace Clarion.Tests.Unit.Neighbors.Conflicts;
 /// <summary>
 /// Simulates a link in virtual time, with a conflict detector and hosts that reply to its probes.
 /// </summary>
-internal sealed class SimulatedLink(int framesPerSecond = AnnouncementPace.BurstFramesPerSecond)
+internal sealed class SimulatedLink(int framesPerSecond = AnnouncementPace.BurstFramesPerSecond, int nodeCount = 1)
 {
     public static readonly InterfaceIndex Index = new(2);
     public static readonly MacAddress NodeMac = new(0x0200_0000_0011);
     public static readonly IpAddress NodeAddress = TestHosts.ParseIp("10.9.0.11");
     public static readonly IpRange Pool = new(TestHosts.ParseIp("10.9.0.200"), TestHosts.ParseIp("10.9.0.250"));
 
-    private static readonly ConflictContext Context = new()
-    {
-        GetOtherNodeIps = () => [NodeAddress],
-        FindPoolRange = address => Pool.Contains(address) ? Pool : null,
-    };
-
-    private readonly ConflictDetector detector = new(Context, new Pacer(framesPerSecond));
+    private readonly ConflictDetector detector = new(CreateContext(nodeCount), new Pacer(framesPerSecond));
     private readonly PriorityQueue<NeighborBinding, Instant> replies = new();
     private readonly Instant start = new(1_000_000_000_000);
     private IpAddress[] desired = [];
@@ -91,6 +85,13 @@ internal sealed class SimulatedLink(int framesPerSecond = AnnouncementPace.Burst
 
         now = end;
     }
+
+    private static ConflictContext CreateContext(int nodeCount) => new()
+    {
+        GetOtherNodeIps = () => Enumerable.Range(0, nodeCount)
+            .Select(i => NodeAddress with { Value = NodeAddress.Value + (uint)(256 * i) }),
+        FindPoolRange = address => Pool.Contains(address) ? Pool : null,
+    };
 
     private Instant? GetNextDeadline() =>
         Instant.Earliest(detector.NextDeadline, replies.TryPeek(out _, out var dueAt) ? dueAt : null);
