@@ -2000,7 +2000,7 @@ spec:
                     unusableReason:
                       type: string
                       description: "The reason code that explains why the speaker does not announce on the interface. It is absent if the interface is usable."
-                description: "The interfaces, sorted by name. The loopback interface and the interfaces of pods are left out."
+                description: "The interfaces, sorted by name. Excluded interfaces and the interfaces of pods are left out."
               lostSubnets:
                 type: array
                 items:

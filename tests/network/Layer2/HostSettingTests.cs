@@ -36,6 +36,18 @@ public sealed class HostSettingTests
     }
 
     [Fact]
+    public async Task Speaker_reports_an_additional_address_on_the_loopback_interface()
+    {
+        await using var lan = await LabLan.CreateAsync();
+        await using var speaker = await Speaker.StartAsync(lan.Node, "10.9.0.200");
+
+        await lan.Node.RunShellAsync("ip link set lo up && ip address add 10.9.0.201/32 dev lo && "
+            + "ip route add unreachable 2001:db8:3::/64");
+
+        Assert.Contains("; lo 10.9.0.201/32 via", await speaker.QueryAsync("subnets"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Speaker_reports_on_link_prefixes_and_the_gateways_of_all_routing_tables()
     {
         await using var lan = await LabLan.CreateAsync();

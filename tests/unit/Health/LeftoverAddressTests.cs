@@ -1,7 +1,11 @@
 using Clarion.Api;
+using Clarion.Api.Discovery;
 using Clarion.Api.Reports;
+using Clarion.Api.Vocabulary;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Probes;
+using Clarion.Model.Hosts;
+using Clarion.Primitives;
 using Clarion.Tests.Unit.Checks;
 
 namespace Clarion.Tests.Unit.Health;
@@ -22,7 +26,8 @@ public sealed class LeftoverAddressTests
     [InlineData("2001:db8::1", 128)]
     public void IP_on_another_node_is_degraded_and_names_that_node(string ip, int prefixLength)
     {
-        var cluster = Configure(Create(ip), "n2", $"{ip}/{prefixLength}");
+        var cluster = Configure(Create(ip), "n2", $"{ip}/{prefixLength}", "2001:db8::1:2/64");
+        Configure(cluster, "n1", "2001:db8::1:1/64");
 
         Assert.StartsWith("Degraded AddressOnInterface", cluster.Summarize(ip), StringComparison.Ordinal);
         var finding = cluster.Evaluate(ip).Findings[0];
@@ -39,9 +44,7 @@ public sealed class LeftoverAddressTests
     [InlineData("kube-dummy-if")]
     public void IP_on_the_interface_of_a_service_proxy_is_healthy(string name)
     {
-        var item = new HostInterface { Name = name, UnusableReason = "NoArp", Addresses = [$"{Ip}/32"] };
-        var cluster = Create(Ip).ChangeReport(
-            "n2", report => report with { Host = report.Host with { Interfaces = [.. report.Host.Interfaces, item] } });
+        var cluster = AddUnusableInterface(Create(Ip), name, $"{Ip}/32");
 
         Assert.Equal("Healthy", cluster.Summarize(Ip));
     }
@@ -54,6 +57,72 @@ public sealed class LeftoverAddressTests
         Assert.Matches("^Healthy( SharedAddress)?$", cluster.Summarize(Ip));
         Assert.Equal(StepStatus.Passed, CheckNeighbors(cluster, OwnerMac, OtherNodeMac).Status);
         Assert.Matches("^Degraded AddressOnInterface( SharedAddress)?$", cluster.UseLocalPolicy("web").Summarize(Ip));
+    }
+
+    [Fact]
+    public void Floating_IP_in_a_larger_range_gets_a_notice_that_can_be_acknowledged()
+    {
+        var cluster = Configure(Configure(Create(Ip, NodeReply), "n1", $"{Ip}/32"), "n2", $"{Ip}/32");
+        Assert.Matches("^Healthy AddressOnInterface", cluster.Summarize(Ip));
+
+        var pool = cluster.Configuration.Pools.Single();
+        var annotations = new Dictionary<string, string> { [Annotations.Acknowledge] = "AddressOnInterface" };
+        pool = pool with { Metadata = pool.Metadata with { Annotations = annotations } };
+        cluster.Configuration = cluster.Configuration with { Pools = [pool] };
+        Assert.Equal("Healthy", cluster.Summarize(Ip));
+        Assert.Equal("Degraded AddressOnInterface", cluster.UseLocalPolicy("web").Summarize(Ip));
+    }
+
+    [Theory]
+    [InlineData("203.0.113.7", 32)]
+    [InlineData("2001:db8::1", 128)]
+    public void Routed_IP_on_another_node_is_degraded_only_if_that_node_lacks_an_endpoint(string ip, int prefixLength)
+    {
+        var cluster = Configure(Create(ip), "n2", $"{ip}/{prefixLength}");
+
+        Assert.Matches("^Healthy .*AddressOnInterface", cluster.Summarize(ip));
+        Assert.Matches("^Degraded AddressOnInterface", cluster.UseLocalPolicy("web").Summarize(ip));
+    }
+
+    [Fact]
+    public void Floating_IP_is_degraded_if_the_endpoint_on_its_node_is_not_ready()
+    {
+        var cluster = NameIndividually(Configure(Create(Ip), "n2", $"{Ip}/32")).UseLocalPolicy("web")
+            .AddSlice("web", "IPv4", new Endpoint("n2") { Conditions = new EndpointConditions { Ready = false } });
+
+        Assert.Matches("^Degraded AddressOnInterface", cluster.Summarize(Ip));
+        Assert.DoesNotContain("in the pool", cluster.Evaluate(Ip).Findings[0].Diagnostic.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Own_address_of_another_node_is_not_left_over()
+    {
+        var cluster = Configure(Create(Ip, NodeReply), "n2", $"{Ip}/24");
+        var host = new HostAddress(IpAddress.ParseOrThrow(Ip), "n2", HostAddressKind.Additional);
+        cluster.Configuration =
+            cluster.Configuration with { HostAddresses = [host with { Node = new NodeName("n2") }] };
+
+        Assert.Equal("Healthy SharedAddress", cluster.Summarize(Ip));
+    }
+
+    [Theory]
+    [InlineData(Ip, 32, "^Degraded AddressOnInterface")]
+    [InlineData("2001:db8::1", 128, "^Healthy .*AddressOnInterface")]
+    public void IP_that_is_left_on_the_loopback_interface_harms_only_IPv4(string ip, int prefixLength, string expected)
+    {
+        var cluster = AddUnusableInterface(Create(ip), "lo", $"{ip}/{prefixLength}").UseLocalPolicy("web");
+
+        Assert.Matches(expected, cluster.Summarize(ip));
+    }
+
+    [Theory]
+    [InlineData(true, "^Degraded AddressOnInterface")]
+    [InlineData(false, "^Healthy")]
+    public void Floating_IP_on_the_loopback_interface_is_degraded_only_after_a_reply(bool hasReplied, string expected)
+    {
+        var cluster = AddUnusableInterface(Create(Ip, hasReplied ? [NodeReply] : []), "lo", $"{Ip}/32");
+
+        Assert.Matches(expected, NameIndividually(cluster).UseLocalPolicy("web").Summarize(Ip));
     }
 
     [Theory]
@@ -108,11 +177,18 @@ public sealed class LeftoverAddressTests
         return cluster;
     }
 
-    private static TestCluster Configure(TestCluster cluster, string node, string cidr) =>
+    private static TestCluster AddUnusableInterface(TestCluster cluster, string name, string cidr)
+    {
+        var item = new HostInterface { Name = name, UnusableReason = "NoArp", Addresses = [cidr] };
+        return cluster.ChangeReport(
+            "n2", report => report with { Host = report.Host with { Interfaces = [.. report.Host.Interfaces, item] } });
+    }
+
+    private static TestCluster Configure(TestCluster cluster, string node, params string[] cidrs) =>
         cluster.ChangeReport(node, report =>
         {
             var eth0 = report.Host.Interfaces[0];
-            var host = report.Host with { Interfaces = [eth0 with { Addresses = [.. eth0.Addresses, cidr] }] };
+            var host = report.Host with { Interfaces = [eth0 with { Addresses = [.. eth0.Addresses, .. cidrs] }] };
             return report with { Host = host };
         });
 }

@@ -4,7 +4,7 @@ namespace Clarion.Api.Reports;
 public sealed record HostSection
 {
     /// <summary>
-    /// The interfaces, sorted by name. The loopback interface and the interfaces of pods are left out.
+    /// The interfaces, sorted by name. Excluded interfaces and the interfaces of pods are left out.
     /// </summary>
     public IReadOnlyList<HostInterface> Interfaces { get; init => field = value ?? []; } = [];
 

@@ -17,7 +17,7 @@ internal sealed class EndpointRules : HealthRules
         ObservedService service, AddressFacts address, ObservedCluster cluster)
     {
         var usable = service.GetEndpoints(address.Address.Family)
-            .Where(endpoint => IsReady(endpoint) || endpoint.Conditions?.Serving == true).ToList();
+            .Where(IsUsable).ToList();
         if (usable.Count == 0)
         {
             yield return DescribeNoEndpoints(service, address.Address.Family);
@@ -98,6 +98,9 @@ internal sealed class EndpointRules : HealthRules
             + "Local has no ready endpoint";
         return finding.WithCause(cause) with { Node = dropping[0] };
     }
+
+    /// <summary>Returns whether kube-proxy can send traffic to the endpoint.</summary>
+    internal static bool IsUsable(Endpoint endpoint) => IsReady(endpoint) || endpoint.Conditions?.Serving == true;
 
     private static bool IsReady(Endpoint endpoint) => endpoint.Conditions?.Ready != false;
 

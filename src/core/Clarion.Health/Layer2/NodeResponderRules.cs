@@ -1,5 +1,6 @@
 using Clarion.Api.Reports;
 using Clarion.Health.Facts;
+using Clarion.Health.General;
 using Clarion.Model.Hosts;
 using Clarion.Neighbors.Interfaces;
 
@@ -13,10 +14,14 @@ internal sealed class NodeResponderRules : HealthRules
         if (address.Owners.Count == 0)
             yield break;
         var holders = cluster.NodesByInterfaceAddress[address.Address];
+        var isDeclared = cluster.Configuration.NamesIndividually(address.Address)
+            || cluster.Configuration.FindHost(address.Address) is not null;
+        var isFloating = isDeclared || holders.Any(holder => IsOwner(address, holder.Node));
         foreach (var (node, entry) in holders)
         {
-            if (!IsIntended(address, node, cluster))
-                yield return DescribeLeftover(address, node, entry);
+            var isHarmful = IsHarmful(address, node, entry, isFloating, cluster);
+            if (isHarmful || !isDeclared)
+                yield return DescribeHolder(address, node, entry, isHarmful);
         }
 
         foreach (var conflict in address.Owners.SelectMany(owner => owner.Entry.Conflicts))
@@ -26,28 +31,40 @@ internal sealed class NodeResponderRules : HealthRules
             var node = cluster.NodesByMac[conflict.Mac].FirstOrDefault();
             var hasOwnFinding = node is not null && (holders.Any(holder => holder.Node.Name == node.Name)
                 || IsOwner(address, node) || LacksStrictArp(node));
-            if (!hasOwnFinding && !IsIntended(address, node, cluster))
+            var isIntended = isDeclared && (node is null || !DropsTraffic(address, node));
+            if (!hasOwnFinding && !isIntended)
                 yield return DescribeResponder(address, node, conflict);
         }
     }
 
-    /// <summary>Returns whether the IP is the owner's own address, or a floating IP that the node can serve.</summary>
-    /// <param name="node">The node that replies, or null if it has no report.</param>
-    private static bool IsIntended(AddressFacts address, ObservedNode? node, ObservedCluster cluster)
+    /// <summary>Returns whether an IP on a node's interface breaks connections or defeats failover.</summary>
+    /// <param name="isFloating">Whether the IP appears to be configured on nodes on purpose.</param>
+    private static bool IsHarmful(
+        AddressFacts address, ObservedNode node, ReportedAddress entry, bool isFloating, ObservedCluster cluster)
     {
-        var isNamed = cluster.Configuration.NamesIndividually(address.Address);
-        if (node is null)
-            return isNamed;
         if (IsOwner(address, node))
-            return isNamed || cluster.Configuration.FindHost(address.Address) is not null;
-        return isNamed && !DropsTraffic(address, node);
+            return false;
+        var isReplying = node.Network.Interfaces.Any(item => item.Name == entry.Interface && item.IsUsable)
+            || address.Owners.SelectMany(owner => owner.Entry.Conflicts)
+                .SelectMany(conflict => cluster.NodesByMac[conflict.Mac]).Any(other => other.Name == node.Name);
+        if (isFloating)
+            return isReplying && DropsTraffic(address, node);
+
+        // By default, Linux replies to ARP for the addresses of all interfaces, including lo. NDP is per interface.
+        var mayReply = isReplying || address.Address.Family == IpFamily.IPv4;
+        return mayReply && (IsOnLink(address, node) || LacksLocalEndpoint(address, node));
     }
 
     /// <summary>Returns whether clients on the link can resolve the IP to a node that has no local endpoint.</summary>
     private static bool DropsTraffic(AddressFacts address, ObservedNode node) =>
-        node.Network.Interfaces.Any(item => item.IsOnLink(address.Address))
-        && address.Services.Any(service => service.IsLocal
-            && service.GetEndpoints(address.Address.Family).All(endpoint => endpoint.NodeName != node.Name.Value));
+        IsOnLink(address, node) && LacksLocalEndpoint(address, node);
+
+    private static bool IsOnLink(AddressFacts address, ObservedNode node) =>
+        node.Network.Interfaces.Any(item => item.IsOnLink(address.Address));
+
+    private static bool LacksLocalEndpoint(AddressFacts address, ObservedNode node) =>
+        address.Services.Any(service => service.IsLocal && !service.GetEndpoints(address.Address.Family)
+            .Any(endpoint => endpoint.NodeName == node.Name.Value && EndpointRules.IsUsable(endpoint)));
 
     private static bool IsOwner(AddressFacts address, ObservedNode node) =>
         address.Owners.Any(owner => owner.Node.Name == node.Name);
@@ -55,17 +72,20 @@ internal sealed class NodeResponderRules : HealthRules
     private static bool LacksStrictArp(ObservedNode node) =>
         node.Report?.Host.Problems.Any(problem => problem.Reason == nameof(HostProblem.StrictArpDisabled)) == true;
 
-    private static HealthFinding DescribeLeftover(AddressFacts address, ObservedNode node, ReportedAddress entry)
+    private static HealthFinding DescribeHolder(
+        AddressFacts address, ObservedNode node, ReportedAddress entry, bool isHarmful)
     {
         var ip = address.Address;
-        var (effect, consequence) = IsOwner(address, node)
-            ? (DiagnosticEffect.None, "would keep replying for it after a handover")
-            : (DiagnosticEffect.Degraded, $"replies for it in addition to the owner {address.Owners[0].Node.Name}");
-        var requirement = DropsTraffic(address, node) ? " and use externalTrafficPolicy: Cluster" : "";
+        var (effect, consequence) = isHarmful
+            ? (DiagnosticEffect.Degraded, $"replies for it in addition to the owner {address.Owners[0].Node.Name}")
+            : (DiagnosticEffect.None, "can receive that IP's traffic even while another node announces it");
+        var alternative = isHarmful && LacksLocalEndpoint(address, node)
+            ? "use externalTrafficPolicy: Cluster"
+            : $"list {ip}/{ip.BitCount} in the pool";
         var finding = Layer2HealthReason.AddressOnInterface.ToFinding(effect, CauseRank.Node,
             $"Node {node.Name} has {ip} on interface {entry.Interface}, so it {consequence}");
         var fix = $"If the address is left over, run \"ip address delete {ip}/{entry.Subnet.Length} dev "
-            + $"{entry.Interface}\" on {node.Name}. Otherwise, list {ip}/{ip.BitCount} in the pool{requirement}.";
+            + $"{entry.Interface}\" on {node.Name}. Otherwise, {alternative}.";
         return finding.WithFix(fix) with { Node = node.Name };
     }
 

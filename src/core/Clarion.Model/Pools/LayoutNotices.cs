@@ -13,9 +13,9 @@ public static class LayoutNotices
     /// <summary>The reason codes that can be acknowledged. docs/concepts/health.md describes their layouts.</summary>
     public static readonly ImmutableArray<string> Codes =
     [
-        "AddressReservedInSubnet", "BgpPoolOnLink", "ContainsHostAddress", "FamilyMissing", "FamilyNotAdvertised",
-        "GossipBlocked", "IcmpBlocked", "InterfaceUnusable", "NodeNetworkUnreachable", "NoNodeOnSubnet",
-        "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
+        "AddressOnInterface", "AddressReservedInSubnet", "BgpPoolOnLink", "ContainsHostAddress", "FamilyMissing",
+        "FamilyNotAdvertised", "GossipBlocked", "IcmpBlocked", "InterfaceUnusable", "NodeNetworkUnreachable",
+        "NoNodeOnSubnet", "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
         "SharedAddress", "StrictArpDisabled", "UnannouncedPool",
     ];
 

@@ -17,7 +17,8 @@ public sealed class HostNetwork
     {
         Links = links.ToDictionary(link => link.Index);
         subnetAddresses = addresses.RemoveAll(entry => entry.Subnet.Length == entry.Address.BitCount);
-        this.addresses = addresses.Where(entry => !entry.Address.IsLinkLocal).ToLookup(entry => entry.Interface);
+        this.addresses = addresses.Where(entry => !entry.Address.IsLinkLocal && !entry.Address.IsLoopback)
+            .ToLookup(entry => entry.Interface);
         this.routes = routes.Where(route => Links.ContainsKey(route.Interface))
             .ToLookup(route => Links[route.Interface].Name);
     }
@@ -34,7 +35,7 @@ public sealed class HostNetwork
         return addresses.IsEmpty ? null : new HostNetwork(links.Links, addresses, routes);
     }
 
-    /// <summary>Returns the addresses of an interface, without link-local IPv6 addresses.</summary>
+    /// <summary>Returns the addresses of an interface, without loopback and link-local IPv6 addresses.</summary>
     public IEnumerable<InterfaceSubnet> GetAddresses(string name) => addresses[name];
 
     /// <summary>Returns the routes through an interface.</summary>

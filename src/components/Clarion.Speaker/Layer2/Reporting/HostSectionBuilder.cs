@@ -45,7 +45,7 @@ public static class HostSectionBuilder
     /// </summary>
     private static bool IsReported(InterfaceVerdict verdict, bool hasAddress) => verdict switch
     {
-        InterfaceVerdict.Loopback or InterfaceVerdict.Excluded => false,
+        InterfaceVerdict.Excluded => false,
         InterfaceVerdict.Usable or InterfaceVerdict.Down or InterfaceVerdict.NotRunning => true,
         _ => hasAddress,
     };
