@@ -110,6 +110,20 @@ public sealed class StaleReportTests
     }
 
     [Fact]
+    public void Isolated_node_stays_cut_off_after_it_has_timed_its_peers_out()
+    {
+        cluster.ChangeReport("c", report => report with { Membership = new() { Phase = "Isolated" } });
+        foreach (var peer in new[] { "a", "b" })
+        {
+            Vote(peer, "c", "Gone");
+            Vote("c", peer, "Gone");
+        }
+
+        Assert.Equal([ReportState.Current], GetStates("a"));
+        Assert.Contains("EndpointsOnDeadNode", cluster.Summarize(Ip), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Nodes_that_die_together_do_not_refute_the_survivor()
     {
         Vote("a", "b", "Present");

@@ -33,7 +33,8 @@ public static class NodeObserver
     private static ILookup<NodeName, Vote> CollectVotes(List<ObservedNode> nodes) => (
         from node in nodes
         from peer in node.Report?.Membership.Peers ?? []
-        select new Vote(node.Name, peer)).ToLookup(vote => new NodeName(vote.Peer.Node));
+        let isIsolated = node.Report?.Membership.Phase == nameof(MembershipPhase.Isolated)
+        select new Vote(node.Name, peer, isIsolated)).ToLookup(vote => new NodeName(vote.Peer.Node));
 
     /// <summary>Marks a report as stale if another report, which is not stale itself, lists it as stale.</summary>
     private static ObservedNode ApplyStaleness(ObservedNode node, ILookup<NodeName, Vote> votes)
@@ -69,7 +70,7 @@ public static class NodeObserver
         // Two nodes that report each other as failed were both alive when they lost contact: the network is split.
         var failures = votes[node.Name]
             .Where(vote => vote.IsFailure
-                && !votes[vote.Voter].Any(reverse => reverse.Voter == node.Name && reverse.HasNoContact))
+                && !votes[vote.Voter].Any(reverse => reverse.Voter == node.Name && reverse.Cancels(vote)))
             .ToList();
         if (failures.Count == 0)
             return node;
@@ -80,7 +81,7 @@ public static class NodeObserver
         if (failures.Count <= refutations)
             return node;
 
-        // An isolated node reports no peer as failed, but it also wrote its report after it lost contact.
+        // An isolated node is alive too, because it wrote its report after it lost contact.
         if (node.Report is { Membership.Phase: nameof(MembershipPhase.Isolated), Speaker.NotReadyReason: null })
             return node with { IsCutOff = true };
 
@@ -105,12 +106,18 @@ public static class NodeObserver
         || pod.Status.ContainerStatuses?.Any(container => container.State?.Waiting is not null) == true;
 
     /// <summary>The status that one node reports for another.</summary>
-    private sealed record Vote(NodeName Voter, MembershipPeer Peer)
+    private sealed record Vote(NodeName Voter, MembershipPeer Peer, bool IsVoterIsolated)
     {
         public string Status => Peer.Status;
 
         public bool HasNoContact => IsFailure || Status == nameof(MemberStatus.Unheard);
 
         public bool IsFailure => NodeObserver.IsFailure(Status);
+
+        /// <summary>
+        /// Returns whether this vote cancels the vote in the opposite direction. An isolated node times all its peers
+        /// out, which is no evidence against a node that is still connected.
+        /// </summary>
+        public bool Cancels(Vote opposite) => HasNoContact && (!IsVoterIsolated || opposite.IsVoterIsolated);
     }
 }
