@@ -21,10 +21,12 @@ internal sealed class MemberDiscovery : IDisposable
     private readonly IGossip gossip;
     private readonly SpeakerOptions options;
     private readonly TimeProvider time;
-    private readonly Informer<Pod> pods;
     private readonly Subscription<Pod> podChanges;
     private readonly Subscription<Secret>[] secretChanges;
     private readonly Instant startedAt;
+
+    /// <summary>The number of pods of each member. A node has two pods during a rolling update.</summary>
+    private readonly Dictionary<Member, int> podCounts = [];
     private bool hasPostedMembers;
 
     /// <param name="notify">Called when <see cref="Update"/> may have work to do. Must not block.</param>
@@ -35,24 +37,27 @@ internal sealed class MemberDiscovery : IDisposable
         this.options = options;
         this.time = time;
         startedAt = Instant.Now(time);
-        pods = informers.SpeakerPods;
-        podChanges = pods.Subscribe(notify);
+        podChanges = informers.SpeakerPods.Subscribe(notify);
         secretChanges = [informers.UserGossipSecret.Subscribe(notify), informers.ManagedGossipSecret.Subscribe(notify)];
     }
 
-    /// <summary>Posts the member list after the initial sync and whenever the address of a pod changes.</summary>
+    /// <summary>Posts the member list after the initial sync and whenever a member is added or removed.</summary>
     public void Update()
     {
-        var havePodsChanged = false;
+        var haveMembersChanged = false;
         while (podChanges.TryTake(out var change))
-            havePodsChanged |= ToMember(change.Before) != ToMember(change.After);
-        if (hasPostedMembers && !havePodsChanged)
+        {
+            haveMembersChanged |= CountPod(change.After, +1);
+            haveMembersChanged |= CountPod(change.Before, -1);
+        }
+
+        if (hasPostedMembers && !haveMembersChanged)
             return;
         if (!podChanges.IsSynced || IsWaitingForSecrets())
             return;
 
         hasPostedMembers = true;
-        gossip.Post(new MembershipInput.MembersChanged(GetOtherMembers()));
+        gossip.Post(new MembershipInput.MembersChanged([.. podCounts.Keys]));
     }
 
     public void Dispose()
@@ -80,7 +85,18 @@ internal sealed class MemberDiscovery : IDisposable
         return !areSynced && Instant.Now(time) - startedAt < SecretSyncTimeout;
     }
 
-    private ImmutableArray<Member> GetOtherMembers() => [.. pods.Store.Objects.Select(ToMember).OfType<Member>()];
+    /// <summary>Adds or subtracts a pod, and returns whether that added or removed its member.</summary>
+    private bool CountPod(Pod? pod, int difference)
+    {
+        if (ToMember(pod) is not { } member)
+            return false;
+
+        var previousCount = podCounts.GetValueOrDefault(member);
+        if (previousCount + difference == 0)
+            return podCounts.Remove(member);
+        podCounts[member] = previousCount + difference;
+        return previousCount == 0;
+    }
 
     /// <summary>Returns the member for a pod, or null if the pod runs on this node or has no address yet.</summary>
     private Member? ToMember(Pod? pod)

@@ -101,15 +101,15 @@ internal sealed class Cluster : IAsyncDisposable
         Kinds.Node, new ObjectKey("", GetNodeName(node)),
         $$$$"""{"metadata":{"labels":{"{{{{key}}}}":"{{{{value}}}}"}}}""");
 
-    public async Task AddPodAsync(string node)
+    public async Task AddPodAsync(string node, string suffix = "")
     {
         await SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{Namespace}/pods", $$$$"""
-            {"metadata":{"name":"speaker-{{{{node}}}}","labels":{"app":"metallb","component":"speaker"}},
+            {"metadata":{"name":"speaker-{{{{node + suffix}}}}","labels":{"app":"metallb","component":"speaker"}},
              "spec":{"nodeName":"{{{{GetNodeName(node)}}}}",
                      "containers":[{"name":"speaker","image":"clarion:test",
                                     "args":["speaker","--lb-class=test/{{{{Namespace}}}}"]}]}}
             """);
-        await SetPodReadyAsync(node, true);
+        await SetPodReadyAsync(node + suffix, true);
     }
 
     /// <summary>

@@ -121,6 +121,30 @@ public abstract class GossipTests(ServerFixture api)
         }
     }
 
+    [Fact]
+    public async Task Replacing_a_speaker_pod_with_a_surge_does_not_rebuild_the_member_list()
+    {
+        await using var cluster = await StartAsync();
+        var (owner, standby) = GetOwnerAndStandby(cluster);
+        var speaker = cluster.StartSpeaker(owner);
+        await WaitForMemberCountAsync(1);
+
+        var pods = $"/api/v1/namespaces/{cluster.Namespace}/pods";
+        await cluster.AddPodAsync(standby, suffix: "-new");
+        await cluster.SendAsync(HttpMethod.Delete, $"{pods}/speaker-{standby}", """{"gracePeriodSeconds":0}""");
+        await cluster.AddPodAsync("c");
+        await WaitForMemberCountAsync(2);
+        await cluster.SendAsync(HttpMethod.Delete, $"{pods}/speaker-{standby}-new", """{"gracePeriodSeconds":0}""");
+        await WaitForMemberCountAsync(1);
+
+        Assert.Equal([1, 2, 1], speaker.Gossip.PostedMemberLists.Select(members => members.Length));
+
+        Task WaitForMemberCountAsync(int count) => Testing.Waiting.Eventually.WaitUntilAsync(
+            $"the last member list has {count} entries", TimeSpan.FromSeconds(60),
+            _ => Task.FromResult(speaker.Gossip.PostedMemberLists.Select(members => members.Length).LastOrDefault()),
+            length => length == count, Cancellation);
+    }
+
     private async Task<Cluster> StartAsync()
     {
         var cluster = await Cluster.StartAsync(await api.GetServerAsync(), Cancellation, "a", "b");
