@@ -11,7 +11,7 @@ public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledClu
     private static readonly TimeSpan OutageDuration = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The timeout for a killed speaker to restart. After this time, another node takes over the speaker's IPs.
+    /// How long to wait for a killed speaker. If its restart takes more than 5 s, another node may take over its IPs.
     /// </summary>
     private static readonly TimeSpan SpeakerRestartTimeout = TimeSpan.FromSeconds(15);
 

@@ -51,7 +51,7 @@ internal static class FindingReasons
             "There are no speakers, so nothing is announced.",
             "Check why the DaemonSet has no pods: kubectl -n metallb-system describe daemonset speaker."),
         FindingReason.SpeakerDown => (
-            "A speaker is not Ready. Other nodes take over its addresses after 15s.",
+            "A speaker is not Ready. Other nodes take over its addresses within 15s.",
             "Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint."),
         FindingReason.VersionMismatch => (
             "Clarion's pods run different versions.",
