@@ -76,7 +76,10 @@ internal sealed class SpeakerLoop : IDisposable
         connectivity = new ApiConnectivityMonitor([informers.Nodes, informers.SpeakerPods]);
         previousAnnouncers = new PreviousAnnouncers(informers, options.Node, time);
         tracker = new ClusterTracker(options.OrphanGrace);
-        ownership = new IpOwnership(options.Node, options.Timing, options.OrphanGrace, options.IsRebalancingEnabled);
+        ownership = new IpOwnership(options.Node, options.Timing, options.OrphanGrace, options.IsRebalancingEnabled)
+        {
+            OnProgress = signal.RecordHeartbeat,
+        };
         decisions = new DecisionLog(time);
     }
 
@@ -185,6 +188,7 @@ internal sealed class SpeakerLoop : IDisposable
             inputs.Add(current);
         }
         var ownershipChanges = ownership.Update(inputs, now, changes);
+        ownership.RecordUpdateDuration(Instant.Now(time) - now);
         inputs.Clear();
         claimPublisher.Publish(ownershipChanges, ownership.Membership, ownership.ClusterState.Owners);
         LogNewValidationErrors();

@@ -12,7 +12,7 @@ namespace Clarion.Speaker;
 internal sealed class StallMonitor(
     Func<Instant?> getLastPlanIteration, Layer2Protocol layer2, IGossip gossip, NodeName self, TimeProvider time)
 {
-    /// <summary>Each of the loops iterates at least once per second.</summary>
+    /// <summary>Each of the loops iterates or reports progress at least once per second.</summary>
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMilliseconds(2_500);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

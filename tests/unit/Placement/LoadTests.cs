@@ -319,6 +319,37 @@ public sealed class LoadTests
         }
     }
 
+    [Theory]
+    [InlineData(0, 10)]
+    [InlineData(2, 5)]
+    public void Node_that_plans_slowly_waits_longer_for_the_claims_of_other_nodes(int planSeconds, int expectedCount)
+    {
+        var speakers = new SpeakerGroupFixture(hasGossip: true, ["a", "b"]);
+        speakers.Handle("a", 0, [.. Enumerable.Range(0, 10).SelectMany(CreateServiceInputs)]);
+        speakers["a"].RecordUpdateDuration(TimeSpan.FromSeconds(planSeconds));
+        speakers.Handle("a", 3);
+        Assert.Equal(expectedCount, CountOwned(speakers, "a"));
+
+        // Later updates do not extend the wait, so a node that stays busy still takes over.
+        speakers["a"].RecordUpdateDuration(TimeSpan.FromSeconds(planSeconds));
+        speakers.Handle("a", 8);
+        Assert.Equal(10, CountOwned(speakers, "a"));
+    }
+
+    [Fact]
+    public void Update_reports_progress_for_each_group()
+    {
+        var progressCount = 0;
+        var ownership = new IpOwnership(new NodeName("a"), new MembershipTiming(), TimeSpan.Zero)
+        {
+            OnProgress = () => progressCount++,
+        };
+        var services = Enumerable.Range(0, 10).SelectMany(CreateServiceInputs);
+        ownership.Update(
+            [Observed(DefaultConfiguration), Observed(Node("a")), ReadyPod("a"), .. services], Instant.Zero, outbox);
+        Assert.Equal(10, progressCount);
+    }
+
     private static int CountOwned(SpeakerGroupFixture speakers, string node) =>
         speakers[node].Placements.Values.Count(placement => placement.Owner == new NodeName(node));
 

@@ -57,5 +57,6 @@ public sealed class LoopSignal : IDisposable
 
     public void Dispose() => timer.Dispose();
 
-    private void RecordHeartbeat() => Volatile.Write(ref lastIteration, Instant.Now(time).Nanoseconds);
+    /// <summary>Updates the heartbeat. A long iteration calls this method to show that it makes progress.</summary>
+    public void RecordHeartbeat() => Volatile.Write(ref lastIteration, Instant.Now(time).Nanoseconds);
 }

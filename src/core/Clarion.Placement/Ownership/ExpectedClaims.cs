@@ -12,6 +12,9 @@ namespace Clarion.Placement.Ownership;
 /// <remarks>Groups are keyed by their first Service.</remarks>
 internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
 {
+    /// <summary>How many times longer than this node the chosen node may take for the same update.</summary>
+    private const int SlowNodeFactor = 3;
+
     /// <summary>
     /// How long to wait for a claim. A claim takes milliseconds, but the chosen node may learn of a Service later than
     /// this node.
@@ -29,12 +32,27 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
 
     private readonly Dictionary<ServiceName, (NodeName Node, Instant Deadline)> expected = [];
     private readonly Dictionary<ServiceName, ImmutableHashSet<NodeName>> skippedNodes = [];
+    private readonly List<ServiceName> startedInUpdate = [];
 
     /// <summary>When <see cref="Expire"/> is due. The time may be early if a claim has arrived in between.</summary>
     public Instant? NextDeadline { get; private set; }
 
     /// <inheritdoc cref="MembershipState.IsOverloaded"/>
     public bool IsOverloaded { get; set; }
+
+    public void BeginUpdate() => startedInUpdate.Clear();
+
+    /// <inheritdoc cref="IpOwnership.RecordUpdateDuration"/>
+    public void RecordUpdateDuration(TimeSpan duration)
+    {
+        var extension = TimeSpan.FromTicks(
+            Math.Min(duration.Ticks * SlowNodeFactor, (duration + OverloadGracePeriod).Ticks));
+        foreach (var service in startedInUpdate)
+        {
+            if (expected.TryGetValue(service, out var claim))
+                expected[service] = (claim.Node, claim.Deadline + extension);
+        }
+    }
 
     /// <summary>Starts or cancels the timeout for a group. Choosing the same node again does not restart it.</summary>
     public void OnGroupPlaced(GroupEligibility eligibility, NodeName? chosenNode, bool isReceivingClaims, Instant now)
@@ -63,6 +81,7 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
         if (IsOverloaded)
             deadline += OverloadGracePeriod;
         expected[service] = (node, deadline);
+        startedInUpdate.Add(service);
         NextDeadline = Instant.Earliest(NextDeadline, deadline);
     }
 

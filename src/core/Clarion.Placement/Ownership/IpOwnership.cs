@@ -67,6 +67,13 @@ public sealed class IpOwnership
         rebalancing = isRebalancingEnabled ? new RebalancingTimer() : null;
     }
 
+    /// <summary>Called for each group that is placed, so that a long update is not mistaken for a hang.</summary>
+    public Action? OnProgress
+    {
+        get => policy.OnProgress;
+        init => policy.OnProgress = value;
+    }
+
     /// <summary>The membership state from the last call to <see cref="Observe"/>.</summary>
     public MembershipState Membership { get; private set; } = MembershipState.Initial;
 
@@ -133,6 +140,12 @@ public sealed class IpOwnership
 
         return policy.EndUpdate() with { AddressesInUse = GetAddressesInUseChange() };
     }
+
+    /// <summary>
+    /// Extends the claim timeouts that the last update started, because the chosen nodes must compute the same update
+    /// before they claim. Otherwise, the fastest node would take all addresses of a large failover.
+    /// </summary>
+    public void RecordUpdateDuration(TimeSpan duration) => policy.RecordUpdateDuration(duration);
 
     private MembershipInput.AddressesInUseChanged? GetAddressesInUseChange()
     {

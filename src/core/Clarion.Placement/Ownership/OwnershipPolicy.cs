@@ -41,6 +41,9 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
 
     public NodeName Self => self;
 
+    /// <inheritdoc cref="IpOwnership.OnProgress"/>
+    public Action? OnProgress { get; set; }
+
     public bool HasHandovers => !handovers.IsEmpty;
 
     /// <summary>When <see cref="ExpireTimers"/> is due, or null if no timer is running.</summary>
@@ -70,6 +73,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     /// <summary>Starts an update and reads this node's health from the inputs.</summary>
     public void BeginUpdate(IEnumerable<PlacementInput> inputs, Instant now)
     {
+        expectedClaims.BeginUpdate();
         if (!hasStarted)
         {
             hasStarted = true;
@@ -96,6 +100,9 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
         released.Clear();
         return changes;
     }
+
+    /// <inheritdoc cref="IpOwnership.RecordUpdateDuration"/>
+    public void RecordUpdateDuration(TimeSpan duration) => expectedClaims.RecordUpdateDuration(duration);
 
     /// <summary>Releases this node's claims on addresses that no Service uses anymore.</summary>
     public void OnAddressesFreed(ClusterState cluster, IEnumerable<IpAddress> addresses) =>
@@ -208,6 +215,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     /// </summary>
     public void OnGroupPlaced(ClusterState cluster, GroupEligibility eligibility, NodeName? chosenNode, Instant now)
     {
+        OnProgress?.Invoke();
         expectedClaims.OnGroupPlaced(eligibility, chosenNode, IsReceivingClaims, now);
         if (IsReceivingClaims && handovers.HasTimedOut(eligibility.Group.RankAddress, now))
             transfers.OnHandoverTimeout(cluster, eligibility, now);
