@@ -23,6 +23,13 @@ push_metallb_images() {
     done
 }
 
+# MetalLB's controller writes its certificate to a Secret, and reads it from a volume. The kubelet refreshes the volume
+# only after a minute, or when the pod changes.
+mount_webhook_certificate() {
+    retry prints tls.crt system get secret metallb-webhook-cert -o json
+    system annotate pods -l component=controller certificate=created
+}
+
 # Starts a cluster and installs the product.
 start_cluster() {
     cluster up --snooping
@@ -37,6 +44,7 @@ start_cluster() {
             "$CLARION_TOOLS/metallb-native.yaml" | kubectl apply -f -
     fi
     system rollout status deployment/controller --timeout=240s
+    is_clarion || mount_webhook_certificate
     kubectl uncordon n1 n2
 }
 

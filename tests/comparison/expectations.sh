@@ -45,11 +45,18 @@ has_ips() { prints "^$IP4${IP6:+ $IP6}\$" kubectl get service "$NAME" -o 'jsonpa
 
 # ---- Outages
 
+# Like can_connect, but without a request. With either product, an IP that moves can break an open connection.
+can_complete_handshake() {
+    local address
+    forget_neighbors
+    for address in $IP4 $IP6; do on "$CLIENT" timeout 3 bash -c ": </dev/tcp/$address/80" 2>/dev/null || return; done
+}
+
 # Connects repeatedly in the background, and logs the time and the result of each attempt.
 start_client() {
     echo "$EPOCHREALTIME start" >"$STATE/$NAME.attempts"
     while sleep 0.25; do
-        if can_connect; then echo "$EPOCHREALTIME ok"; else echo "$EPOCHREALTIME failed"; fi
+        if can_complete_handshake; then echo "$EPOCHREALTIME ok"; else echo "$EPOCHREALTIME failed"; fi
     done >>"$STATE/$NAME.attempts" &
     CLIENT_PID=$!
     undo "kill $CLIENT_PID 2>/dev/null || true"
@@ -60,6 +67,7 @@ stop_client() {
     echo "$EPOCHREALTIME waiting" >>"$STATE/$NAME.attempts"
     retry prints '^([0-9.]+ ok.?){8}$' tail -n 8 "$STATE/$NAME.attempts"
     kill "$CLIENT_PID"
+    expect_connection
 }
 
 # Stops the client, and prints the longest time without a connection, which `run` compares between the products.

@@ -130,7 +130,7 @@ gateway_is_requested() {
     request_ips
     create_service
     if is_clarion; then
-        expect_finding "AddressReserved.*$IP4/32"
+        expect_finding "AddressReserved.*$IP4.*individually"
         cannot_connect
         name_ips_individually
         print_pool "$NAME" | apply
@@ -148,7 +148,8 @@ network_address_of_unrelated_subnet() {
     IP4=$ROUTED4.0 IP6=$ROUTED6:: POOL="$ROUTED4.0/30, '$ROUTED6::/126'"
     request_ips
     create_service
-    expect_working
+    # Hosts in that subnet resolve the IPv6 anycast address to their router, so the finding is true for them.
+    expect_working AddressReservedInSubnet
 }
 
 # An intended difference: Clarion assigns another Service's external IP only if both Services list it.
