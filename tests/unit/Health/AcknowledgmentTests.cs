@@ -78,6 +78,16 @@ public sealed class AcknowledgmentTests
     }
 
     [Fact]
+    public void Misspelled_annotation_is_reported()
+    {
+        var cluster = CreateLayer2Cluster(RoutedIp);
+        Acknowledge(cluster, "NoNodeOnSubnet", $"{Annotation}d");
+
+        var warning = Assert.Single(new ConfigurationTracker().Update(cluster.Configuration).Warnings);
+        Assert.Contains($"{Annotation}d", warning.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void IP_that_another_program_announces_is_unknown_once_its_pool_is_acknowledged()
     {
         var cluster = new TestCluster("a").AddService("web", RoutedIp, "a");
@@ -102,10 +112,10 @@ public sealed class AcknowledgmentTests
         Assert.Empty(cluster.Evaluate().GetAllFindings());
     }
 
-    private static void Acknowledge(TestCluster cluster, string codes)
+    private static void Acknowledge(TestCluster cluster, string codes, string name = Annotation)
     {
         var pool = cluster.Configuration.Pools.Single();
-        var metadata = pool.Metadata with { Annotations = new Dictionary<string, string> { [Annotation] = codes } };
+        var metadata = pool.Metadata with { Annotations = new Dictionary<string, string> { [name] = codes } };
         cluster.Configuration = cluster.Configuration with { Pools = [pool with { Metadata = metadata }] };
     }
 

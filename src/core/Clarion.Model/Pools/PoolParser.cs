@@ -14,6 +14,8 @@ public static class PoolParser
     public static Parsed<AddressPool> Parse(IPAddressPool pool)
     {
         var errors = DiagnosticCollector.Create("IPAddressPool", pool.Metadata);
+        errors.WarnAboutUnknownAnnotations(
+            pool.Metadata, Annotations.Acknowledge, Annotations.AllowShrinking, Annotations.IgnoreConflicts);
         var ranges = AddressParser.Parse(pool.Spec.Addresses ?? [], "spec.addresses", errors);
         return errors.ToResult(new AddressPool(new PoolName(pool.Metadata.Name), ranges)
         {

@@ -78,11 +78,10 @@ internal static class AddressFaults
         },
         new Fault("IP is left on a node without an endpoint", Outage.Both, "Degraded AddressOnInterface.*n2")
         {
-            // The pool has ranges, because nodes may share an address that a pool names individually.
             Setup = ServiceSetup.Layer2 with
             {
-                IPv4 = "10.89.0.60",
-                IPv6 = "fd89::60",
+                IPv4 = "10.89.0.62",
+                IPv6 = "fd89::62",
                 Pool = "$IP4/31, '$IP6/127'",
                 Spec = "externalTrafficPolicy: Local",
             },
