@@ -75,8 +75,10 @@ internal sealed class SessionAddresses(
         foreach (var prefix in haveNextHopsChanged ? changed.Union(routes.Keys) : changed)
         {
             var family = prefix.Network.Family;
-            var countChange = (routes.ContainsKey(prefix) ? 1 : 0) - (policies.ContainsKey(prefix) ? 1 : 0);
-            routeCounts[family] = routeCounts.GetValueOrDefault(family) + countChange;
+            if (!policies.ContainsKey(prefix))
+                routeCounts[family] = routeCounts.GetValueOrDefault(family) + 1;
+            else if (!routes.ContainsKey(prefix))
+                routeCounts[family]--;
             oversizedRoutes.Remove(prefix);
             if (!routes.TryGetValue(prefix, out var policy) || !NextHops.TryGetValue(family, out var nextHop))
             {

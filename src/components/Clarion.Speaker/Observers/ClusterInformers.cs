@@ -107,7 +107,7 @@ internal sealed class ClusterInformers
     /// </summary>
     public Informer<ServiceL2Status> Layer2Statuses { get; }
 
-    /// <summary>What all nodes announced when this speaker started. It is not part of <see cref="All"/>.</summary>
+    /// <summary>The source of the previous owners at startup. It is not part of <see cref="All"/>.</summary>
     public StartupOwners StartupOwners { get; }
 
     /// <summary>
