@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Clarion.Bgp.Messages;
 using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
+using Clarion.Bgp.Update;
 using Clarion.Primitives;
 using Clarion.Testing.Logging;
 using Clarion.Testing.Waiting;
@@ -37,13 +38,16 @@ public sealed class ReceivedRoutesTests
 
     private static void AdvertiseFromRouter(Socket socket, IEnumerable<Prefix> routes)
     {
-        var router = LoopbackSession.Establish(socket);
+        LoopbackSession.Establish(socket);
         var attributes = new RouteAttributes(IpAddress.ParseOrThrow("127.0.0.1")) { AsPath = [new Asn(64501)] };
-        router.Handle(
-            new PeerInput.SetRoutes(routes.ToDictionary(prefix => prefix, _ => attributes)), Instant.Zero,
-            new Outbox<PeerOutput>());
-        var buffer = new byte[ushort.MaxValue];
-        while (router.WriteRoutes(buffer) is var length and > 0)
+        var writer = new UpdateWriter(hasFourOctetAsn: true);
+        var buffer = new byte[MessageHeader.MaxExtendedLength];
+        ReadOnlySpan<Prefix> remaining = [.. routes];
+        while (!remaining.IsEmpty)
+        {
+            var count = writer.WriteAdvertisement(buffer, attributes, remaining, out var length);
             socket.Send(buffer.AsSpan(0, length));
+            remaining = remaining[count..];
+        }
     }
 }
