@@ -14,6 +14,9 @@ internal sealed class AnnouncerRunner(
     TimeProvider time,
     ILogger logger)
 {
+    /// <summary>How long a new announcer may take to apply its first addresses, which can be thousands.</summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
+
     private LoopSignal? signal;
     private InterfaceExclusion? desiredExclusion;
     private IAnnouncer? currentAnnouncer;
@@ -28,10 +31,22 @@ internal sealed class AnnouncerRunner(
     public AnnouncerView View => Volatile.Read(ref currentAnnouncer)?.View ?? AnnouncerView.Empty;
 
     /// <summary>
-    /// Whether at least one interface is in use. It is also <c>true</c> before the announcer has been created.
+    /// Whether at least one interface is in use. It is also <c>true</c> until the announcer has started, because a lost
+    /// link moves all addresses to other nodes.
     /// </summary>
-    public bool HasLink =>
-        Volatile.Read(ref currentAnnouncer) is not { } announcer || !announcer.View.Interfaces.IsEmpty;
+    public bool HasLink
+    {
+        get
+        {
+            if (Volatile.Read(ref currentAnnouncer)?.View is not { } view)
+                return true;
+            return ReferenceEquals(view, AnnouncerView.Empty)
+                ? Instant.Now(time) < CreatedAt + StartTimeout
+                : !view.Interfaces.IsEmpty;
+        }
+    }
+
+    private Instant CreatedAt => new(Volatile.Read(ref createdAtNanoseconds));
 
     /// <summary>Whether the list of excluded interfaces has been set.</summary>
     public bool HasExclusion => Volatile.Read(ref desiredExclusion) is not null;
@@ -44,7 +59,7 @@ internal sealed class AnnouncerRunner(
     {
         get
         {
-            var createdAt = new Instant(Volatile.Read(ref createdAtNanoseconds));
+            var createdAt = CreatedAt;
             if (Volatile.Read(ref currentAnnouncer)?.LastIteration is not { } last)
                 return null;
             return last > createdAt ? last : createdAt;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
 using Clarion.Speaker.Layer2;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Logging;
 
 namespace Clarion.Tests.Integration.Speaker;
@@ -59,6 +60,27 @@ public sealed class AnnouncerRunnerTests
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => runTask);
         Assert.Equal("10.7.0.2", Assert.Single(announcer.View.Outcomes).Key.ToString());
+    }
+
+    [Fact]
+    public async Task Slow_start_of_the_announcer_counts_as_a_lost_link_only_after_a_timeout()
+    {
+        var time = new ManualTime();
+        var announcer = new FakeAnnouncer(InterfaceExclusion.Default, ["eth0"], _ => { }) { IsStarting = true };
+        var runner = new AnnouncerRunner((_, _) => announcer, _ => { }, time, new CapturingLogger());
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        runner.Announce(CreateAddresses("10.7.0.1"));
+        runner.SetExclusion(InterfaceExclusion.Default);
+        var runTask = runner.RunAsync(stop.Token);
+        await announcer.Started.WaitAsync(WaitTimeout, Cancellation);
+
+        time.Advance(TimeSpan.FromSeconds(5));
+        Assert.True(runner.HasLink);
+        time.Advance(TimeSpan.FromSeconds(5));
+        Assert.False(runner.HasLink);
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => runTask);
     }
 
     private static SnapshotMap<IpAddress, AnnouncedAddress> CreateAddresses(params string[] addresses) =>

@@ -34,7 +34,10 @@ internal sealed class FakeAnnouncer(
 
     public InterfaceExclusion Exclusion => exclusion;
 
-    public AnnouncerView View => AnnouncerView.Empty with
+    /// <summary>Whether the announcer is still applying its first addresses.</summary>
+    public bool IsStarting { get; init; }
+
+    public AnnouncerView View => IsStarting ? AnnouncerView.Empty : AnnouncerView.Empty with
     {
         Interfaces = HasLink ? interfaces : [],
         Outcomes = outcomes,
