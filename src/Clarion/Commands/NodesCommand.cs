@@ -70,7 +70,8 @@ internal static class NodesCommand
             hasProblem || findings.Exists(finding => finding.IsError));
     }
 
-    private static Cell[] CreateRow(DryRun dryRun, string name, NodeFacts? node, int serviceCount, HealthFinding? problem)
+    private static Cell[] CreateRow(
+        DryRun dryRun, string name, NodeFacts? node, int serviceCount, HealthFinding? problem)
     {
         var speaker = dryRun.FindSpeaker(name);
         var snapshot = dryRun.Snapshot;

@@ -97,7 +97,9 @@ internal sealed class SentRouteIndex
         {
             var first = sorted.BinarySearch(First);
             var last = sorted.BinarySearch(Last);
-            return (first < 0 ? ~first : first, last < 0 ? ~last : last + 1);
+            var start = first < 0 ? ~first : first;
+            var end = last < 0 ? ~last : last + 1;
+            return (start, end);
         }
     }
 }
