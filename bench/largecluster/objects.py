@@ -39,8 +39,9 @@ def service(index):
 def cluster_ip(index):
     """Returns the object with which the API server records the cluster IP of a Service."""
     labels = {"ipaddress.kubernetes.io/ip-family": "IPv4", "ipaddress.kubernetes.io/managed-by": "ipallocator.k8s.io"}
-    return {"apiVersion": "networking.k8s.io/v1", "kind": "IPAddress",
-            "metadata": {"name": str(FIRST_CLUSTER_IP + index), "labels": labels},
+    # The API server would delete an old object as leaked, because the harness writes the Service afterward.
+    metadata = {"name": str(FIRST_CLUSTER_IP + index), "labels": labels, "creationTimestamp": "2100-01-01T00:00:00Z"}
+    return {"apiVersion": "networking.k8s.io/v1", "kind": "IPAddress", "metadata": metadata,
             "spec": {"parentRef": {"group": "", "resource": "services", "namespace": "default", "name": f"s{index}"}}}
 
 

@@ -1,6 +1,7 @@
 """Implements the measurements that the scenarios are made of."""
 
 import collections
+import os
 import subprocess
 import time
 
@@ -113,6 +114,7 @@ def measure_cli(cluster, results):
         return
     for arguments in (["status"], ["warnings"], ["explain", "s1"]):
         stopwatch = Stopwatch(cluster)
+        cpu_before = _read_child_cpu_seconds()
         try:
             process = subprocess.run(
                 [cluster.product.executables["cli"], *arguments, f"--kubeconfig={layout.ADMIN_KUBECONFIG}"],
@@ -120,12 +122,18 @@ def measure_cli(cluster, results):
         except subprocess.TimeoutExpired:
             result = f"did not finish in {cluster.options.limit} s"
         else:
-            result = f"{stopwatch.get_seconds():.1f} s, {len(process.stdout.splitlines())} lines"
+            result = (f"{stopwatch.get_seconds():.1f} s ({_read_child_cpu_seconds() - cpu_before:.1f} s of CPU time), "
+                      f"{len(process.stdout.splitlines())} lines")
             if process.returncode != 0:
                 result += f", exit code {process.returncode}"
             with open(layout.LOGS / "cli.log", "a") as log:
                 log.write(process.stdout)
         results.add(f"`clarion {arguments[0]}`", result)
+
+
+def _read_child_cpu_seconds():
+    times = os.times()
+    return times.children_user + times.children_system
 
 
 def _wait_until_quiet(cluster):
