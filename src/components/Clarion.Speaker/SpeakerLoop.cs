@@ -21,6 +21,12 @@ internal sealed class SpeakerLoop : IDisposable
     private static readonly TimeSpan AnnouncersSyncTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// The additional wait for each Service. Thousands of ServiceL2Statuses can arrive seconds after the other objects,
+    /// and a plan without them would move most IPs after a restart of all speakers.
+    /// </summary>
+    private static readonly TimeSpan AnnouncersSyncTimeoutPerService = TimeSpan.FromMilliseconds(3);
+
+    /// <summary>
     /// The maximum number of queued inputs. It exceeds the number of objects in a large cluster, so restarting the loop
     /// from the informer caches is cheaper than replaying a longer queue.
     /// </summary>
@@ -162,7 +168,8 @@ internal sealed class SpeakerLoop : IDisposable
     private bool IsAnnouncerWaitOver(Instant now)
     {
         syncedSince ??= now;
-        return informers.StartupOwners.IsSynced || now - syncedSince >= AnnouncersSyncTimeout;
+        var timeout = AnnouncersSyncTimeout + (AnnouncersSyncTimeoutPerService * informers.Services.Store.Count);
+        return informers.StartupOwners.IsSynced || now - syncedSince >= timeout;
     }
 
     private void PublishPlan()

@@ -1,5 +1,6 @@
 using Clarion.Api.MetalLb;
 using Clarion.Inputs;
+using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 
 namespace Clarion.Speaker.Observers;
@@ -25,7 +26,8 @@ internal sealed class StartupOwners
     public SnapshotMap<IpAddress, NodeName>? Restored { get; set; }
 
     /// <summary>Whether the first plan has nothing more to wait for.</summary>
-    public bool IsSynced => Restored is not null || informer?.IsSynced != false;
+    public bool IsSynced => Restored is not null || informer is null or { IsSynced: true }
+        or { Error.Reason: ApiErrorReason.Forbidden or ApiErrorReason.KindNotServed };
 
     /// <summary>Ends the watch and returns the objects that have arrived. Later calls return no objects.</summary>
     public IEnumerable<ServiceL2Status> TakeStatuses()

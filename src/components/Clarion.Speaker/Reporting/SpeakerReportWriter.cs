@@ -39,6 +39,9 @@ internal sealed class SpeakerReportWriter(
     /// <summary>How long a change may remain unwritten before the stored report counts as stale.</summary>
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);
 
+    /// <summary>A busy API server needs longer for a large report, and a retry would only add to its load.</summary>
+    private static readonly TimeSpan WriteTimeoutPerAddress = TimeSpan.FromMilliseconds(2);
+
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(3);
     private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
 
@@ -177,9 +180,10 @@ internal sealed class SpeakerReportWriter(
         var isWatchLagging = failureCount == 0 && Instant.Now(time) < written?.Time + WatchGracePeriod;
         var version = isWatchLagging ? written!.ResourceVersion : stored?.Metadata.ResourceVersion;
         var versioned = report with { Metadata = report.Metadata with { ResourceVersion = version } };
+        var timeout = WriteTimeout + (WriteTimeoutPerAddress * report.Layer2.Addresses.Count);
         var result = version is null
             ? await client.CreateAsync(Kinds.SpeakerReport, report, cancellationToken)
-            : await client.ReplaceAsync(Kinds.SpeakerReport, versioned, WriteTimeout, cancellationToken);
+            : await client.ReplaceAsync(Kinds.SpeakerReport, versioned, timeout, cancellationToken);
         if (result.TryGet(out var updated, out var error))
         {
             written = new WrittenReport(report, updated.Metadata.ResourceVersion, Instant.Now(time));
