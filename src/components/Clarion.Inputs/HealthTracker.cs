@@ -12,6 +12,9 @@ namespace Clarion.Inputs;
 /// <param name="findService">Returns the latest version of a Service, or null if Clarion does not manage it.</param>
 public sealed class HealthTracker(HealthInput input, Func<ServiceName, ManagedService?> findService)
 {
+    /// <summary>The intermediate data of a small batch is collected before it reaches the older generations.</summary>
+    private const int BatchSize = 200;
+
     private readonly HealthEvaluator evaluator = new(input);
     private ImmutableDictionary<IpAddress, AddressHealth> addresses = [];
     private ImmutableDictionary<ServiceName, ServiceHealth> services = [];
@@ -30,6 +33,19 @@ public sealed class HealthTracker(HealthInput input, Func<ServiceName, ManagedSe
     /// <summary>Evaluates new, changed and deleted Services, and returns the verdicts of all Services.</summary>
     /// <param name="changed">The Services. Those that share or shared an IP with them are added.</param>
     public ClusterHealth Evaluate(ISet<ServiceName> changed)
+    {
+        ClusterHealth? health = null;
+        foreach (var names in changed.ToList().Chunk(BatchSize))
+        {
+            var affected = names.ToHashSet();
+            health = EvaluateBatch(affected);
+            changed.UnionWith(affected);
+        }
+
+        return health ?? EvaluateBatch([]);
+    }
+
+    private ClusterHealth EvaluateBatch(HashSet<ServiceName> changed)
     {
         var batch = new List<ManagedService>();
         var affectedAddresses = new HashSet<IpAddress>();

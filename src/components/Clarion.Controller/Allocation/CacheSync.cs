@@ -32,7 +32,7 @@ internal sealed class CacheSync(
         while (true)
         {
             var cacheBeforeList = services.Store;
-            var listResult = await client.ListAsync(Kinds.Service, ListQuery.All, cancellationToken);
+            var listResult = await client.ListTrimmedAsync(Kinds.Service, ListQuery.All, Trim, cancellationToken);
             var servicesWithAddress = listResult.TryGet(out var list, out var error)
                 ? list.Items.Where(HasAddress).ToList()
                 : null;
@@ -53,6 +53,12 @@ internal sealed class CacheSync(
             Log.ServiceListFailed(logger, error);
         LastError = error;
     }
+
+    private static Service Trim(Service service) => new()
+    {
+        Metadata = service.Metadata with { Labels = null, Annotations = null, OwnerReferences = null },
+        Status = service.Status with { Conditions = null },
+    };
 
     private static bool HasAddress(Service service) => service.Status.LoadBalancer.Ingress is { Count: > 0 };
 

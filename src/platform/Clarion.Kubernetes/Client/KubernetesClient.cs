@@ -101,7 +101,12 @@ public sealed class KubernetesClient : IAsyncDisposable
     /// </summary>
     public Task<ApiResult<ObjectList<T>>> ListAsync<T>(
         ObjectKind<T> kind, ListQuery query, CancellationToken cancellationToken)
-        where T : class, IObject => Lister.ListAllAsync(kind, query, cancellationToken);
+        where T : class, IObject => Lister.ListAllAsync(kind, query, item => item, cancellationToken);
+
+    /// <summary>Lists all matching objects, and trims those of each page at once to save memory.</summary>
+    public Task<ApiResult<ObjectList<T>>> ListTrimmedAsync<T>(
+        ObjectKind<T> kind, ListQuery query, Func<T, T> trim, CancellationToken cancellationToken)
+        where T : class, IObject => Lister.ListAllAsync(kind, query, trim, cancellationToken);
 
     /// <summary>Creates an object in the namespace given in its metadata.</summary>
     public Task<ApiResult<T>> CreateAsync<T>(ObjectKind<T> kind, T target, CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ internal sealed class Lister(RequestSender requestSender)
 {
     /// <summary>Reads all pages. Restarts from the first page if the continue token expires.</summary>
     public async Task<ApiResult<ObjectList<T>>> ListAllAsync<T>(
-        ObjectKind<T> kind, ListQuery query, CancellationToken cancellationToken)
+        ObjectKind<T> kind, ListQuery query, Func<T, T> trim, CancellationToken cancellationToken)
         where T : class, IObject
     {
         var items = new List<T>();
@@ -21,7 +21,7 @@ internal sealed class Lister(RequestSender requestSender)
             var result = await GetPageAsync(kind, query, continueToken, cancellationToken);
             if (result.TryGet(out var page, out var error))
             {
-                items.AddRange(page.Items);
+                items.AddRange(page.Items.Select(trim));
                 continueToken = page.Continue;
                 if (continueToken is null)
                     return ApiResult<ObjectList<T>>.Success(new() { Metadata = page.Metadata, Items = items });
