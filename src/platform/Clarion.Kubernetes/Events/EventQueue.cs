@@ -17,7 +17,7 @@ internal sealed class EventQueue(int capacity)
         }
     }
 
-    /// <summary>Appends an Event. In a full queue, a warning replaces the oldest normal Event.</summary>
+    /// <summary>Appends an Event. In a full queue, it may replace another Event.</summary>
     /// <returns>False if this Event or another one was dropped.</returns>
     public bool Add(PendingEvent pending)
     {
@@ -26,7 +26,9 @@ internal sealed class EventQueue(int capacity)
             if (events.Remove(pending.Content, out var earlier))
                 pending = pending with { Count = earlier.Count + 1, FirstTimestamp = earlier.FirstTimestamp };
             var hasRoom = events.Count < capacity;
-            if (hasRoom || (pending.Content.Severity == EventSeverity.Warning && TryRemoveNormalEvent()))
+            if (!hasRoom && FindEventToReplace(pending.Content) is { } replaced)
+                events.Remove(replaced);
+            if (events.Count < capacity)
                 events.Add(pending.Content, pending);
             return hasRoom;
         }
@@ -46,7 +48,24 @@ internal sealed class EventQueue(int capacity)
         }
     }
 
-    private bool TryRemoveNormalEvent() =>
-        events.Keys.FirstOrDefault(content => content.Severity == EventSeverity.Normal) is { } normal
-        && events.Remove(normal);
+    private static string GetNamespace(EventContent content) => content.InvolvedObject.Namespace ?? "";
+
+    /// <summary>
+    /// Selects an Event of the namespace that has the most, so that one tenant cannot displace the Events of another.
+    /// If no namespace has a larger share than that of the new Event, only a warning replaces a normal Event.
+    /// </summary>
+    private EventContent? FindEventToReplace(EventContent added)
+    {
+        var eventsByNamespace = events.Keys.ToLookup(GetNamespace);
+        var ownCount = eventsByNamespace[GetNamespace(added)].Count();
+        var largest = eventsByNamespace.MaxBy(group => group.Count())!;
+        if (largest.Count() > ownCount + 1)
+            return largest.FirstOrDefault(IsNormal) ?? largest.First();
+        if (IsNormal(added))
+            return null;
+        return eventsByNamespace.Where(group => group.Count() >= ownCount).SelectMany(group => group)
+            .FirstOrDefault(IsNormal);
+
+        static bool IsNormal(EventContent content) => content.Severity == EventSeverity.Normal;
+    }
 }

@@ -179,6 +179,26 @@ public abstract class EventRecorderTests(ServerFixture api) : IAsyncLifetime
     }
 
     [Fact]
+    public void Namespace_that_fills_the_queue_cannot_displace_the_events_of_another()
+    {
+        var queue = new EventQueue(capacity: 4);
+        void Add(string tenant, EventSeverity severity, string reason)
+        {
+            var service = new ObjectReference { ApiVersion = "v1", Kind = "Service", Namespace = tenant, Name = "web" };
+            queue.Add(new PendingEvent(new EventContent(service, severity, reason, ""), null, default));
+        }
+
+        Add("quiet", EventSeverity.Normal, "Before");
+        for (var number = 0; number < 10; number++)
+            Add("noisy", EventSeverity.Warning, $"Flood{number}");
+        Add("quiet", EventSeverity.Warning, "After");
+
+        var reasons = Enumerable.Range(0, 4).Select(_ => queue.Take()!.Content.Reason).ToList();
+        Assert.Equal(["Before", "Flood1", "Flood2", "After"], reasons);
+        Assert.Null(queue.Take());
+    }
+
+    [Fact]
     public async Task Record_drops_events_instead_of_blocking_when_the_queue_is_full()
     {
         using var server = new ScriptedServer();
