@@ -42,7 +42,8 @@ internal sealed class ClusterInformers
         }
 
         var ownNamespace = new InformerScope(options.Namespace);
-        var ownStatuses = ownNamespace with { LabelSelector = $"{Labels.AnnouncingNode}={options.Node}" };
+        var nodeLabel = Labels.ToValue(options.Node.Value);
+        var ownStatuses = ownNamespace with { LabelSelector = $"{Labels.AnnouncingNode}={nodeLabel}" };
         Services = AddInformer(Kinds.Service, LoadBalancers);
         Services.SetTransform(new ObjectCompactor().Compact);
         EndpointSlices = AddInformer(Kinds.EndpointSlice, new InformerScope(LabelSelector: NotHeadless));

@@ -17,7 +17,7 @@ internal sealed record DesiredStatusObject(
 {
     /// <summary>
     /// Returns whether an object belongs to this node and this Service. The node and Service fields are immutable, so
-    /// an object with other values must be replaced. The same applies to the annotation, which is set only on creation.
+    /// an object with other values must be replaced.
     /// </summary>
     public bool HasSameIdentity(IServiceStatus status)
     {
@@ -47,7 +47,7 @@ internal sealed record DesiredStatusObject(
         Namespace = Namespace,
         Labels = new Dictionary<string, string>
         {
-            [Labels.AnnouncingNode] = Node,
+            [Labels.AnnouncingNode] = Labels.ToValue(Node),
             [Labels.AnnouncedServiceName] = Service.Name,
             [Labels.AnnouncedServiceNamespace] = Service.Namespace,
         },

@@ -27,8 +27,9 @@ internal sealed record StatusChanges<TStatus>(bool ShouldCreate, TStatus? ToPatc
     public static StatusChanges<TStatus> Compute(
         IEnumerable<TStatus> existing, bool? isAnnounced, DesiredStatusObject desired)
     {
+        var nodeLabel = Labels.ToValue(desired.Node);
         var ownObjects = existing
-            .Where(status => status.Metadata.Labels?.GetValueOrDefault(Labels.AnnouncingNode) == desired.Node)
+            .Where(status => status.Metadata.Labels?.GetValueOrDefault(Labels.AnnouncingNode) == nodeLabel)
             .OrderBy(status => status.Metadata.Name, StringComparer.Ordinal)
             .ToImmutableArray();
         if (isAnnounced != true)

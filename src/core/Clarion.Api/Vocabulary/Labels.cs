@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Clarion.Api.Vocabulary;
 
 /// <summary>Label names and label selectors.</summary>
@@ -34,4 +37,19 @@ public static class Labels
 
     /// <summary>The ServiceL2Status label that holds the namespace of the Service.</summary>
     public const string AnnouncedServiceNamespace = "metallb.io/service-namespace";
+
+    /// <summary>
+    /// Returns the label value for an object name. A name can have 253 characters and a label value only 63, so the end
+    /// of a longer name is replaced with a hash.
+    /// </summary>
+    public static string ToValue(string name)
+    {
+        const int MaxLength = 63;
+        const int HashBytes = 8;
+        if (name.Length <= MaxLength)
+            return name;
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(name));
+        var suffix = $"-{Convert.ToHexStringLower(hash, 0, HashBytes)}";
+        return name[..(MaxLength - suffix.Length)] + suffix;
+    }
 }

@@ -250,14 +250,20 @@ public abstract class ReportingTests(ServerFixture api)
     }
 
     [Fact]
-    public async Task Status_records_the_IPs_in_service()
+    public async Task Node_whose_name_is_too_long_for_a_label_maintains_its_statuses()
     {
-        await using var cluster = await StartAsync();
+        var node = new string('a', 64);
+        await using var cluster = await Cluster.StartAsync(await api.GetServerAsync(), Cancellation, node);
+        await cluster.CreatePoolAsync("first", "10.7.0.0/24");
+        await cluster.CreateL2AdvertisementAsync("all");
         await cluster.CreateServiceAsync("web", "10.7.0.1");
-        cluster.StartSpeaker("a");
-        await WaitForStatusesAsync(cluster, list => list is [{ Status.Node: not null }]);
+        await WriteStatusAsync(cluster, "foreign", "b", "web");
+        cluster.StartSpeaker(node);
 
-        var status = Assert.Single(await cluster.ListStatusesAsync(Cancellation));
+        var statuses = await WaitForStatusesAsync(cluster, list => list is [{ Status.Node: not null }]);
+        Assert.Equal(cluster.GetNodeName(node), statuses[0].Status!.Node);
+        await cluster.DeleteServiceAsync("web");
+        await WaitForStatusesAsync(cluster, list => list.Count == 0);
     }
 
     [Fact]

@@ -69,7 +69,8 @@ internal sealed class StaleStatusCollector(
     private async Task<ApiError?> CollectAsync(List<ServiceName> services, CancellationToken cancellationToken)
     {
         var names = string.Join(',', services.Select(service => service.Name).Distinct());
-        var selector = $"{Labels.AnnouncingNode}!={options.Node},{Labels.AnnouncedServiceName} in ({names})";
+        var nodeLabel = Labels.ToValue(options.Node.Value);
+        var selector = $"{Labels.AnnouncingNode}!={nodeLabel},{Labels.AnnouncedServiceName} in ({names})";
         var query = new ListQuery(options.Namespace, selector) { AllowsStaleData = true };
         var result = await client.ListAsync(Kinds.ServiceL2Status, query, cancellationToken);
         if (!result.TryGet(out var list, out var error))
