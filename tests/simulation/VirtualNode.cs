@@ -75,7 +75,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
 
     public MembershipState? Membership => protocol?.State;
 
-    public SnapshotMap<IpAddress, NodeName> Owners => protocol!.Owners;
+    public SnapshotDictionary<IpAddress, NodeName> Owners => protocol!.Owners;
 
     /// <summary>
     /// The addresses that this node had to announce again because another node had also announced them.

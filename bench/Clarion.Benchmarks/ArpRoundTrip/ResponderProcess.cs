@@ -21,7 +21,8 @@ internal static class ResponderProcess
             NullLogger<Layer2Announcer>.Instance,
             outcomes => Console.WriteLine("ready"));
         var ip = IpAddress.ParseOrThrow(address);
-        announcer.Announce(SnapshotMap<IpAddress, AnnouncedAddress>.Empty.SetItem(ip, new AnnouncedAddress(ip, [])));
+        announcer.Announce(
+            SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty.SetItem(ip, new AnnouncedAddress(ip, [])));
         var runTask = Task.WhenAll(monitor.RunAsync(stopSource.Token), announcer.RunAsync(stopSource.Token));
         while (await Console.In.ReadLineAsync(CancellationToken.None) is not null)
             Console.WriteLine(GC.GetTotalAllocatedBytes(precise: true));

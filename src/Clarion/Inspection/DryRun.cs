@@ -177,7 +177,7 @@ internal sealed class DryRun
                 owners[address] = placement.Owner!.Value;
         }
 
-        return new PlacementInput.OwnersUpdated(owners.ToSnapshotMap());
+        return new PlacementInput.OwnersUpdated(owners.ToSnapshotDictionary());
     }
 
     /// <summary>Returns the speaker pod on a node. If there are two, the Ready one is preferred.</summary>

@@ -96,7 +96,7 @@ public static class FactsReader
                 announcers[address] = node;
         }
 
-        return new PlacementInput.AnnouncersUpdated(announcers.ToSnapshotMap());
+        return new PlacementInput.AnnouncersUpdated(announcers.ToSnapshotDictionary());
     }
 
     /// <param name="options">The options that the speakers run with.</param>

@@ -10,18 +10,18 @@ internal sealed record LocalAnnouncements
     public static readonly LocalAnnouncements None = new();
 
     /// <summary>The placements of the Services that this node owns.</summary>
-    public SnapshotMap<ServiceName, ServicePlacement> Placements { get; private init; } =
-        SnapshotMap<ServiceName, ServicePlacement>.Empty;
+    public SnapshotDictionary<ServiceName, ServicePlacement> Placements { get; private init; } =
+        SnapshotDictionary<ServiceName, ServicePlacement>.Empty;
 
     /// <summary>
     /// The addresses of those Services. Each address has the union of its Services' interfaces. If any of its Services
     /// uses all interfaces (an empty list), so does the address.
     /// </summary>
-    public SnapshotMap<IpAddress, AnnouncedAddress> Addresses { get; private init; } =
-        SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
+    public SnapshotDictionary<IpAddress, AnnouncedAddress> Addresses { get; private init; } =
+        SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
 
-    private SnapshotMap<IpAddress, ServicePlacement[]> PlacementsByAddress { get; init; } =
-        SnapshotMap<IpAddress, ServicePlacement[]>.Empty;
+    private SnapshotDictionary<IpAddress, ServicePlacement[]> PlacementsByAddress { get; init; } =
+        SnapshotDictionary<IpAddress, ServicePlacement[]>.Empty;
 
     /// <summary>Returns the Services of this node that use an address.</summary>
     public IEnumerable<ServiceName> GetServices(IpAddress address) =>

@@ -52,8 +52,8 @@ public sealed class MembershipProtocol
     /// peers but has never reached any of them. In that case, all speakers decide from the API server's data, so they
     /// agree.
     /// </summary>
-    public SnapshotMap<IpAddress, NodeName> Owners => local.HasEverReachedSpeaker || peers.All.Length == 0
-        ? claims.Owners : SnapshotMap<IpAddress, NodeName>.Empty;
+    public SnapshotDictionary<IpAddress, NodeName> Owners => local.HasEverReachedSpeaker || peers.All.Length == 0
+        ? claims.Owners : SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <summary>
     /// The addresses that this node owns but another node also announced recently, as in a split brain. They must be

@@ -70,7 +70,7 @@ internal static class AnnounceCommand
         return 0;
     }
 
-    private static void OnOutcomes(SnapshotMap<IpAddress, AnnouncementOutcome> outcomes)
+    private static void OnOutcomes(SnapshotDictionary<IpAddress, AnnouncementOutcome> outcomes)
     {
         if (isMeasuring)
             return;
@@ -85,7 +85,7 @@ internal static class AnnounceCommand
     private static long MeasureNewAddress(Layer2Announcer announcer, int count)
     {
         isMeasuring = true;
-        var addresses = SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
+        var addresses = SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
         var fewestBytes = long.MaxValue;
         for (var i = 0; i < count; i++)
         {
@@ -109,7 +109,7 @@ internal static class AnnounceCommand
             case "set":
                 network = HostNetwork.Read(monitor.Current!, out _);
                 requested = [.. tokens.Skip(1).Select(Parse)];
-                announcer.Announce(requested.ToSnapshotMap(item => item.Address, item => item));
+                announcer.Announce(requested.ToSnapshotDictionary(item => item.Address, item => item));
                 break;
             case "cost":
                 Write($"cost {MeasureNewAddress(announcer, int.Parse(tokens[1], null))}");

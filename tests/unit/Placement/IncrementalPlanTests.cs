@@ -81,7 +81,7 @@ public sealed class IncrementalPlanTests
             {
                 var owners = planner.Placements.Values.SelectMany(placement =>
                     placement.Addresses.Select(address => KeyValuePair.Create(address, placement.Owner!.Value)));
-                planner.Handle([new PlacementInput.OwnersUpdated(owners.ToSnapshotMap())], Instant.Zero, outbox);
+                planner.Handle([new PlacementInput.OwnersUpdated(owners.ToSnapshotDictionary())], Instant.Zero, outbox);
                 var input = number % 3 == 0 ? GenerateInterfaces(number) : GenerateInput(number);
                 planner.Handle([input], Instant.Zero, outbox);
                 foreach (var (name, placement) in planner.Placements)
@@ -185,7 +185,7 @@ public sealed class IncrementalPlanTests
                 new PlacementInput.OwnersUpdated(incrementalPlanner.Placements.Values
                     .SelectMany(placement => placement.Addresses.Select(address => (Address: address, placement.Owner)))
                     .DistinctBy(item => item.Address)
-                    .ToSnapshotMap(item => item.Address, item => item.Owner!.Value)),
+                    .ToSnapshotDictionary(item => item.Address, item => item.Owner!.Value)),
             ],
             Instant.Zero, new Outbox<ServicePlacement>());
         return planner;

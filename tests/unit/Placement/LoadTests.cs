@@ -90,7 +90,7 @@ public sealed class LoadTests
         Handle(planner,
             [
                 .. Enumerable.Range(0, 4).SelectMany(CreateServiceInputs),
-                new PlacementInput.AnnouncersUpdated(Enumerable.Range(0, 3).ToSnapshotMap(
+                new PlacementInput.AnnouncersUpdated(Enumerable.Range(0, 3).ToSnapshotDictionary(
                     number => IpAddress.ParseOrThrow($"10.0.0.{number}"), number => new NodeName("a"))),
             ]);
 
@@ -125,7 +125,7 @@ public sealed class LoadTests
                 .. CreateServiceInputs(0),
             ];
             var membership = new MembershipState(MembershipPhase.Connected, members, true) { IsReceivingClaims = true };
-            ownership.Observe(membership, SnapshotMap<IpAddress, NodeName>.Empty, inputs);
+            ownership.Observe(membership, SnapshotDictionary<IpAddress, NodeName>.Empty, inputs);
             var changes = ownership.Update(inputs, Instant.Zero, outbox);
             for (var seconds = 1; changes.Claimed.IsEmpty; seconds++)
             {

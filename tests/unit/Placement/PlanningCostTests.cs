@@ -102,6 +102,6 @@ public sealed class PlanningCostTests
             announcers[service.Addresses[0]] = new NodeName($"n{i}");
         }
 
-        return [.. inputs, new PlacementInput.AnnouncersUpdated(announcers.ToSnapshotMap())];
+        return [.. inputs, new PlacementInput.AnnouncersUpdated(announcers.ToSnapshotDictionary())];
     }
 }

@@ -35,7 +35,7 @@ public sealed class ReadyNodesTests
     [Fact]
     public void Previous_announcer_has_15_seconds_to_start_when_all_speakers_restart()
     {
-        var previousOwners = SnapshotMap<IpAddress, NodeName>.Empty.SetItem(
+        var previousOwners = SnapshotDictionary<IpAddress, NodeName>.Empty.SetItem(
             IpAddress.ParseOrThrow("10.0.0.1"), new("n1"));
         Handle(0, Observed(Node("n1")), Observed(Node("n2")), UnreadyPod("n1"), UnreadyPod("n2"),
             new PlacementInput.AnnouncersUpdated(previousOwners) { AreRestarting = true });

@@ -71,7 +71,7 @@ public sealed class RebalancingTests
         speakers.Handle(0,
             [
                 .. Enumerable.Range(0, 12).SelectMany(LoadTests.CreateServiceInputs),
-                new PlacementInput.AnnouncersUpdated(Enumerable.Range(0, 12).ToSnapshotMap(
+                new PlacementInput.AnnouncersUpdated(Enumerable.Range(0, 12).ToSnapshotDictionary(
                     number => IpAddress.ParseOrThrow($"10.0.0.{number}"), _ => new NodeName("a"))),
             ]);
         speakers.RunEverySecond(1, 29);

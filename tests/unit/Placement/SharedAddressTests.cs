@@ -84,7 +84,7 @@ public sealed class SharedAddressTests
                 [IpAddress.ParseOrThrow("10.0.0.1")] = new NodeName("c"),
                 [IpAddress.ParseOrThrow("fd00::1")] = new NodeName("c"),
                 [IpAddress.ParseOrThrow("10.0.0.2")] = new NodeName("a"),
-            }.ToSnapshotMap()));
+            }.ToSnapshotDictionary()));
         Assert.Equal(("c", "a"), ($"{GetOwner("pair")}", $"{GetOwner("one")}"));
 
         Handle(Observed(Service("bridging", "10.0.0.2", "fd00::1")), Endpoints("bridging", "b"));

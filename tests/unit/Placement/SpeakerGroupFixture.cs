@@ -15,7 +15,7 @@ internal sealed class SpeakerGroupFixture
     private readonly List<(NodeName Node, OwnershipChanges Changes)> undeliveredChanges = [];
     private readonly Outbox<ServicePlacement> outbox = new();
     private MembershipState membership;
-    private SnapshotMap<IpAddress, NodeName> owners = SnapshotMap<IpAddress, NodeName>.Empty;
+    private SnapshotDictionary<IpAddress, NodeName> owners = SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <summary>Creates a speaker for each node.</summary>
     /// <param name="hasGossip">Whether gossip between the speakers works.</param>
@@ -40,7 +40,7 @@ internal sealed class SpeakerGroupFixture
     public IpOwnership this[string node] => ownerships[new NodeName(node)];
 
     /// <summary>Gets the owner of each address, according to the delivered claims.</summary>
-    public SnapshotMap<IpAddress, NodeName> Owners => owners;
+    public SnapshotDictionary<IpAddress, NodeName> Owners => owners;
 
     /// <summary>Gets the number of addresses that each running node owns.</summary>
     public IEnumerable<int> OwnedAddressCounts =>

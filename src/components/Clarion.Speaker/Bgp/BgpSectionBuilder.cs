@@ -73,7 +73,7 @@ internal sealed class BgpSectionBuilder(Func<IEnumerable<PeerStatus>> getStatuse
         Family = problem.Family?.ToString(),
     };
 
-    private static GroupedRoutes GroupRoutes(SnapshotMap<Prefix, RouteAttributes> routes, int limit)
+    private static GroupedRoutes GroupRoutes(SnapshotDictionary<Prefix, RouteAttributes> routes, int limit)
     {
         var groups = new List<BgpRouteGroup>();
         var remaining = limit;
@@ -111,5 +111,5 @@ internal sealed class BgpSectionBuilder(Func<IEnumerable<PeerStatus>> getStatuse
 
     /// <summary>The grouped form of a snapshot of sent routes, which is reused until the snapshot changes.</summary>
     private sealed record GroupedRoutes(
-        SnapshotMap<Prefix, RouteAttributes> Source, List<BgpRouteGroup> Groups, int OmittedCount);
+        SnapshotDictionary<Prefix, RouteAttributes> Source, List<BgpRouteGroup> Groups, int OmittedCount);
 }

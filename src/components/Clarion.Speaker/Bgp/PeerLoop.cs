@@ -215,7 +215,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         if (addresses.Poll(current.Peer, now) || next != appliedRoutes)
         {
             appliedRoutes = next;
-            var routes = addresses.BuildRoutes(next.Routes.ToSnapshotMap(), machine.Settings.LocalAsn);
+            var routes = addresses.BuildRoutes(next.Routes.ToSnapshotDictionary(), machine.Settings.LocalAsn);
             machine.Handle(new PeerInput.SetRoutes(routes, next.AreComplete), now, outbox);
         }
 

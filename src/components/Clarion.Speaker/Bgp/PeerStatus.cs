@@ -46,7 +46,8 @@ internal sealed record PeerStatus(string Peer, string Address, PeerState State)
     public int AdvertisedRouteCount { get; init; }
 
     /// <summary>The routes that were sent in this session. It is the same instance until they change.</summary>
-    public SnapshotMap<Prefix, RouteAttributes> SentRoutes { get; init; } = SnapshotMap<Prefix, RouteAttributes>.Empty;
+    public SnapshotDictionary<Prefix, RouteAttributes> SentRoutes { get; init; } =
+        SnapshotDictionary<Prefix, RouteAttributes>.Empty;
 
     public long ReceivedRouteCount { get; init; }
 

@@ -21,8 +21,8 @@ internal sealed class SessionAddresses(
 
     private readonly Dictionary<IpFamily, int> routeCounts = [];
     private readonly HashSet<Prefix> oversizedRoutes = [];
-    private SnapshotMap<Prefix, RoutePolicy> policies = SnapshotMap<Prefix, RoutePolicy>.Empty;
-    private SnapshotMap<Prefix, RouteAttributes> builtRoutes = SnapshotMap<Prefix, RouteAttributes>.Empty;
+    private SnapshotDictionary<Prefix, RoutePolicy> policies = SnapshotDictionary<Prefix, RoutePolicy>.Empty;
+    private SnapshotDictionary<Prefix, RouteAttributes> builtRoutes = SnapshotDictionary<Prefix, RouteAttributes>.Empty;
     private bool haveNextHopsChanged;
     private Instant nextPoll;
     private NextHopOverride? appliedOverride;
@@ -68,7 +68,8 @@ internal sealed class SessionAddresses(
     }
 
     /// <summary>Builds the path attributes of each route. Routes without a usable next hop are omitted.</summary>
-    public SnapshotMap<Prefix, RouteAttributes> BuildRoutes(SnapshotMap<Prefix, RoutePolicy> routes, Asn localAsn)
+    public SnapshotDictionary<Prefix, RouteAttributes> BuildRoutes(
+        SnapshotDictionary<Prefix, RoutePolicy> routes, Asn localAsn)
     {
         var changed = routes.GetChangedKeys(policies);
         var attributeCache = new Dictionary<(IpAddress, RoutePolicy), RouteAttributes>();

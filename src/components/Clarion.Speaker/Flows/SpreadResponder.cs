@@ -52,7 +52,7 @@ internal sealed class SpreadResponder(
                 ndp.SetFilter(PacketFilter.CreateNeighborDiscovery(plan.Nodes.Keys));
                 groups.TryUpdate(new InterfacePlan(index, interfaceName, mac, Ipv6Epoch: 0, PathVersion: 0)
                 {
-                    Addresses = plan.Nodes.Keys.ToSnapshotMap(address => address, _ => new AddressCounters()),
+                    Addresses = plan.Nodes.Keys.ToSnapshotDictionary(address => address, _ => new AddressCounters()),
                 });
                 spreader.SetPlan(plan, Instant.Now(time));
             }

@@ -23,7 +23,7 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
     /// <param name="membership">The state that the update was based on.</param>
     /// <param name="owners">The claims that the update was based on.</param>
     public void Publish(
-        OwnershipChanges changes, MembershipState membership, SnapshotMap<IpAddress, NodeName> owners)
+        OwnershipChanges changes, MembershipState membership, SnapshotDictionary<IpAddress, NodeName> owners)
     {
         foreach (var request in changes.GetRequests())
             gossip.Post(request);
@@ -51,7 +51,7 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
         failoverStartedAt = null;
     }
 
-    private static NodeName? GetOwner(SnapshotMap<IpAddress, NodeName> owners, IpAddress address) =>
+    private static NodeName? GetOwner(SnapshotDictionary<IpAddress, NodeName> owners, IpAddress address) =>
         owners.TryGetValue(address, out var owner) ? owner : null;
 
     private void RecordClaim(ClaimedAddress claim, MembershipState membership)

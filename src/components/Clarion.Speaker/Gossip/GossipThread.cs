@@ -28,14 +28,14 @@ internal sealed class GossipThread(
     /// <summary>The last input of each type that replaces earlier inputs of that type.</summary>
     private readonly ConcurrentDictionary<Type, MembershipInput> lastSettings = new();
     private MembershipState state = MembershipState.Initial;
-    private SnapshotMap<IpAddress, NodeName> owners = SnapshotMap<IpAddress, NodeName>.Empty;
+    private SnapshotDictionary<IpAddress, NodeName> owners = SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <inheritdoc cref="GossipLoop.GetLinks"/>
     public required Func<LinkSnapshot?> GetLinks { get; init; }
 
     public MembershipState State => Volatile.Read(ref state);
 
-    public SnapshotMap<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
+    public SnapshotDictionary<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
 
     public GossipStatistics Statistics { get; } = new(options.Node, logger);
 

@@ -14,7 +14,7 @@ internal interface IGossip
     /// The claimed owner of each address. Any thread may read it. If it is read after <see cref="State"/>, it is at
     /// least as recent as that snapshot.
     /// </summary>
-    SnapshotMap<IpAddress, NodeName> Owners { get; }
+    SnapshotDictionary<IpAddress, NodeName> Owners { get; }
 
     /// <summary>The counters for metrics and diagnostics. The instance never changes.</summary>
     GossipStatistics Statistics { get; }

@@ -10,7 +10,7 @@ namespace Clarion.Speaker.Layer2;
 /// </summary>
 internal sealed class AnnouncerRunner(
     AnnouncerFactory factory,
-    Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome,
+    Action<SnapshotDictionary<IpAddress, AnnouncementOutcome>> onOutcome,
     TimeProvider time,
     ILogger logger)
 {
@@ -21,7 +21,7 @@ internal sealed class AnnouncerRunner(
     private InterfaceExclusion? desiredExclusion;
     private IAnnouncer? currentAnnouncer;
     private long createdAtNanoseconds;
-    private SnapshotMap<IpAddress, AnnouncedAddress>? desired;
+    private SnapshotDictionary<IpAddress, AnnouncedAddress>? desired;
 
     /// <summary>Why the announcer is not ready, or <c>null</c> if it is ready.</summary>
     public string? NotReadyReason => Volatile.Read(ref currentAnnouncer) is { } announcer
@@ -77,7 +77,7 @@ internal sealed class AnnouncerRunner(
     }
 
     /// <summary>Replaces the complete set of addresses to announce.</summary>
-    public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
+    public void Announce(SnapshotDictionary<IpAddress, AnnouncedAddress> addresses)
     {
         // No announcer exists before the first list. The loop creates one and passes the list to it.
         if (Interlocked.Exchange(ref desired, addresses) is null)
@@ -126,7 +126,7 @@ internal sealed class AnnouncerRunner(
     /// </summary>
     private void AnnounceLatest(IAnnouncer announcer)
     {
-        SnapshotMap<IpAddress, AnnouncedAddress>? snapshot;
+        SnapshotDictionary<IpAddress, AnnouncedAddress>? snapshot;
         do
         {
             snapshot = Volatile.Read(ref desired);

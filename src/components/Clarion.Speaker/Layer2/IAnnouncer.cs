@@ -16,7 +16,7 @@ internal interface IAnnouncer
     AnnouncerView View { get; }
 
     /// <summary>Replaces the complete set of addresses to announce. Does not block.</summary>
-    void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses);
+    void Announce(SnapshotDictionary<IpAddress, AnnouncedAddress> addresses);
 
     /// <summary>
     /// Announces addresses again after another node has stopped replying for them. Does not block and may be called
@@ -34,7 +34,7 @@ internal interface IAnnouncer
 /// Called with the outcomes of all addresses whenever any of them changes. It must not block.
 /// </param>
 internal delegate IAnnouncer AnnouncerFactory(
-    InterfaceExclusion exclusion, Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome);
+    InterfaceExclusion exclusion, Action<SnapshotDictionary<IpAddress, AnnouncementOutcome>> onOutcome);
 
 /// <summary>A snapshot of the announcer's state.</summary>
 /// <param name="Interfaces">The names of the interfaces in use.</param>
@@ -44,7 +44,7 @@ internal delegate IAnnouncer AnnouncerFactory(
 public sealed record AnnouncerView(
     ImmutableArray<string> Interfaces,
     ImmutableArray<UnusableInterface> UnusableInterfaces,
-    SnapshotMap<IpAddress, AnnouncementOutcome> Outcomes,
+    SnapshotDictionary<IpAddress, AnnouncementOutcome> Outcomes,
     IReadOnlyDictionary<IpAddress, AddressCounters> Counters)
 {
     /// <summary>
@@ -57,5 +57,6 @@ public sealed record AnnouncerView(
 
     /// <summary>The state of an announcer that has not started.</summary>
     public static AnnouncerView Empty { get; } =
-        new([], [], SnapshotMap<IpAddress, AnnouncementOutcome>.Empty, SnapshotMap<IpAddress, AddressCounters>.Empty);
+        new([], [], SnapshotDictionary<IpAddress, AnnouncementOutcome>.Empty,
+            SnapshotDictionary<IpAddress, AddressCounters>.Empty);
 }

@@ -37,7 +37,7 @@ public sealed class Layer2Announcer(
     Layer2Options options,
     TimeProvider clock,
     ILogger<Layer2Announcer> logger,
-    Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome) : IAnnouncer
+    Action<SnapshotDictionary<IpAddress, AnnouncementOutcome>> onOutcome) : IAnnouncer
 {
     /// <summary>
     /// The delay before a failed socket operation is retried, unless another change triggers a new plan first.
@@ -50,13 +50,17 @@ public sealed class Layer2Announcer(
     private readonly Outbox<Announcement> outbox = new();
     private readonly ConcurrentQueue<ImmutableArray<IpAddress>> reannounceRequests = new();
     private readonly byte[] frame = new byte[Announcement.MaxLength];
-    private SnapshotMap<IpAddress, AnnouncedAddress> desired = SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
-    private SnapshotMap<IpAddress, AnnouncedAddress> applied = SnapshotMap<IpAddress, AnnouncedAddress>.Empty;
+    private SnapshotDictionary<IpAddress, AnnouncedAddress> desired =
+        SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
+    private SnapshotDictionary<IpAddress, AnnouncedAddress> applied =
+        SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
     private LinkSnapshot? appliedLinks;
     private Layer2Plan plan = new([], []);
     private Instant? retryAt;
-    private SnapshotMap<IpAddress, AddressCounters> counters = SnapshotMap<IpAddress, AddressCounters>.Empty;
-    private SnapshotMap<IpAddress, AnnouncementOutcome> outcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
+    private SnapshotDictionary<IpAddress, AddressCounters> counters =
+        SnapshotDictionary<IpAddress, AddressCounters>.Empty;
+    private SnapshotDictionary<IpAddress, AnnouncementOutcome> outcomes =
+        SnapshotDictionary<IpAddress, AnnouncementOutcome>.Empty;
     private AnnouncerView view = AnnouncerView.Empty;
     private ResponderThread? responderThread;
     private LoopSignal? signal;
@@ -95,7 +99,7 @@ public sealed class Layer2Announcer(
     /// Replaces the complete set of addresses to announce. Unchanged addresses are not announced again. Does not block
     /// and may be called from any thread.
     /// </summary>
-    public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
+    public void Announce(SnapshotDictionary<IpAddress, AnnouncedAddress> addresses)
     {
         Volatile.Write(ref desired, addresses);
         Signal();

@@ -89,6 +89,6 @@ internal sealed record Layer2Plan(
 internal sealed record InterfacePlan(InterfaceIndex Index, string Name, MacAddress Mac, int Ipv6Epoch, int PathVersion)
 {
     /// <summary>The addresses, each with its counters. They are added after conflict detection.</summary>
-    public SnapshotMap<IpAddress, AddressCounters> Addresses { get; init; } =
-        SnapshotMap<IpAddress, AddressCounters>.Empty;
+    public SnapshotDictionary<IpAddress, AddressCounters> Addresses { get; init; } =
+        SnapshotDictionary<IpAddress, AddressCounters>.Empty;
 }

@@ -133,7 +133,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
 
     public void Dispose() => reporter.Dispose();
 
-    private void OnOutcomesChanged(SnapshotMap<IpAddress, AnnouncementOutcome> outcomes)
+    private void OnOutcomesChanged(SnapshotDictionary<IpAddress, AnnouncementOutcome> outcomes)
     {
         reporter.SetOutcomes(outcomes);
         OnChange?.Invoke();

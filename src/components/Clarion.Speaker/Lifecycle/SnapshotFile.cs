@@ -55,11 +55,11 @@ public sealed class SnapshotFile(
     private long savedBytes;
 
     /// <summary>Returns the owner of each address. The informers have only this node's ServiceL2Statuses.</summary>
-    public Func<SnapshotMap<IpAddress, NodeName>> GetClaims { get; init; } =
-        () => SnapshotMap<IpAddress, NodeName>.Empty;
+    public Func<SnapshotDictionary<IpAddress, NodeName>> GetClaims { get; init; } =
+        () => SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <summary>Receives the saved result of <see cref="GetClaims"/> before the informers are restored.</summary>
-    public Action<SnapshotMap<IpAddress, NodeName>>? OnClaimsRestored { get; init; }
+    public Action<SnapshotDictionary<IpAddress, NodeName>>? OnClaimsRestored { get; init; }
 
     private long ChangeCount => informers.Sum(informer => informer.Counts.Changes);
 
@@ -139,9 +139,9 @@ public sealed class SnapshotFile(
         return isMatch;
     }
 
-    private static SnapshotMap<IpAddress, NodeName> ParseClaims(string line)
+    private static SnapshotDictionary<IpAddress, NodeName> ParseClaims(string line)
     {
-        var claims = SnapshotMap<IpAddress, NodeName>.Empty;
+        var claims = SnapshotDictionary<IpAddress, NodeName>.Empty;
         foreach (var entry in line.Split(' '))
         {
             if (entry.Split('=') is [var text, var node] && IpAddress.TryParse(text, out var address))
@@ -151,7 +151,7 @@ public sealed class SnapshotFile(
         return claims;
     }
 
-    private void Save(SnapshotMap<IpAddress, NodeName> claims)
+    private void Save(SnapshotDictionary<IpAddress, NodeName> claims)
     {
         try
         {

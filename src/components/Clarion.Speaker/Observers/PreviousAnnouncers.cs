@@ -46,7 +46,7 @@ internal sealed class PreviousAnnouncers(ClusterInformers informers, NodeName se
             return;
         NextDeadline = null;
         if (!hasDiscoveredSpeakers)
-            inputs.Add(new PlacementInput.AnnouncersUpdated(SnapshotMap<IpAddress, NodeName>.Empty));
+            inputs.Add(new PlacementInput.AnnouncersUpdated(SnapshotDictionary<IpAddress, NodeName>.Empty));
     }
 
     private bool HasOtherReadySpeaker() => informers.SpeakerPods.Store.Objects.Any(

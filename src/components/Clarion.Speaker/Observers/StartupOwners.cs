@@ -23,7 +23,7 @@ internal sealed class StartupOwners
     }
 
     /// <summary>The owners from the snapshot file, or null if no snapshot was restored.</summary>
-    public SnapshotMap<IpAddress, NodeName>? Restored { get; set; }
+    public SnapshotDictionary<IpAddress, NodeName>? Restored { get; set; }
 
     /// <summary>Whether the first plan has nothing more to wait for.</summary>
     public bool IsSynced => Restored is not null || informer is null or { IsSynced: true }

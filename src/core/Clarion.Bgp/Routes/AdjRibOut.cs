@@ -20,14 +20,15 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
     private readonly Queue<IpFamily> pendingEndOfRib = new(families);
     private readonly Queue<IpFamily> pendingRefreshBegins = new();
     private readonly Queue<IpFamily> pendingRefreshEnds = new();
-    private SnapshotMap<Prefix, RouteAttributes>? desired;
+    private SnapshotDictionary<Prefix, RouteAttributes>? desired;
     private bool isComplete;
 
     /// <summary>The number of routes advertised to the peer.</summary>
     public int Count => Sent.Count;
 
     /// <summary>The routes that the peer has. It is the same instance until an UPDATE changes them.</summary>
-    public SnapshotMap<Prefix, RouteAttributes> Sent { get; private set; } = SnapshotMap<Prefix, RouteAttributes>.Empty;
+    public SnapshotDictionary<Prefix, RouteAttributes> Sent { get; private set; } =
+        SnapshotDictionary<Prefix, RouteAttributes>.Empty;
 
     /// <summary>
     /// Replaces the set of routes that the peer should have. Routes of other families are skipped, as are routes with
@@ -38,7 +39,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
     public void SetDesired(IReadOnlyDictionary<Prefix, RouteAttributes> routes, bool areComplete = true)
     {
         isComplete = areComplete;
-        var next = routes.ToSnapshotMap();
+        var next = routes.ToSnapshotDictionary();
         var candidates = next.GetChangedKeys(desired ?? Sent).Concat(stale)
             .Union(batches.SelectMany(batch => batch.Prefixes.Skip(batch.SentCount)))
             .Where(prefix => families.Contains(prefix.Network.Family));

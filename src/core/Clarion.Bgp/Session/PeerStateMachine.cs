@@ -94,8 +94,8 @@ public sealed class PeerStateMachine
     public int AdvertisedRouteCount => EstablishedConnection?.AdvertisedRoutes?.Count ?? 0;
 
     /// <summary>An immutable snapshot of the routes that were sent in this session, with their attributes.</summary>
-    public SnapshotMap<Prefix, RouteAttributes> SentRoutes =>
-        EstablishedConnection?.AdvertisedRoutes?.Sent ?? SnapshotMap<Prefix, RouteAttributes>.Empty;
+    public SnapshotDictionary<Prefix, RouteAttributes> SentRoutes =>
+        EstablishedConnection?.AdvertisedRoutes?.Sent ?? SnapshotDictionary<Prefix, RouteAttributes>.Empty;
 
     /// <summary>The number of route advertisements received in this session, including repeated ones.</summary>
     public long ReceivedRouteCount => EstablishedConnection?.ReceivedRouteCount ?? 0;

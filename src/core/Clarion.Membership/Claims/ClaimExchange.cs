@@ -53,7 +53,7 @@ internal sealed class ClaimExchange(
     private int catchUpRoundsLeft;
 
     /// <summary>The owner of each claimed address. Every change produces a new instance.</summary>
-    public SnapshotMap<IpAddress, NodeName> Owners => table.Owners;
+    public SnapshotDictionary<IpAddress, NodeName> Owners => table.Owners;
 
     /// <summary>The digest message for the current table. It is reused until the table changes.</summary>
     public GossipMessage.Digest Digest

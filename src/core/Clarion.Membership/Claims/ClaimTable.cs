@@ -45,8 +45,8 @@ internal sealed class ClaimTable
     public ulong Digest => Shared.Digest;
 
     /// <summary>The owner of each address whose claim is not released.</summary>
-    public SnapshotMap<IpAddress, NodeName> Owners { get; private set; } =
-        SnapshotMap<IpAddress, NodeName>.Empty;
+    public SnapshotDictionary<IpAddress, NodeName> Owners { get; private set; } =
+        SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <summary>
     /// The claims that peers can pull, including released ones, in no particular order. Claims on unused addresses are

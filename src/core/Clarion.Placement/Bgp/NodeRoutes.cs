@@ -22,11 +22,11 @@ public sealed record NodeRoutes
     public ImmutableArray<(PeerDefinition Peer, Diagnostic Error)> UnresolvedPeers { get; internal init; } = [];
 
     /// <summary>The sorted names of the peers that receive each advertised Service's routes.</summary>
-    public SnapshotMap<ServiceName, ValueArray<string>> Services { get; internal init; } =
-        SnapshotMap<ServiceName, ValueArray<string>>.Empty;
+    public SnapshotDictionary<ServiceName, ValueArray<string>> Services { get; internal init; } =
+        SnapshotDictionary<ServiceName, ValueArray<string>>.Empty;
 
-    internal SnapshotMap<string, SnapshotMap<Prefix, RoutePolicy>> RoutesByPeer { get; init; } =
-        SnapshotMap<string, SnapshotMap<Prefix, RoutePolicy>>.Empty;
+    internal SnapshotDictionary<string, SnapshotDictionary<Prefix, RoutePolicy>> RoutesByPeer { get; init; } =
+        SnapshotDictionary<string, SnapshotDictionary<Prefix, RoutePolicy>>.Empty;
 
     /// <summary>All routes, each with the name of the peer that it is advertised to.</summary>
     public IEnumerable<(string Peer, Prefix Prefix, RoutePolicy Policy)> All =>
@@ -35,8 +35,8 @@ public sealed record NodeRoutes
         select (peer.Key, route.Key, route.Value);
 
     /// <summary>Returns the routes to advertise to a peer.</summary>
-    public SnapshotMap<Prefix, RoutePolicy> GetRoutes(string peer) =>
-        RoutesByPeer.GetValueOrDefault(peer, SnapshotMap<Prefix, RoutePolicy>.Empty);
+    public SnapshotDictionary<Prefix, RoutePolicy> GetRoutes(string peer) =>
+        RoutesByPeer.GetValueOrDefault(peer, SnapshotDictionary<Prefix, RoutePolicy>.Empty);
 
     /// <summary>Computes a node's routes from a cluster snapshot.</summary>
     /// <param name="name">The name of the node.</param>

@@ -20,15 +20,15 @@ public sealed record ClusterState
     }
 
     /// <summary>The Services that have addresses.</summary>
-    public SnapshotMap<ServiceName, ServiceFacts> Services { get; internal init; } =
-        SnapshotMap<ServiceName, ServiceFacts>.Empty;
+    public SnapshotDictionary<ServiceName, ServiceFacts> Services { get; internal init; } =
+        SnapshotDictionary<ServiceName, ServiceFacts>.Empty;
 
     /// <summary>The EndpointSlices by Service and slice name, including those of Services without an address.</summary>
-    public SnapshotMap<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> Endpoints
+    public SnapshotDictionary<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> Endpoints
     {
         get;
         internal init;
-    } = SnapshotMap<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>>.Empty;
+    } = SnapshotDictionary<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>>.Empty;
 
     /// <summary>All Nodes.</summary>
     public ImmutableSortedDictionary<NodeName, NodeFacts> Nodes { get; internal init; } =
@@ -41,15 +41,15 @@ public sealed record ClusterState
     public ImmutableSortedSet<NodeName> Candidates { get; private init; } = [];
 
     /// <summary>The node that has claimed each address through gossip.</summary>
-    public SnapshotMap<IpAddress, NodeName> Owners { get; internal init; } =
-        SnapshotMap<IpAddress, NodeName>.Empty;
+    public SnapshotDictionary<IpAddress, NodeName> Owners { get; internal init; } =
+        SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <summary>
     /// The last announcing node of each address according to the API server. An entry is removed once no Service has
     /// the address.
     /// </summary>
-    public SnapshotMap<IpAddress, NodeName> Announcers { get; internal init; } =
-        SnapshotMap<IpAddress, NodeName>.Empty;
+    public SnapshotDictionary<IpAddress, NodeName> Announcers { get; internal init; } =
+        SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     /// <summary>The pools, advertisements and peers.</summary>
     public Configuration Configuration { get; internal init; } = Configuration.Empty;
@@ -63,8 +63,8 @@ public sealed record ClusterState
         ImmutableDictionary<NodeName, NodeInterfaces>.Empty;
 
     /// <summary>The Services that use each address.</summary>
-    internal SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>> ServicesByAddress { get; init; } =
-        SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>>.Empty;
+    internal SnapshotDictionary<IpAddress, ImmutableSortedSet<ServiceName>> ServicesByAddress { get; init; } =
+        SnapshotDictionary<IpAddress, ImmutableSortedSet<ServiceName>>.Empty;
 
     /// <summary>
     /// Creates a snapshot from a complete list of inputs, as a newly started speaker would. It has no ready nodes.

@@ -11,11 +11,12 @@ internal sealed class ClusterStateUpdate(ClusterState before)
     private readonly ImmutableSortedDictionary<NodeName, NodeFacts>.Builder nodes = before.Nodes.ToBuilder();
     private readonly HashSet<ServiceName> removedServices = [];
     private readonly HashSet<IpAddress> vacatedAddresses = [];
-    private SnapshotMap<ServiceName, ServiceFacts> services = before.Services;
-    private SnapshotMap<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> endpoints = before.Endpoints;
-    private SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>> servicesByAddress = before.ServicesByAddress;
-    private SnapshotMap<IpAddress, NodeName> owners = before.Owners;
-    private SnapshotMap<IpAddress, NodeName> announcers = before.Announcers;
+    private SnapshotDictionary<ServiceName, ServiceFacts> services = before.Services;
+    private SnapshotDictionary<ServiceName, ImmutableSortedDictionary<string, EndpointFacts>> endpoints =
+        before.Endpoints;
+    private SnapshotDictionary<IpAddress, ImmutableSortedSet<ServiceName>> servicesByAddress = before.ServicesByAddress;
+    private SnapshotDictionary<IpAddress, NodeName> owners = before.Owners;
+    private SnapshotDictionary<IpAddress, NodeName> announcers = before.Announcers;
     private ImmutableDictionary<NodeName, NodeInterfaces> interfaces = before.Interfaces;
     private Configuration configuration = before.Configuration;
     private bool hasChanged;
@@ -156,7 +157,7 @@ internal sealed class ClusterStateUpdate(ClusterState before)
     }
 
     private static bool Set(
-        SnapshotMap<IpAddress, NodeName> next, ref SnapshotMap<IpAddress, NodeName> current)
+        SnapshotDictionary<IpAddress, NodeName> next, ref SnapshotDictionary<IpAddress, NodeName> current)
     {
         if (ReferenceEquals(next, current))
             return false;

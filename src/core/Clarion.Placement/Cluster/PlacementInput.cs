@@ -45,13 +45,13 @@ public abstract record PlacementInput
     /// <summary>
     /// The address claims from gossip changed. The input carries the complete set of claims, not a delta.
     /// </summary>
-    public sealed record OwnersUpdated(SnapshotMap<IpAddress, NodeName> Owners) : PlacementInput;
+    public sealed record OwnersUpdated(SnapshotDictionary<IpAddress, NodeName> Owners) : PlacementInput;
 
     /// <summary>
     /// The last announcing node of each address according to the API server. It applies to addresses that no node has
     /// claimed, for example after all speakers restart.
     /// </summary>
-    public sealed record AnnouncersUpdated(SnapshotMap<IpAddress, NodeName> Announcers) : PlacementInput
+    public sealed record AnnouncersUpdated(SnapshotDictionary<IpAddress, NodeName> Announcers) : PlacementInput
     {
         /// <summary>
         /// Whether the announcers' speakers may still be starting. If so, their nodes count as ready for a grace

@@ -51,8 +51,8 @@ public sealed class IpOwnership
     /// <summary>The timer for rebalancing, or null if rebalancing is disabled.</summary>
     private readonly RebalancingTimer? rebalancing;
 
-    private SnapshotMap<IpAddress, NodeName> observedOwners = SnapshotMap<IpAddress, NodeName>.Empty;
-    private SnapshotMap<IpAddress, ImmutableSortedSet<ServiceName>>? reportedAddresses;
+    private SnapshotDictionary<IpAddress, NodeName> observedOwners = SnapshotDictionary<IpAddress, NodeName>.Empty;
+    private SnapshotDictionary<IpAddress, ImmutableSortedSet<ServiceName>>? reportedAddresses;
 
     /// <summary>Creates an instance that has no knowledge of the cluster.</summary>
     /// <param name="self">This node.</param>
@@ -99,7 +99,7 @@ public sealed class IpOwnership
     /// <param name="pendingInputs">The inputs for the next <see cref="Update"/>. Changes are appended.</param>
     public void Observe(
         MembershipState membership,
-        SnapshotMap<IpAddress, NodeName> owners,
+        SnapshotDictionary<IpAddress, NodeName> owners,
         ICollection<PlacementInput> pendingInputs)
     {
         if (!ReferenceEquals(membership, Membership))

@@ -83,8 +83,8 @@ public sealed class AnnouncerRunnerTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => runTask);
     }
 
-    private static SnapshotMap<IpAddress, AnnouncedAddress> CreateAddresses(params string[] addresses) =>
-        addresses.Select(IpAddress.ParseOrThrow).ToSnapshotMap(ip => ip, ip => new AnnouncedAddress(ip, []));
+    private static SnapshotDictionary<IpAddress, AnnouncedAddress> CreateAddresses(params string[] addresses) =>
+        addresses.Select(IpAddress.ParseOrThrow).ToSnapshotDictionary(ip => ip, ip => new AnnouncedAddress(ip, []));
 
     private static InterfaceExclusion CreateExclusion(string pattern) =>
         InterfaceExclusion.TryParse([pattern], out var exclusion, out var error)
@@ -103,7 +103,7 @@ public sealed class AnnouncerRunnerTests
 
         public AnnouncerView View => announcer.View;
 
-        public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
+        public void Announce(SnapshotDictionary<IpAddress, AnnouncedAddress> addresses)
         {
             Interlocked.Exchange(ref pendingCallback, null)?.Invoke();
             announcer.Announce(addresses);

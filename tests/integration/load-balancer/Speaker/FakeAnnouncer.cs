@@ -15,17 +15,18 @@ namespace Clarion.Tests.Integration.Speaker;
 internal sealed class FakeAnnouncer(
     InterfaceExclusion exclusion,
     ImmutableArray<string> interfaces,
-    Action<SnapshotMap<IpAddress, AnnouncementOutcome>> onOutcome) : IAnnouncer
+    Action<SnapshotDictionary<IpAddress, AnnouncementOutcome>> onOutcome) : IAnnouncer
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly Channel<SnapshotMap<IpAddress, AnnouncedAddress>> calls =
-        Channel.CreateUnbounded<SnapshotMap<IpAddress, AnnouncedAddress>>();
+    private readonly Channel<SnapshotDictionary<IpAddress, AnnouncedAddress>> calls =
+        Channel.CreateUnbounded<SnapshotDictionary<IpAddress, AnnouncedAddress>>();
 
     private readonly TaskCompletionSource<CancellationToken> started =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private SnapshotMap<IpAddress, AnnouncementOutcome> outcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
+    private SnapshotDictionary<IpAddress, AnnouncementOutcome> outcomes =
+        SnapshotDictionary<IpAddress, AnnouncementOutcome>.Empty;
     private int callCount;
 
     public string? NotReadyReason { get; private set; } = "the announcer is not running";
@@ -78,10 +79,10 @@ internal sealed class FakeAnnouncer(
     {
     }
 
-    public void Announce(SnapshotMap<IpAddress, AnnouncedAddress> addresses)
+    public void Announce(SnapshotDictionary<IpAddress, AnnouncedAddress> addresses)
     {
         Interlocked.Increment(ref callCount);
-        outcomes = addresses.Values.ToSnapshotMap(item => item.Address, CreateOutcome);
+        outcomes = addresses.Values.ToSnapshotDictionary(item => item.Address, CreateOutcome);
         NewAddresses = string.Join(' ', addresses.Values.Where(item => item.IsNew).Select(item => item.Address));
         calls.Writer.TryWrite(addresses);
         onOutcome(outcomes);
@@ -91,7 +92,7 @@ internal sealed class FakeAnnouncer(
     /// <param name="host">The MAC address of the host, or <c>null</c> to end the conflict.</param>
     public void SetConflictingHost(MacAddress? host)
     {
-        outcomes = outcomes.Values.ToSnapshotMap(outcome => outcome.Address, outcome => outcome with
+        outcomes = outcomes.Values.ToSnapshotDictionary(outcome => outcome.Address, outcome => outcome with
         {
             Interfaces = host is null ? interfaces : [],
             Conflicts = host is not { } mac ? []
@@ -132,7 +133,7 @@ internal sealed class FakeAnnouncer(
         }
     }
 
-    private static string FormatAddresses(SnapshotMap<IpAddress, AnnouncedAddress> addresses) =>
+    private static string FormatAddresses(SnapshotDictionary<IpAddress, AnnouncedAddress> addresses) =>
         string.Join(' ', addresses.Values.OrderBy(item => item.Address).Select(announced => announced.Interfaces.IsEmpty
             ? $"{announced.Address}"
             : $"{announced.Address}@{string.Join('+', announced.Interfaces)}"));

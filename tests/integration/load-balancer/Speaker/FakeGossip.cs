@@ -17,11 +17,11 @@ internal sealed class FakeGossip : IGossip
         ImmutableSortedDictionary<NodeName, MemberStatus>.Empty;
 
     private MembershipState state = new(MembershipPhase.Connected, NoMembers);
-    private SnapshotMap<IpAddress, NodeName> owners = SnapshotMap<IpAddress, NodeName>.Empty;
+    private SnapshotDictionary<IpAddress, NodeName> owners = SnapshotDictionary<IpAddress, NodeName>.Empty;
 
     public MembershipState State => Volatile.Read(ref state);
 
-    public SnapshotMap<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
+    public SnapshotDictionary<IpAddress, NodeName> Owners => Volatile.Read(ref owners);
 
     public GossipStatistics Statistics { get; init; } = new(new NodeName("a"), NullLogger.Instance);
 

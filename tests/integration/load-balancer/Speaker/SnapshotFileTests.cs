@@ -190,7 +190,8 @@ public sealed class SnapshotFileTests : IAsyncDisposable
             }.RunAsync(stop.Token);
         }
 
-        public SnapshotMap<IpAddress, NodeName> Claims { get; set; } = SnapshotMap<IpAddress, NodeName>.Empty;
+        public SnapshotDictionary<IpAddress, NodeName> Claims { get; set; } =
+            SnapshotDictionary<IpAddress, NodeName>.Empty;
 
         public ManualTime Time { get; } = new();
 

@@ -35,7 +35,8 @@ internal sealed class Layer2Reporter(
     private readonly Dictionary<ServiceName, ServiceAnnouncement> reports = [];
 
     private LocalAnnouncements? ownedServices;
-    private SnapshotMap<IpAddress, AnnouncementOutcome> outcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
+    private SnapshotDictionary<IpAddress, AnnouncementOutcome> outcomes =
+        SnapshotDictionary<IpAddress, AnnouncementOutcome>.Empty;
 
     public Instant LastIteration => signal.LastIteration;
 
@@ -47,7 +48,7 @@ internal sealed class Layer2Reporter(
     }
 
     /// <summary>Sets the outcomes of all addresses.</summary>
-    public void SetOutcomes(SnapshotMap<IpAddress, AnnouncementOutcome> latestOutcomes)
+    public void SetOutcomes(SnapshotDictionary<IpAddress, AnnouncementOutcome> latestOutcomes)
     {
         Volatile.Write(ref outcomes, latestOutcomes);
         signal.Set();
@@ -63,7 +64,7 @@ internal sealed class Layer2Reporter(
         foreach (var service in reports.Keys)
             statuses.Enqueue(service);
         var reportedServices = LocalAnnouncements.None;
-        var reportedOutcomes = SnapshotMap<IpAddress, AnnouncementOutcome>.Empty;
+        var reportedOutcomes = SnapshotDictionary<IpAddress, AnnouncementOutcome>.Empty;
         while (true)
         {
             while (changes.TryTake(out var change))
@@ -100,7 +101,8 @@ internal sealed class Layer2Reporter(
     /// Updates the report of a Service when its status is due, so that Events are coalesced like the status writes.
     /// </summary>
     private DesiredAnnouncement UpdateReport(
-        ServiceName service, LocalAnnouncements services, SnapshotMap<IpAddress, AnnouncementOutcome> latestOutcomes)
+        ServiceName service, LocalAnnouncements services,
+        SnapshotDictionary<IpAddress, AnnouncementOutcome> latestOutcomes)
     {
         reports.Remove(service, out var previous);
         if (!services.Placements.TryGetValue(service, out var placement))

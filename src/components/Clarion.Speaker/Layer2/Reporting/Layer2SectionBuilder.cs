@@ -14,7 +14,7 @@ internal sealed class Layer2SectionBuilder(Layer2Protocol layer2)
     /// <summary>The largest size of a conflict or an unusable interface.</summary>
     private const int ProblemBytes = 100;
 
-    private SnapshotMap<IpAddress, AnnouncementOutcome>? source;
+    private SnapshotDictionary<IpAddress, AnnouncementOutcome>? source;
     private Layer2Section section = new();
 
     /// <summary>Returns the section, which is the same instance until the announcer's state changes.</summary>

@@ -161,7 +161,7 @@ internal sealed class ResponderSocket : IDisposable
 /// The immutable state that a responder socket needs: its interface, the addresses to reply for, and their counters.
 /// </summary>
 internal sealed record ResponderTable(
-    InterfaceIndex Interface, OwnedAddresses Owned, SnapshotMap<IpAddress, AddressCounters> Counters);
+    InterfaceIndex Interface, OwnedAddresses Owned, SnapshotDictionary<IpAddress, AddressCounters> Counters);
 
 /// <summary>
 /// Writes the reply to a frame. It is implemented by <see cref="ArpResponder.TryReply"/> and

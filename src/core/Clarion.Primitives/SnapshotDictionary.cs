@@ -12,18 +12,18 @@ namespace Clarion.Primitives;
 /// A change copies only the path to its entry, so a comparison skips every subtree that two versions share. Lookups do
 /// not allocate. The order of the entries is unspecified.
 /// </remarks>
-public sealed class SnapshotMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
+public sealed class SnapshotDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     where TKey : notnull
 {
     /// <summary>The dictionary without entries.</summary>
-    public static readonly SnapshotMap<TKey, TValue> Empty = new(null, 0);
+    public static readonly SnapshotDictionary<TKey, TValue> Empty = new(null, 0);
 
     private const int BitsPerLevel = 4;
     private const int BranchCount = 1 << BitsPerLevel;
 
     private readonly object? root;
 
-    private SnapshotMap(object? root, int count)
+    private SnapshotDictionary(object? root, int count)
     {
         this.root = root;
         Count = count;
@@ -50,21 +50,21 @@ public sealed class SnapshotMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue
     }
 
     /// <summary>Returns a copy in which a key has a value, or this instance if it already has an equal value.</summary>
-    public SnapshotMap<TKey, TValue> SetItem(TKey key, TValue value)
+    public SnapshotDictionary<TKey, TValue> SetItem(TKey key, TValue value)
     {
         var existing = Find(key);
         if (existing?.HasValue(value) == true)
             return this;
         var count = existing is null ? Count + 1 : Count;
-        return new SnapshotMap<TKey, TValue>(Replace(root, 0, key, new Entry(key, value, null)), count);
+        return new SnapshotDictionary<TKey, TValue>(Replace(root, 0, key, new Entry(key, value, null)), count);
     }
 
     /// <summary>Returns a copy without a key, or this instance if it does not have the key.</summary>
-    public SnapshotMap<TKey, TValue> Remove(TKey key) =>
-        ContainsKey(key) ? new SnapshotMap<TKey, TValue>(Replace(root, 0, key, null), Count - 1) : this;
+    public SnapshotDictionary<TKey, TValue> Remove(TKey key) =>
+        ContainsKey(key) ? new SnapshotDictionary<TKey, TValue>(Replace(root, 0, key, null), Count - 1) : this;
 
     /// <summary>Calls <see cref="SetItem"/> for each item.</summary>
-    public SnapshotMap<TKey, TValue> SetItems(IEnumerable<KeyValuePair<TKey, TValue>> items)
+    public SnapshotDictionary<TKey, TValue> SetItems(IEnumerable<KeyValuePair<TKey, TValue>> items)
     {
         var result = this;
         foreach (var (key, value) in items)
@@ -73,7 +73,7 @@ public sealed class SnapshotMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue
     }
 
     /// <summary>Calls <see cref="Remove"/> for each key.</summary>
-    public SnapshotMap<TKey, TValue> RemoveRange(IEnumerable<TKey> keys)
+    public SnapshotDictionary<TKey, TValue> RemoveRange(IEnumerable<TKey> keys)
     {
         var result = this;
         foreach (var key in keys)
@@ -83,7 +83,7 @@ public sealed class SnapshotMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue
 
     /// <summary>Returns each key that was added, removed or given a different value since another version.</summary>
     /// <param name="previous">Any dictionary. If the two share no history, all entries are compared.</param>
-    public IReadOnlyList<TKey> GetChangedKeys(SnapshotMap<TKey, TValue> previous)
+    public IReadOnlyList<TKey> GetChangedKeys(SnapshotDictionary<TKey, TValue> previous)
     {
         var changed = new List<TKey>();
         Compare(previous.root, root);
@@ -193,20 +193,4 @@ public sealed class SnapshotMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue
 
         public bool HasValue(TValue other) => EqualityComparer<TValue>.Default.Equals(value, other);
     }
-}
-
-/// <summary>Creates instances of <see cref="SnapshotMap{TKey, TValue}"/>.</summary>
-public static class SnapshotMapExtensions
-{
-    /// <summary>Copies the items, unless they already are a snapshot. The last value of a key wins.</summary>
-    public static SnapshotMap<TKey, TValue> ToSnapshotMap<TKey, TValue>(
-        this IEnumerable<KeyValuePair<TKey, TValue>> items)
-        where TKey : notnull =>
-        items as SnapshotMap<TKey, TValue> ?? SnapshotMap<TKey, TValue>.Empty.SetItems(items);
-
-    /// <summary>Creates a snapshot with one entry for each item. The last value of a key wins.</summary>
-    public static SnapshotMap<TKey, TValue> ToSnapshotMap<TItem, TKey, TValue>(
-        this IEnumerable<TItem> items, Func<TItem, TKey> getKey, Func<TItem, TValue> getValue)
-        where TKey : notnull =>
-        items.Select(item => KeyValuePair.Create(getKey(item), getValue(item))).ToSnapshotMap();
 }

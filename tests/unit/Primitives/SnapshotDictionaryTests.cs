@@ -2,16 +2,16 @@ using Clarion.Primitives;
 
 namespace Clarion.Tests.Unit.Primitives;
 
-/// <summary>Tests <see cref="SnapshotMap{TKey, TValue}"/> with a mutable dictionary as the oracle.</summary>
-public sealed class SnapshotMapTests
+/// <summary>Tests <see cref="SnapshotDictionary{TKey, TValue}"/> with a mutable dictionary as the oracle.</summary>
+public sealed class SnapshotDictionaryTests
 {
     [Fact]
     public void Content_and_changed_keys_match_a_dictionary_for_any_earlier_version()
     {
         var random = new Random(1);
-        var map = SnapshotMap<long, int>.Empty;
+        var map = SnapshotDictionary<long, int>.Empty;
         var expected = new Dictionary<long, int>();
-        var history = new List<(SnapshotMap<long, int> Map, Dictionary<long, int> Expected)>();
+        var history = new List<(SnapshotDictionary<long, int> Map, Dictionary<long, int> Expected)>();
         for (var step = 0; step < 1500; step++)
         {
             history.Add((map, new Dictionary<long, int>(expected)));
@@ -35,7 +35,7 @@ public sealed class SnapshotMapTests
     [Fact]
     public void Change_without_an_effect_returns_the_same_instance()
     {
-        var map = SnapshotMap<string, int>.Empty.SetItem("a", 1);
+        var map = SnapshotDictionary<string, int>.Empty.SetItem("a", 1);
 
         Assert.Same(map, map.SetItem("a", 1).Remove("b"));
     }
