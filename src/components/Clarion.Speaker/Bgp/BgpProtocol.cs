@@ -43,6 +43,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     private readonly SnapshotTracker snapshot;
     private readonly TakeoverTurn takeoverTurn;
     private NodePlan? plan;
+    private IDisposable? nodeLock;
     private volatile bool mayTakeOver;
     private bool isStopping;
     private bool havePasswordsChanged;
@@ -158,14 +159,27 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         }
     }
 
+    /// <summary>Returns whether this speaker may start its sessions, or must wait for its predecessor.</summary>
+    private bool TryTakeOver(Instant now)
+    {
+        nodeLock ??= NodeLock.TryAcquire(options.Namespace);
+        // If the lock was free, any other speaker on this node is MetalLB's.
+        if (nodeLock is not null)
+            return mayTakeOver || takeoverTurn.Update(GetOtherPods(), now);
+
+        if (!sessions.IsSuccessor)
+            Log.WaitingForOtherSpeaker(logger);
+        sessions.IsSuccessor = true;
+        mayTakeOver = true;
+        return false;
+    }
+
     private async Task RunAsync(CancellationToken cancellationToken)
     {
-        IDisposable? nodeLock = null;
         ClusterState? plannedState = null;
         try
         {
             var hasChanged = false;
-            var hasLoggedLockWait = false;
             while (true)
             {
                 // When the node leaves, close the sessions immediately so that routers fail over at once. Do not wait
@@ -188,26 +202,10 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
                 }
 
                 hasChanged |= plannedState is not null && snapshot.Update(now);
-                if (hasChanged && routes.Peers.Any())
+                if (hasChanged && routes.Peers.Any() && !TryTakeOver(now))
                 {
-                    nodeLock ??= NodeLock.TryAcquire(options.Namespace);
-                    if (nodeLock is null)
-                    {
-                        if (!hasLoggedLockWait)
-                            Log.WaitingForOtherSpeaker(logger);
-                        hasLoggedLockWait = true;
-                        sessions.IsSuccessor = true;
-                        mayTakeOver = true;
-                        await signal.WaitAsync(now + LockPollInterval, cancellationToken);
-                        continue;
-                    }
-
-                    // The lock was free, so any other speaker on this node is MetalLB's.
-                    if (!mayTakeOver && !takeoverTurn.Update(GetOtherPods(), now))
-                    {
-                        await signal.WaitAsync(null, cancellationToken);
-                        continue;
-                    }
+                    await signal.WaitAsync(now + LockPollInterval, cancellationToken);
+                    continue;
                 }
 
                 mayTakeOver |= plannedState is not null;
@@ -234,6 +232,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
             if (nodeLock is not null)
                 unservedPortFilter?.Apply([], Instant.Now(time));
             nodeLock?.Dispose();
+            nodeLock = null;
         }
     }
 }
