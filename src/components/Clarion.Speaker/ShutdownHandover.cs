@@ -33,9 +33,11 @@ internal sealed class ShutdownHandover(IGossip gossip, SpeakerOptions options, T
             return;
         }
 
-        if (getOwnedCount() == 0 || !HasOtherSpeakers)
+        if (!HasOtherSpeakers)
             return;
-        Log.HandingOver(logger, getOwnedCount());
+        if (getOwnedCount() is > 0 and var count)
+            Log.HandingOver(logger, count);
+        // A node without addresses leaves too, so that the other speakers do not select it for new ones.
         gossip.Post(new MembershipInput.Leave());
         var deadline = Instant.Now(time) + HandoverTimeout;
         while (getOwnedCount() > 0 && Instant.Now(time) < deadline)

@@ -92,6 +92,19 @@ public abstract class GossipTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Removed_speaker_without_IPs_leaves_so_that_it_gets_no_new_ones()
+    {
+        await using var cluster = await StartAsync();
+        var (owner, standby) = GetOwnerAndStandby(cluster);
+        var speaker = cluster.StartSpeaker(standby);
+        speaker.Gossip.SetMemberStatus(cluster.GetNodeName(owner), MemberStatus.Present);
+
+        await speaker.StopAsync();
+
+        Assert.True(speaker.Gossip.HasLeft);
+    }
+
+    [Fact]
     public async Task Speaker_with_a_hung_planning_loop_stops_its_heartbeats_and_withdraws_the_IPs_that_it_loses()
     {
         await using var cluster = await StartAsync();
