@@ -122,9 +122,13 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
             client = await service.RequestAsync(cancellation);
         }
 
+        // Concurrent checks compete for a router's ICMP errors, of which Linux sends one per second for a missing IPv4
+        // route (net.ipv4.route.error_cost). A repeated observation therefore runs one check at a time.
+        var fromClient = service.CheckFromClientAsync(cancellation);
+        if (observation is not null)
+            await fromClient;
         var checks = await Task.WhenAll(
-            service.CheckFromClientAsync(cancellation),
-            service.CheckFromElsewhereAsync(faults.Any(fault => fault.AffectsOnlyClients), cancellation));
+            fromClient, service.CheckFromElsewhereAsync(faults.Any(fault => fault.AffectsOnlyClients), cancellation));
         return new Observation(client, checks[0], checks[1]);
     }
 
