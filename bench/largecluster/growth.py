@@ -35,9 +35,10 @@ def add_announced_services(cluster, total):
 
     indexes = range(cluster.service_count, total)
     cluster.api.load(api.CLUSTER_IPS, map(objects.cluster_ip, indexes))
-    cluster.api.load(api.SERVICES, map(copy_service, indexes))
     cluster.api.load(api.SLICES, map(cluster.create_slice, indexes))
     cluster.api.load(api.L2_STATUSES, map(copy_status, indexes))
+    # The Services come last, so that the API server's repair loop has received their cluster IPs.
+    cluster.api.load(api.SERVICES, map(copy_service, indexes))
     cluster.service_count += len(indexes)
 
 

@@ -55,5 +55,5 @@ def _measure_with_simulated_speakers(cluster, results, report):
 
     results.stage = f"1 real speaker, {cluster.node_count - 1:,} unreachable peers"
     cluster.kill_all()
-    cluster.start("w0")
+    steps.measure_first_reply(cluster, results, "w0")
     steps.measure_idle(cluster, results)

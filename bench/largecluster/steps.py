@@ -38,6 +38,14 @@ def measure_startup(cluster, results, speakers):
     results.add_by_component("Start-up CPU time", stopwatch.get_cpu_seconds(), "{:.1f} s")
 
 
+def measure_first_reply(cluster, results, speaker):
+    ips = growth.get_ips(cluster)[:FAILOVER_SAMPLE_SIZE]
+    stopwatch = Stopwatch(cluster)
+    cluster.start(speaker)
+    times = stopwatch.wait_until({"speaker": lambda: cluster.client.resolve(ips, wait_seconds=0.2)})
+    results.add_by_component("Time until the first ARP reply", times, "{}")
+
+
 def measure_creation(cluster, results, count):
     requests = cluster.api.count_requests()
     stopwatch = Stopwatch(cluster)
