@@ -61,20 +61,21 @@ public abstract class HealthTests(ServerFixture api)
         // The IP of Service "web" is adopted. Nothing is announced until the missing interface is no longer listed.
         await using var cluster = await StartClusterAsync(isLayer2: false);
         await cluster.CreateL2AdvertisementAsync("missing", """{"interfaces":["eth9"]}""");
+        // The API server is shared, so the Service requests an IP that no other test's Service has.
         await cluster.SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{cluster.Namespace}/services", $$$"""
             {"metadata":{"name":"new"},
              "spec":{"type":"LoadBalancer","loadBalancerClass":"test/{{{cluster.Namespace}}}","ports":[{"port":80}],
-                     "allocateLoadBalancerNodePorts":false,"loadBalancerIP":"10.7.0.2"}}
+                     "allocateLoadBalancerNodePorts":false,"loadBalancerIP":"10.7.0.213"}}
             """);
         await cluster.SetEndpointsAsync("new", "elsewhere");
         await using var controller = await StartControllerAsync(cluster);
         var announcer = await cluster.StartSpeaker("a").GetAnnouncerAsync();
-        await WaitForNewAddressesAsync("10.7.0.2");
+        await WaitForNewAddressesAsync("10.7.0.213");
 
         await SetIgnoreConflictsAsync("true");
         await WaitForNewAddressesAsync("");
         await SetIgnoreConflictsAsync("false");
-        await WaitForNewAddressesAsync("10.7.0.2");
+        await WaitForNewAddressesAsync("10.7.0.213");
 
         await cluster.CreateL2AdvertisementAsync("all");
         await WaitForNewAddressesAsync("");
