@@ -156,6 +156,16 @@ public sealed class MembershipRuleTests
         Assert.Equal(expectedCount, cluster.Evaluate().ClusterFindings.Length);
     }
 
+    [Fact]
+    public void Hung_speaker_is_a_problem_while_its_pod_is_still_ready()
+    {
+        var cluster = CreateCluster("a", "b").ReportPeer("a", CreatePeer("b", "SpeakerGone", "Reachable", "Silent"));
+
+        var finding = Assert.Single(cluster.Evaluate().ClusterFindings);
+        Assert.Equal(("SpeakerUnresponsive", "b"), (finding.Code, finding.Subject.Name));
+        Assert.True(finding.Diagnostic.IsError);
+    }
+
     private static void TakePort(TestCluster cluster, string node, string purpose)
     {
         var port = new UnavailablePort { Purpose = purpose, Protocol = "UDP", Port = 7946 };

@@ -5,6 +5,7 @@ public enum HealthReason
 {
     HealthDataMissing,
     SpeakerWaiting,
+    SpeakerUnresponsive,
     NodeDead,
     SpeakerReportStale,
     KubeProxyUnhealthy,
@@ -44,6 +45,9 @@ public static class HealthReasons
         HealthReason.SpeakerWaiting => (
             "A speaker is not ready to announce addresses.",
             "Check the node's network interfaces and the speaker log."),
+        HealthReason.SpeakerUnresponsive => (
+            "The other speakers have lost contact with a speaker whose pod is still Ready.",
+            "Check the node's network and the speaker log. If the speaker hangs, delete its pod."),
         HealthReason.NodeDead => (
             "The other speakers report that a node is dead.",
             "Check the power and the network connection of the node."),

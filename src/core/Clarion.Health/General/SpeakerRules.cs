@@ -45,6 +45,16 @@ internal sealed class SpeakerRules : HealthRules
             yield return finding.WithCause("The other speakers report that the node is dead") with { Node = node.Name };
         }
 
+        if (IsUnresponsive(node))
+        {
+            var finding = HealthReason.SpeakerUnresponsive.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
+                $"The speaker on node {node.Name} does not respond to the other speakers");
+            yield return finding.WithCause("The speaker does not respond to the other speakers") with
+            {
+                Node = node.Name,
+            };
+        }
+
         if (node.State == ReportState.Stale)
         {
             var finding = HealthReason.SpeakerReportStale.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
@@ -80,6 +90,12 @@ internal sealed class SpeakerRules : HealthRules
             };
         }
     }
+
+    /// <summary>Returns whether the peers report a failure that neither the pod nor the speaker explains.</summary>
+    private static bool IsUnresponsive(ObservedNode node) => node.State == ReportState.SpeakerStopped
+        && node.RunningSpeaker is { NotReadyReason: null, UnavailablePorts.Count: 0 }
+        && node.Pod is { Metadata.DeletionTimestamp: null } pod
+        && NodeObserver.IsReady(pod.Status.Conditions);
 
     /// <summary>
     /// Reports the nodes on which kube-proxy has stopped. If it runs on no other node either, the cluster may have
