@@ -120,7 +120,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
         {
             return pools.IsFrozen(name)
                 ? (AllocationReason.PoolInvalid, $"Requested pool \"{name}\" is invalid")
-                : (AllocationReason.UnknownPool, $"Requested pool \"{name}\" does not exist");
+                : (AllocationReason.UnknownPool, $"Requested pool {UserText.Quote(name.Value)} does not exist");
         }
 
         if (!pools.Allows(pool, request))

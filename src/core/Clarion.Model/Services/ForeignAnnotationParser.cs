@@ -79,18 +79,20 @@ public static class ForeignAnnotationParser
         if (string.IsNullOrWhiteSpace(value) || FindName(annotations, alternatives) is not { } effectiveName)
             return null;
         if (annotations[effectiveName] != value)
-            return ($"\"{value}\" has no effect, because {effectiveName} takes precedence", "Remove one annotation.");
+            return ($"{UserText.Quote(value)} has no effect, because {effectiveName} takes precedence",
+                "Remove one annotation.");
         if (ForeignAnnotations.RequestedIPs.Contains(name))
             return null;
         if (request is { SharingKey: not null, SharingScope: SharingScope.MetalLb })
         {
-            return ($"\"{value}\" has no effect, because {Annotations.AllowSharedIp.Name} takes precedence",
+            return (
+                $"{UserText.Quote(value)} has no effect, because {Annotations.AllowSharedIp.Name} takes precedence",
                 "Remove one annotation.");
         }
 
         if (request.SharingScope != SharingScope.Cilium)
         {
-            return ($"\"{value}\" has no effect without a sharing key",
+            return ($"{UserText.Quote(value)} has no effect without a sharing key",
                 $"Set {ForeignAnnotations.CiliumSharingKey[0]}.");
         }
 

@@ -124,7 +124,7 @@ public static class ServiceParser
         {
             if (!IpAddress.TryParse(part, out var address))
             {
-                error = CreateError($"\"{part}\" is not an IP address",
+                error = CreateError($"{UserText.Quote(part)} is not an IP address",
                     "Use one address, or one IPv4 and one IPv6 address separated by a comma.");
                 return [];
             }
@@ -139,7 +139,8 @@ public static class ServiceParser
             if (addresses.Any(other => other.Family == address.Family))
             {
                 error = CreateError(
-                    $"\"{text}\" has more than one {address.Family} address", "Request at most one per family.");
+                    $"{UserText.Quote(text)} has more than one {address.Family} address",
+                    "Request at most one per family.");
                 return [];
             }
 
@@ -160,7 +161,7 @@ public static class ServiceParser
         warning = ValidationReason.OutOfRange.ToWarning(
             service.Metadata.Key.ToObjectId("Service"),
             $"metadata.annotations[{Annotations.Weight}]",
-            $"\"{text}\" is invalid, so the default weight of {DefaultWeight} applies",
+            $"{UserText.Quote(text)} is invalid, so the default weight of {DefaultWeight} applies",
             $"Use an integer from 0 to {MaxWeight}.");
         return DefaultWeight;
     }
