@@ -10,8 +10,8 @@ namespace Clarion.Linux.Packets;
 public sealed class PacketFilter
 {
     /// <summary>
-    /// With more addresses than this, the ranges are widened to blocks of 256 addresses. Most new addresses are then
-    /// already covered and need no new filter.
+    /// The number of addresses above which the ranges are widened to blocks of 256 addresses. Most new addresses are
+    /// then already covered and need no new filter.
     /// </summary>
     public const int MaxExactAddresses = 256;
 
