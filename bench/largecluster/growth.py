@@ -29,7 +29,9 @@ def add_announced_services(cluster, total):
 
     def copy_status(index):
         owner = _choose_owner(cluster.speakers, lan.FIRST_POOL_IP + index)
-        status = objects.copy(statuses[0], {"s0": f"s{index}", node: owner, _get_pod_uid(node): _get_pod_uid(owner)})
+        # MetalLB's status belongs to the speaker pod, and Clarion's to the Node.
+        status = objects.copy(statuses[0], {"s0": f"s{index}", node: owner, _get_pod_uid(node): _get_pod_uid(owner),
+                                            api.get_uid(api.NODES, node): api.get_uid(api.NODES, owner)})
         status["metadata"]["name"] = f"l2-s{index}"
         return status
 

@@ -82,6 +82,10 @@ def measure_changes(cluster, results, baseline):
 
     changes = {"endpoint change": remove_endpoint, "new Service": lambda _: cluster.create_services(1),
                "node label change": label_node}
+    # The first change of each kind can build an index that all later changes use.
+    for change in changes.values():
+        change(CHANGE_COUNT)
+    time.sleep(FOLLOW_UP_SECONDS)
     for name, change in changes.items():
         stopwatch = Stopwatch(cluster)
         for number in range(CHANGE_COUNT):

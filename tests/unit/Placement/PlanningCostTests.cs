@@ -53,6 +53,18 @@ public sealed class PlanningCostTests
             };
         });
 
+    [Fact]
+    public void Label_that_no_advertisement_selects_replans_no_Service()
+    {
+        var planner = new Planner(TimeSpan.Zero);
+        var outbox = new Outbox<ServicePlacement>();
+        planner.Handle(CreateCluster(size: 3), At(1000), outbox);
+
+        var result = planner.Update([Observed(Node("n0", "revision", "2"))], At(1000), outbox);
+
+        Assert.False(result.HasPlannedGroups);
+    }
+
     private static void AssertConstantCost(PlannedChange change, Func<int, Action<PlacementInput[]>> createPlanner)
     {
         var small = Measure(100);

@@ -55,6 +55,12 @@ public sealed class NodeClasses
         return haveClassesChanged;
     }
 
+    /// <summary>Returns whether a node differs only in labels and annotations that do not affect placement.</summary>
+    internal bool IsChangeIrrelevant(NodeName name, ClusterState before, ClusterState after) =>
+        before.Nodes.TryGetValue(name, out var previous) && after.Nodes.TryGetValue(name, out var current)
+        && previous == current with { Labels = previous.Labels, Annotations = previous.Annotations }
+        && GetTraits(before, previous) == GetTraits(after, current);
+
     /// <summary>
     /// Computes the eligibility of a group from one node of each class and the nodes that matter individually. The
     /// result equals that for all nodes, except that its lists of nodes are incomplete. See <see cref="Expand"/>.

@@ -113,6 +113,7 @@ public sealed class Planner
         }
 
         ClusterState = update.ToClusterState();
+        dirty.Nodes.RemoveWhere(node => classes.IsChangeIrrelevant(node, before, ClusterState));
         dirty.Nodes.UnionWith(update.NodesWithChangedInterfaces);
         var reassignedAddresses = ClusterState.Owners.GetChangedKeys(before.Owners);
         dirty.Mark(reassignedAddresses, ClusterState);
