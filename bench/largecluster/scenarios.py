@@ -1,9 +1,14 @@
 """Defines the scenarios. Each runs once per product, in a new cluster."""
 
+import time
+
 from . import api, growth, steps
 from .cluster import CONTROLLER
 
 SMALL_SERVICE_COUNT = 50
+
+# Clarion evaluates all Services once more when its start-up grace periods end. That is neither idle usage nor a change.
+SETTLE_SECONDS = 40
 
 
 def run_many_nodes(cluster, results):
@@ -26,6 +31,7 @@ def run_scale(cluster, results):
     growth.add_announced_services(cluster, cluster.options.services)
     results.stage = f"{cluster.node_count:,} nodes, {cluster.service_count:,} Services"
     steps.measure_startup(cluster, results, cluster.speakers)
+    time.sleep(SETTLE_SECONDS)
     steps.measure_changes(cluster, results, steps.measure_idle(cluster, results))
     steps.measure_cli(cluster, results)
     steps.measure_failover(cluster, results)

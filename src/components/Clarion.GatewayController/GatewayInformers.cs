@@ -22,9 +22,6 @@ internal sealed class GatewayInformers
     /// </summary>
     public const string ServiceIndex = "service";
 
-    private static readonly IReadOnlyDictionary<string, string> NoEntries =
-        ImmutableDictionary<string, string>.Empty;
-
     /// <param name="servesIngress">Whether Ingress is enabled, which makes all Gateway API CRDs optional.</param>
     public GatewayInformers(
         KubernetesClient client, string clarionNamespace, TimeProvider time, ILogger logger, bool servesIngress = false)
@@ -161,7 +158,7 @@ internal sealed class GatewayInformers
         changes.Watch(Ingress.Classes);
         changes.Watch(ReferenceGrants);
         foreach (var informer in ForeignPolicies.All)
-            changes.Watch(informer, change => !IsStatusOnlyChange(change));
+            changes.Watch(informer, change => !change.IsStatusOnly);
         return changes;
     }
 
@@ -179,14 +176,14 @@ internal sealed class GatewayInformers
 
         void Watch<T>(Informer<T> informer)
             where T : class, IRoute => changes.Watch(informer, change => isRelevant(new RouteChange(
-                new RouteId(informer.Kind.Kind, change.Key), change.After, IsStatusOnlyChange(change))));
+                new RouteId(informer.Kind.Kind, change.Key), change.After, change.IsStatusOnly)));
     }
 
     /// <summary>Subscribes to the changes that can require a status write but no translation.</summary>
     public ChangeDetector WatchStatuses(Action notify)
     {
         var changes = WatchRoutes(notify, change => change.IsStatusOnly);
-        changes.Watch(Ingress.Ingresses, IsStatusOnlyChange);
+        changes.Watch(Ingress.Ingresses, change => change.IsStatusOnly);
         WatchGatewaysAndPolicies(changes, statusOnly: true);
         foreach (var informer in UnsupportedPolicies)
             changes.Watch(informer);
@@ -202,22 +199,7 @@ internal sealed class GatewayInformers
         Watch(TrafficPolicies);
 
         void Watch<T>(Informer<T> informer)
-            where T : class, IObject => changes.Watch(informer, change => IsStatusOnlyChange(change) == statusOnly);
-    }
-
-    /// <summary>
-    /// Returns whether a change leaves the UID, the generation, the labels and the annotations as they were. The
-    /// generation changes only with the spec. Other products' policies select their targets by label.
-    /// </summary>
-    public static bool IsStatusOnlyChange<T>(ObjectChange<T> change)
-        where T : class, IObject
-    {
-        if (change is not { Before.Metadata: var before, After.Metadata: var after })
-            return false;
-        var hasSameSpec = before.Generation is not null && before.Generation == after.Generation
-            && before.Uid == after.Uid;
-        return hasSameSpec && (before.Annotations ?? NoEntries).SequenceEqual(after.Annotations ?? NoEntries)
-            && (before.Labels ?? NoEntries).SequenceEqual(after.Labels ?? NoEntries);
+            where T : class, IObject => changes.Watch(informer, change => change.IsStatusOnly == statusOnly);
     }
 }
 

@@ -21,7 +21,8 @@ public sealed class ConfigurationView : IDisposable
     {
         this.informers = informers;
         changes = new ChangeDetector(notify);
-        changes.Watch(informers.Pools);
+        // Every new Service changes the counters in a pool's status.
+        changes.Watch(informers.Pools, change => !change.IsStatusOnly);
         changes.Watch(informers.L2Advertisements);
         changes.Watch(informers.BgpAdvertisements);
         changes.Watch(informers.BgpPeers);

@@ -54,7 +54,7 @@ internal sealed class IngressInputs(GatewayInformers informers)
         });
         detector.Watch(informers.Ingress.Ingresses, change =>
         {
-            if (GatewayInformers.IsStatusOnlyChange(change))
+            if (change.IsStatusOnly)
                 return false;
             getChanges().Ingresses[change.Key] = change.After;
             return true;

@@ -118,9 +118,3 @@ public sealed class Subscription<T> : IDisposable
 
 /// <summary>A queued change. It is not generic, for the reason given in <see cref="Store{T}"/>.</summary>
 internal readonly record struct PendingChange(long Sequence, ObjectKey Key, IObject? Before, IObject? After);
-
-/// <summary>The net change of one object since the subscriber last took a change for it.</summary>
-/// <param name="Before">The state that the subscriber last took, or null if the object is new.</param>
-/// <param name="After">The latest state, or null if the object was deleted.</param>
-public readonly record struct ObjectChange<T>(ObjectKey Key, T? Before, T? After)
-    where T : class, IObject;
