@@ -61,6 +61,8 @@ internal static class SecondLanFaults
             Prepare = "join_dmz n1",
             Inject =
                 """
+                # The speaker checks the node at least every 11 s, and must find the IP in the subnet once.
+                sleep 12
                 undo on n1 ip address add 192.0.2.11/24 dev eth1
                 undo on n1 ip address add fd92::11/64 dev eth1 nodad
                 on n1 ip address flush dev eth1 scope global

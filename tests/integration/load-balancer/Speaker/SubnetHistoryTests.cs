@@ -37,6 +37,14 @@ public sealed class SubnetHistoryTests
         Assert.Empty(FindLost("192.0.2.100"));
     }
 
+    [Fact]
+    public void Subnet_is_not_lost_for_an_IP_that_the_node_has_never_announced_in_it()
+    {
+        FindLost("192.0.2.100", "192.0.2.11/24");
+
+        Assert.Empty(FindLost("192.0.2.101"));
+    }
+
     private IReadOnlyList<string> FindLost(string announced, params string[] addresses)
     {
         var item = new HostInterface { Name = "eth1", HasCarrier = true, Addresses = addresses };

@@ -17,15 +17,20 @@ internal sealed class SubnetHistory
     /// <summary>The subnets of the previous section, including its lost subnets.</summary>
     private List<Prefix> knownSubnets = [];
 
+    private IEnumerable<IpAddress> previouslyAnnounced = [];
+
     /// <summary>Returns the section with the subnets that the node or one of its interfaces has lost.</summary>
-    /// <param name="announced">The load balancer IPs that this node announces.</param>
+    /// <param name="announced">An immutable sequence of the load balancer IPs that this node announces.</param>
     public HostSection AddLostSubnets(HostSection section, IEnumerable<IpAddress> announced)
     {
         var interfaces = KeepSubnetsWithoutCarrier(section);
         var current = interfaces.SelectMany(ParseSubnets).Where(subnet => subnet.Length < subnet.Network.BitCount)
             .ToList();
+        // An IP that is new since the previous section may have been assigned after the subnet was removed on purpose.
+        var keptIps = announced.Intersect(previouslyAnnounced);
+        previouslyAnnounced = announced;
         var lost = knownSubnets.Except(current)
-            .Where(subnet => announced.Any(ip => subnet.Contains(ip) && !current.Exists(other => other.Contains(ip))))
+            .Where(subnet => keptIps.Any(ip => subnet.Contains(ip) && !current.Exists(other => other.Contains(ip))))
             .Take(MaxLostSubnets).ToList();
         knownSubnets = [.. lost, .. current];
         return section with { Interfaces = interfaces, LostSubnets = [.. lost.Select(subnet => subnet.ToString())] };
