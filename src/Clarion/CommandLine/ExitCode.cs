@@ -15,7 +15,7 @@ internal static class ExitCode
     /// <summary>The API server or another required server was unreachable or denied access.</summary>
     public const int Unreachable = 3;
 
-    /// <summary><c>clarion check</c> found no failure, but could not verify that clients can connect.</summary>
+    /// <summary>The command found no problem, but could not check everything.</summary>
     public const int Inconclusive = 4;
 
     /// <summary>The command was interrupted before it had a result. Shells use 128 + SIGINT for this.</summary>

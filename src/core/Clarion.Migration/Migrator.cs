@@ -144,4 +144,8 @@ public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadO
     /// <summary>Whether an access control, an IP or an announcement would be lost, or a setting is invalid.</summary>
     public bool HasProblem =>
         Objects.SelectMany(report => report.Lost).Any(setting => setting.Diagnostic.IsError);
+
+    /// <summary>Whether a setting that could be an access control or a fixed IP was not checked.</summary>
+    public bool IsIncomplete =>
+        Objects.SelectMany(report => report.Lost).Any(setting => setting.Impact == LossImpact.NotChecked);
 }

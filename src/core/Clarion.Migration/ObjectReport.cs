@@ -12,6 +12,9 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>The objects that replace the input object, in the order to apply them.</summary>
     public List<MigratedObject> Output { get; } = [];
 
+    /// <summary>The Helm values that the object needs, by path, such as <c>ingress.enabled</c>.</summary>
+    public Dictionary<string, JsonNode> HelmValues { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The settings that have no effect after the output is applied.</summary>
     public List<LostSetting> Lost { get; } = [];
 
@@ -54,7 +57,7 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>Records a loss. The impact determines the severity of the diagnostic.</summary>
     public void Lose(Diagnostic diagnostic, LossImpact impact = LossImpact.Setting)
     {
-        var severity = impact == LossImpact.Setting ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
+        var severity = impact <= LossImpact.NotChecked ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
         var subject = new ObjectId(input.Kind, input.Namespace, input.Name);
         Lost.Add(new LostSetting(diagnostic with { Subject = subject, Severity = severity }, impact));
     }
@@ -73,11 +76,17 @@ public sealed class ObjectReport(InputObject input)
 /// <summary>A setting that has no effect in Clarion, with the category under which the report lists it.</summary>
 public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact);
 
-/// <summary>The consequence of losing a setting. Every impact except <see cref="Setting"/> fails the command.</summary>
+/// <summary>The consequence of losing a setting, from the least to the most severe.</summary>
 public enum LossImpact
 {
+    /// <summary>The setting only tunes the other product, and clients notice no difference.</summary>
+    Tuning,
+
     /// <summary>A feature is missing or behaves differently.</summary>
     Setting,
+
+    /// <summary>The setting was not read or not understood, so it could be an access control or a fixed IP.</summary>
+    NotChecked,
 
     /// <summary>The setting is invalid, or its converted form would be rejected.</summary>
     Invalid,

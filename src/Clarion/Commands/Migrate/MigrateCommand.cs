@@ -81,7 +81,8 @@ internal sealed class MigrateCommand : DocumentedCommand
     {
         new MigrationPrinter(report, gaps).Print(invocation.Terminal, format);
         var exitCode = report.HasProblem ? ExitCode.ProblemFound : ExitCode.Success;
-        return gaps.Select(gap => gap.ExitCode).Append(exitCode).Max();
+        exitCode = gaps.Select(gap => gap.ExitCode).Append(exitCode).Max();
+        return exitCode == ExitCode.Success && report.IsIncomplete ? ExitCode.Inconclusive : exitCode;
     }
 
     private static (JsonNode? Root, string? Error) ParseYaml(string text) =>
