@@ -9,6 +9,18 @@ public static class IngressClassAnnotations
     /// <summary>The prefix of Clarion's annotations.</summary>
     public const string Prefix = "ingress.clarion-lb.dev/";
 
+    /// <summary>The comma-separated names of other classes whose Ingresses the class also serves.</summary>
+    public const string ServeClasses = Prefix + "serve-classes";
+
+    /// <summary>If <c>true</c>, all Ingresses of the class behave like those of class <c>nginx</c>.</summary>
+    public const string NginxCompatible = Prefix + "nginx-compatible";
+
+    /// <summary>
+    /// If <c>true</c>, another controller still has the <see cref="LoadBalancerIPs"/> and writes the status of the
+    /// other classes' Ingresses, so the class uses a temporary IP.
+    /// </summary>
+    public const string SideBySide = Prefix + "side-by-side";
+
     /// <summary>If <c>true</c>, the class also serves the Ingresses of class <c>nginx</c>.</summary>
     public const string ServeNginxClass = Prefix + "serve-nginx-class";
 

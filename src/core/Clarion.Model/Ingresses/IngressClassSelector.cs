@@ -9,8 +9,11 @@ public sealed class IngressClassSelector
     /// <summary>The name of ingress-nginx's class.</summary>
     public const string NginxClassName = "nginx";
 
+    /// <summary>The entry of <c>serve-classes</c> for the Ingresses that name no class.</summary>
+    public const string NoClassName = "_";
+
     /// <summary>The annotation that selected the class before <c>spec.ingressClassName</c> existed.</summary>
-    private const string LegacyAnnotation = "kubernetes.io/ingress.class";
+    public const string LegacyAnnotation = "kubernetes.io/ingress.class";
 
     private readonly Dictionary<string, IngressClass> classesByName;
     private readonly string? defaultName;
@@ -22,15 +25,31 @@ public sealed class IngressClassSelector
             .OrderByDescending(entry => entry.Metadata.CreationTimestamp).ThenBy(entry => entry.Metadata.Key).ToList();
         Managed = [.. newestFirst.Where(entry => entry.Spec.Controller == ControllerNames.Ingress)];
         classesByName = Managed.ToDictionary(entry => entry.Metadata.Name, StringComparer.Ordinal);
-        if (Managed.LastOrDefault(entry => IsTrue(entry, IngressClassAnnotations.ServeNginxClass)) is { } substitute)
-            classesByName.TryAdd(NginxClassName, substitute);
+        foreach (var substitute in Managed.Reverse())
+        {
+            foreach (var (name, _) in GetOtherClasses(substitute))
+                classesByName.TryAdd(name, substitute);
+        }
 
         // If there are several default classes, the API server also chooses the newest.
-        defaultName = newestFirst.Find(entry => IsTrue(entry, IngressClassAnnotations.IsDefault))?.Metadata.Name;
+        defaultName = classesByName.ContainsKey(NoClassName)
+            ? NoClassName
+            : newestFirst.Find(entry => IsTrue(entry, IngressClassAnnotations.IsDefault))?.Metadata.Name;
     }
 
     /// <summary>Clarion's classes, newest first.</summary>
     public IReadOnlyList<IngressClass> Managed { get; }
+
+    /// <summary>Returns the other classes that a class requests to serve. The oldest class gets each name.</summary>
+    public static IEnumerable<(string Name, string Annotation)> GetOtherClasses(IngressClass ingressClass)
+    {
+        ArgumentNullException.ThrowIfNull(ingressClass);
+        var list = ingressClass.Metadata.Annotations?.GetValueOrDefault(IngressClassAnnotations.ServeClasses) ?? "";
+        var names = AnnotationSyntax.Split(list).Select(name => (name, IngressClassAnnotations.ServeClasses));
+        return IsTrue(ingressClass, IngressClassAnnotations.ServeNginxClass)
+            ? names.Append((NginxClassName, IngressClassAnnotations.ServeNginxClass))
+            : names;
+    }
 
     /// <summary>Returns the name of the class that an Ingress requests, or null if there is no default class.</summary>
     public string? GetRequestedName(Ingress ingress)

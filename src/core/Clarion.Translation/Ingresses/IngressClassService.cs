@@ -69,6 +69,9 @@ public sealed class IngressClassService
     /// </summary>
     public Gateway StandIn { get; }
 
+    /// <inheritdoc cref="IngressClassAnnotations.SideBySide"/>
+    internal bool IsSideBySide => FindAnnotation(IngressClassAnnotations.SideBySide) == "true";
+
     /// <summary>The errors of the annotations that configure the Service.</summary>
     internal IReadOnlyList<Diagnostic> Errors => errors;
 
@@ -132,7 +135,7 @@ public sealed class IngressClassService
             return [];
         var addresses = text.Split(',', StringSplitOptions.TrimEntries);
         if (addresses.All(address => IpAddress.TryParse(address, out _)))
-            return [.. addresses.Select(address => new GatewayAddress("IPAddress", address))];
+            return IsSideBySide ? [] : [.. addresses.Select(address => new GatewayAddress("IPAddress", address))];
         errors.Add(CreateAnnotationError(
             IngressClassAnnotations.LoadBalancerIPs, "Use a comma-separated list such as 192.0.2.10,2001:db8::10."));
         return [];

@@ -31,7 +31,10 @@ internal sealed class IngressClassState
         this.service = service;
         errors = [.. service.Errors];
         Gateway = service.PortOwner.ToString();
-        WritesNginxStatus = service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
+        WritesStatusOfOtherClasses =
+            !service.IsSideBySide && service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
+        IsNginxCompatible = service.FindAnnotation(IngressClassAnnotations.NginxCompatible) == "true";
+        ServesNginx = IsNginxCompatible || selector.Find(IngressClassSelector.NginxClassName)?.Metadata.Name == Name;
         Policies = binder.Bind(
             "IngressClass", service.Class.Metadata.Key, TargetFeatures.All & ~TargetFeatures.Service, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
@@ -68,7 +71,13 @@ internal sealed class IngressClassState
     /// <summary>The value of <see cref="GatewayPort.Gateway"/>.</summary>
     public string Gateway { get; }
 
-    public bool WritesNginxStatus { get; }
+    public bool WritesStatusOfOtherClasses { get; }
+
+    /// <summary>Whether all Ingresses of the class get ingress-nginx's behavior.</summary>
+    public bool IsNginxCompatible { get; }
+
+    /// <summary>Whether the class replaces ingress-nginx for some or all of its Ingresses.</summary>
+    public bool ServesNginx { get; }
 
     /// <summary>The default certificate, or null. Its key in the snapshot is <see cref="Gateway"/>.</summary>
     public ListenerCertificate? DefaultCertificate { get; }
@@ -192,7 +201,8 @@ internal sealed class IngressClassState
         string[] switches =
         [
             IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus,
-            IngressClassAnnotations.ShareHosts,
+            IngressClassAnnotations.ShareHosts, IngressClassAnnotations.NginxCompatible,
+            IngressClassAnnotations.SideBySide,
         ];
         errors.AddRange(switches.Where(name => service.FindAnnotation(name) is not (null or "true" or "false"))
             .Select(name => service.CreateAnnotationError(name, "Use \"true\" or \"false\".")));
@@ -202,20 +212,20 @@ internal sealed class IngressClassState
             .. switches, IngressClassAnnotations.DefaultCertificate, IngressClassAnnotations.LoadBalancerIPs,
             IngressClassAnnotations.ExternalTrafficPolicy, IngressClassAnnotations.ServiceAnnotations,
             IngressClassAnnotations.AuthServices, IngressClassAnnotations.HostOwners,
-            IngressClassAnnotations.HostGracePeriod,
+            IngressClassAnnotations.HostGracePeriod, IngressClassAnnotations.ServeClasses,
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))
             .Select(name => RoutingReason.SettingIgnored.ToDiagnostic($"Annotation {name} is unknown.")
                 .AtAnnotation(name)));
 
-        var nginxServer = selector.Find(IngressClassSelector.NginxClassName)?.Metadata.Name;
-        if (service.FindAnnotation(IngressClassAnnotations.ServeNginxClass) == "true" && nginxServer != Name)
+        foreach (var (name, annotation) in IngressClassSelector.GetOtherClasses(service.Class))
         {
+            if (selector.Find(name)?.Metadata.Name is not { } server || server == Name)
+                continue;
             errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
-                $"Annotation {IngressClassAnnotations.ServeNginxClass} is ignored because IngressClass {nginxServer} "
-                    + "already serves the class nginx.",
-                "Remove the annotation.").AtAnnotation(IngressClassAnnotations.ServeNginxClass));
+                $"Annotation {annotation} is ignored for the class {name}, which IngressClass {server} already serves.",
+                "Change the annotation on one of the two classes.").AtAnnotation(annotation));
         }
     }
 

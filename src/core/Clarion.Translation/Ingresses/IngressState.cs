@@ -40,8 +40,8 @@ internal sealed class IngressState
         Class = ingressClass;
         this.backends = backends;
         Name = IngressNames.GetName(Key);
-        IsNginxClass = requestedClass == IngressClassSelector.NginxClassName;
-        writesStatus = requestedClass == ingressClass.Name || ingressClass.WritesNginxStatus;
+        IsNginxClass = ingressClass.IsNginxCompatible || requestedClass == IngressClassSelector.NginxClassName;
+        writesStatus = requestedClass == ingressClass.Name || ingressClass.WritesStatusOfOtherClasses;
         Settings = parsed.Settings;
 
         // A mistyped value must not publish a canary without the access controls of its main Ingress.
@@ -76,7 +76,7 @@ internal sealed class IngressState
 
     public IngressClassState Class { get; }
 
-    /// <summary>Whether the Ingress requests the class <c>nginx</c>.</summary>
+    /// <summary>Whether the Ingress has the class <c>nginx</c> or a class that is compatible with it.</summary>
     public bool IsNginxClass { get; }
 
     /// <summary>Whether the Ingress may have access controls, so that it keeps its paths if it is rejected.</summary>
