@@ -138,8 +138,8 @@ public static class Migrator
 
 /// <summary>The result of a migration.</summary>
 /// <param name="Objects">The reports, in the order in which to apply their output.</param>
-/// <param name="NotChecked">The input objects that no source recognized.</param>
-public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadOnlyList<InputObject> NotChecked)
+/// <param name="Skipped">The input objects that are not relevant to the migration.</param>
+public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadOnlyList<InputObject> Skipped)
 {
     /// <summary>Whether an access control, an IP or an announcement would be lost, or a setting is invalid.</summary>
     public bool HasProblem =>

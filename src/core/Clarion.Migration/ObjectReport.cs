@@ -36,7 +36,12 @@ public sealed class ObjectReport(InputObject input)
         {
             if (Output.Count > 0 || IsAlreadyConverted)
                 return MigrationOutcome.Converted;
-            return Lost.Count > 0 ? MigrationOutcome.Unsupported : MigrationOutcome.Unchanged;
+            return Lost.Max(setting => (LossImpact?)setting.Impact) switch
+            {
+                null or LossImpact.Tuning => MigrationOutcome.Unchanged,
+                LossImpact.NotChecked => MigrationOutcome.NotChecked,
+                _ => MigrationOutcome.Unsupported,
+            };
         }
     }
 
@@ -47,9 +52,13 @@ public sealed class ObjectReport(InputObject input)
     /// <param name="fix">A sentence that states what to do instead.</param>
     internal void Lose(string field, string detail, string fix, LossImpact impact = LossImpact.Setting)
     {
-        var isInvalid = impact == LossImpact.Invalid;
-        var reason = isInvalid ? ValidationReason.Malformed : ValidationReason.SettingIgnored;
-        var effect = isInvalid ? DiagnosticEffect.Rejected : DiagnosticEffect.Ignored;
+        var reason = impact == LossImpact.Invalid ? ValidationReason.Malformed : ValidationReason.SettingIgnored;
+        var effect = impact switch
+        {
+            LossImpact.Invalid => DiagnosticEffect.Rejected,
+            LossImpact.NotChecked => DiagnosticEffect.NotChecked,
+            _ => DiagnosticEffect.Ignored,
+        };
         var diagnostic = new Diagnostic(ValidationReasons.Catalog[reason], detail);
         Lose(diagnostic with { Field = field, Fix = fix, Effect = effect }, impact);
     }
@@ -111,4 +120,7 @@ public enum MigrationOutcome
 
     /// <summary>The object has settings without effect, and there is no output for it.</summary>
     Unsupported,
+
+    /// <summary>No serious loss is known, but a setting that applies to the object was not checked.</summary>
+    NotChecked,
 }

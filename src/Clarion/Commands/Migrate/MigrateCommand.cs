@@ -13,6 +13,15 @@ internal sealed class MigrateCommand : DocumentedCommand
     private readonly Invocation invocation;
     private readonly ClusterConnectionSettings cluster = new();
     private readonly Setting<OutputFormat> output = OutputSetting.Create();
+    private readonly Setting<string> outputDirectory = new(
+        "--output-dir", null,
+        "Directory in which to write the Helm values (values.yaml) and the converted objects (resources.yaml). "
+            + "Default: print them.",
+        "", OptionParsers.ParseText)
+    {
+        HelpName = "DIR",
+    };
+
     private readonly Argument<string[]> paths = new("path")
     {
         Description = "Manifests, Helm values files, or directories that contain them. Use - for standard input. "
@@ -24,7 +33,7 @@ internal sealed class MigrateCommand : DocumentedCommand
         : base(
             "migrate",
             "Check and convert the configuration of other load balancers and proxies.",
-            "clarion migrate > resources.yaml",
+            "clarion migrate --output-dir migration",
             "clarion migrate values.yaml manifests/",
             "clarion migrate -o json")
     {
@@ -32,15 +41,17 @@ internal sealed class MigrateCommand : DocumentedCommand
         Details =
         [
             "Reads the objects of MetalLB, FRR-K8s, Cilium, kube-vip, ingress-nginx, Envoy Gateway and Traefik, and "
-            + "all Services and Ingresses. The report lists each object as unchanged, converted or unsupported, with "
-            + "every setting that would be lost. The command changes nothing.",
-            "The converted objects go to standard output, and the report goes to standard error. With --output json "
-            + "or yaml, standard output has the report, which includes the objects.",
-            "The exit code is 1 if an access control, an IP or an announcement would be lost, or if the input is "
-            + "invalid. It is 3 if a resource that these checks need cannot be listed.",
+            + "all Services and Ingresses. The report groups the settings that would be lost by cause, with the most "
+            + "urgent first. The command changes nothing in the cluster.",
+            "The report goes to standard error. Without --output-dir, it includes the Helm values, and the converted "
+            + "objects go to standard output. With --output json or yaml, standard output has the report, the values "
+            + "and the objects.",
+            "The exit code is 1 if an access control, an IP or an announcement would be lost, or if a setting is "
+            + "invalid. Otherwise, it is 4 if a part of the input was not checked.",
         ];
         Add(paths);
         Add(output);
+        Add(outputDirectory);
         cluster.AddTo(this);
         SetAction(RunAsync);
     }
@@ -48,21 +59,23 @@ internal sealed class MigrateCommand : DocumentedCommand
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var format = parsed.GetValue(output);
+        var files = parsed.GetValue(outputDirectory) is { Length: > 0 } path ? new MigrationFiles(path) : null;
         if (parsed.GetValue(paths) is not { Length: > 0 } names)
         {
             return await cluster.RunInSessionAsync(
-                parsed, invocation, session => MigrateClusterAsync(session, format, cancellationToken));
+                parsed, invocation, session => MigrateClusterAsync(session, format, files, cancellationToken));
         }
 
         var reader = new MigrationReader();
-        if (await reader.ReadPathsAsync(names, invocation.Terminal, cancellationToken) is { } error)
+        if (await reader.ReadPathsAsync(names, files, invocation.Terminal, cancellationToken) is { } error)
             return invocation.Fail(error, ExitCode.UsageError);
-        var report = Migrate(reader, parsed.GetRequiredValue(cluster.Namespace), isCluster: false);
-        return Print(report, reader.Gaps, format);
+        var ns = parsed.GetRequiredValue(cluster.Namespace);
+        var report = Migrate(reader, ns, isCluster: false);
+        return Print(new MigrationPlan(report, reader.Gaps, ns), format, files);
     }
 
     private async Task<int> MigrateClusterAsync(
-        ClusterSession session, OutputFormat format, CancellationToken cancellationToken)
+        ClusterSession session, OutputFormat format, MigrationFiles? files, CancellationToken cancellationToken)
     {
         if (await session.ConnectAsync(cancellationToken) is { } error)
             return invocation.Print(CommandOutcome.Failed(error), format);
@@ -71,18 +84,29 @@ internal sealed class MigrateCommand : DocumentedCommand
         var report = Migrate(reader, session.Namespace, isCluster: true);
         reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, report, cancellationToken));
         session.Progress.Dispose();
-        return Print(report, reader.Gaps, format);
+        return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), format, files);
     }
 
     private static MigrationReport Migrate(MigrationReader reader, string ns, bool isCluster) => Migrator.Run(
         new MigrationInput(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns)) { IsCluster = isCluster });
 
-    private int Print(MigrationReport report, List<InputGap> gaps, OutputFormat format)
+    private int Print(MigrationPlan plan, OutputFormat format, MigrationFiles? files)
     {
-        new MigrationPrinter(report, gaps).Print(invocation.Terminal, format);
-        var exitCode = report.HasProblem ? ExitCode.ProblemFound : ExitCode.Success;
-        exitCode = gaps.Select(gap => gap.ExitCode).Append(exitCode).Max();
-        return exitCode == ExitCode.Success && report.IsIncomplete ? ExitCode.Inconclusive : exitCode;
+        if (files?.Write(plan) is { } error)
+            return invocation.Fail(error, ExitCode.UsageError);
+        var terminal = invocation.Terminal;
+        if (format == OutputFormat.Table)
+        {
+            if (files is null && plan.HasOutput)
+                terminal.Output.Write(MigrationFiles.FormatManifest(plan));
+            new MigrationPrinter(plan, files, terminal.Error).Print();
+        }
+        else
+        {
+            terminal.Output.Write(DocumentWriter.Write(MigrationDocument.Create(plan), format, terminal));
+        }
+
+        return plan.GetExitCode();
     }
 
     private static (JsonNode? Root, string? Error) ParseYaml(string text) =>

@@ -33,7 +33,7 @@ internal static class MigrationDryRun
             return [];
         var reader = new ClusterSnapshotReader(session) { ListsAllServices = true };
         if (!(await reader.ReadAsync(cancellationToken)).TryGet(out var current, out var error))
-            return [CreateGap(error.Message, ExitCode.Unreachable)];
+            return [CreateGap(error.Message, ExitCode.Inconclusive)];
 
         // MetalLB's chart uses other pod labels, and some versions write status objects to the Services' namespaces.
         var pods = await reader.ListAsync(Kinds.Pod, new ListQuery(session.Namespace), cancellationToken);
@@ -42,7 +42,7 @@ internal static class MigrationDryRun
         var snapshot = await reader.AddNamespacesAsync(
             Migrate(current with { ClarionPods = pods }, report), cancellationToken);
         if (!snapshot.CanComputePlacement)
-            return [.. snapshot.ReadErrors.Select(message => CreateGap(message, ExitCode.Unreachable))];
+            return [.. snapshot.ReadErrors.Select(message => CreateGap(message, ExitCode.Inconclusive))];
 
         var allocated = new DryRun(snapshot);
         var announced = new DryRun(allocated.ApplyAllocations());
@@ -60,7 +60,7 @@ internal static class MigrationDryRun
         ClusterSnapshot snapshot, ListResult<ServiceL2Status> layer2Statuses, ListResult<ServiceBgpStatus> bgpStatuses)
     {
         if ((layer2Statuses.Error ?? bgpStatuses.Error) is { } error)
-            yield return CreateGap(error.Message, ExitCode.Unreachable);
+            yield return CreateGap(error.Message, ExitCode.Inconclusive);
         else if (layer2Statuses.Items.Count + bgpStatuses.Items.Count == 0)
             yield return CreateGap("No status objects show which nodes announce the IPs now", ExitCode.Success);
         if (snapshot.Reports.Items.Count == 0)

@@ -1,188 +1,136 @@
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Migration;
 
 namespace Clarion.Commands.Migrate;
 
-/// <summary>Prints the report and the converted objects of <c>clarion migrate</c>.</summary>
-internal sealed class MigrationPrinter(MigrationReport report, IReadOnlyList<InputGap> readGaps)
+/// <summary>Prints the text report of <c>clarion migrate</c>: each cause once, with the most urgent first.</summary>
+/// <param name="files">The files that were written, or null if the manifest went to standard output.</param>
+internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files, TextWriter writer)
 {
-    private const string Bullet = "- ";
+    /// <summary>The number of objects that are named for one cause. The JSON report has all of them.</summary>
+    private const int MaxNames = 5;
 
-    private static readonly Column[] ObjectColumns =
-    [
-        new Column("OBJECT", "object"), new Column("SOURCE", "source"), new Column("OUTCOME", "outcome"),
-        new Column("ACCESS CONTROL", "losesAccessControl"), new Column("LOST", "lost"), new Column("NOTES", "notes"),
-        new Column("OUTPUT", "output"),
-    ];
-
-    private static readonly Column[] GapColumns =
-    [
-        new Column("SUBJECT", "subject"), new Column("CODE", "code"), new Column("DETAIL", "detail"),
-        new Column("FIX", "fix"), new Column("EFFECT", "effect"),
-    ];
-
-    private readonly List<InputGap> gaps =
-    [
-        .. report.NotChecked.CountBy(DescribeKind).OrderBy(entry => entry.Key, StringComparer.Ordinal).Select(
-            entry => InputGap.Create(
-                entry.Key, $"{Cell.FormatCount(entry.Value, "object")} skipped.", ExitCode.Success)),
-        .. readGaps,
-    ];
-
-    public void Print(Terminal terminal, OutputFormat format)
+    public void Print()
     {
-        if (format != OutputFormat.Table)
+        PrintSection("Access controls that would be lost", DescribeLosses(LossImpact.AccessControl));
+        PrintSection(
+            "IPs and announcements that would be lost", DescribeLosses(LossImpact.FixedIP, LossImpact.Announcement));
+        PrintSection("Invalid settings", DescribeLosses(LossImpact.Invalid));
+        PrintSection("Not checked", DescribeLosses(LossImpact.NotChecked).Concat(Describe(plan.Gaps)));
+        PrintSection("Differences in behavior", DescribeLosses(LossImpact.Setting));
+        PrintSection("Notes", Describe(MigrationCause.GroupNotes(plan.Objects)).Concat(Describe(plan.Remarks)));
+        PrintSection("Shared hosts", plan.SharedHosts);
+        PrintSection("Tuning that needs no action", DescribeLosses(LossImpact.Tuning));
+        PrintCounts("Skipped", plan.SkippedKinds);
+        PrintCounts(
+            "Generated objects",
+            plan.Objects.SelectMany(item => item.Output).CountBy(output => new InputObject(output.Json).Kind));
+        if (files is null && plan.HelmValues.Count > 0)
+            PrintSection("Helm values", YamlText.Write(plan.HelmValues).TrimEnd('\n').Split('\n'));
+        PrintSection("Next steps", GetSteps().Select((step, index) => $"{index + 1}. {step}"));
+        writer.Write($"{FormatOutcomes()}.\n{string.Join(' ', GetConclusions())}\n");
+    }
+
+    private void PrintSection(string title, IEnumerable<string> lines)
+    {
+        var body = string.Concat(lines.Select(line => $"  {TextWidth.Sanitize(line)}\n"));
+        if (body.Length > 0)
+            writer.Write($"{title}\n{body}\n");
+    }
+
+    private void PrintCounts(string title, IEnumerable<KeyValuePair<string, int>> counts)
+    {
+        var line = string.Join(", ", counts.Select(entry => $"{entry.Key} ({entry.Value})"));
+        if (line.Length > 0)
+            PrintSection(title, [line]);
+    }
+
+    private IEnumerable<string> DescribeLosses(params IReadOnlyList<LossImpact> impacts) =>
+        Describe(MigrationCause.GroupLosses(plan.Objects, impacts));
+
+    /// <summary>Lists the causes under the objects that they affect, starting with the largest group.</summary>
+    private static IEnumerable<string> Describe(IEnumerable<MigrationCause> causes) => causes
+        .OrderByDescending(cause => cause.Objects.Count)
+        .GroupBy(cause => FormatNames([.. cause.Objects.Select(FormatName)]), cause => $"- {cause.Text}")
+        .SelectMany(lines => lines.Prepend(lines.Key));
+
+    private static IEnumerable<string> Describe(IEnumerable<InputGap> gaps) => gaps
+        .GroupBy(gap => DiagnosticText.Format(gap.Diagnostic), gap => gap.Subject)
+        .Select(subjects => $"{FormatNames([.. subjects.Distinct()])}: {subjects.Key}");
+
+    private static string FormatName(InputObject item) =>
+        item.Origin is { } origin ? $"{item.Title} ({origin})" : item.Title;
+
+    private static string FormatNames(List<string> names)
+    {
+        var listed = string.Join(", ", names.Take(MaxNames));
+        return names.Count > MaxNames ? $"{listed} and {names.Count - MaxNames} more (see -o yaml)" : listed;
+    }
+
+    private IEnumerable<string> GetSteps()
+    {
+        if (plan.HasProblem)
+            yield return "Resolve the losses and invalid settings above, and run this command again.";
+        if (plan.IsIncomplete)
+            yield return "Supply the input that was not checked, or review it manually.";
+        if (files is not null)
         {
-            terminal.Output.Write(DocumentWriter.Write(CreateData(), format, terminal));
-            return;
+            if (plan.HelmValues.Count > 0)
+            {
+                yield return $"Update Clarion's Helm release: helm upgrade RELEASE CHART -n {plan.Namespace} "
+                    + $"--reset-then-reuse-values -f {files.ValuesPath}";
+            }
+
+            if (plan.HasOutput)
+                yield return $"Create the objects: kubectl apply -f {files.ManifestPath}";
+        }
+        else if (plan.HelmValues.Count > 0)
+        {
+            yield return "Add --output-dir DIR to write the Helm values and the objects to files, and apply both.";
+        }
+        else if (plan.HasOutput)
+        {
+            yield return "Save standard output to a file, and create the objects: kubectl apply -f FILE";
         }
 
-        terminal.Output.Write(FormatManifest());
-        // The colors and the width of the terminal describe standard output, not standard error.
-        terminal.Error.Write(
-            DocumentWriter.Write(CreateText(), format, terminal with { HasColors = false, Width = null }));
+        if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute"))
+            yield return "Compare the old proxy with Clarion before you move traffic: clarion migrate verify";
     }
 
-    private static string DescribeKind(InputObject item) => item switch
+    private string FormatOutcomes()
     {
-        { Kind: "" } => "Documents without a kind",
-        { Group: "" } => item.Kind,
-        _ => $"{item.Kind}.{item.Group}",
-    };
-
-    /// <summary>Formats the converted objects as commented, multi-document YAML for <c>kubectl apply</c>.</summary>
-    private string FormatManifest()
-    {
-        if (report.Objects.All(item => item.Output.Count == 0))
-            return "";
-        var text = new StringBuilder();
-        // Remove line breaks, so that text copied from the input cannot escape the YAML comment.
-        void AppendComment(string comment) => text.Append("# ").Append(TextWidth.Sanitize(comment)).Append('\n');
-        AppendComment("Generated by \"clarion migrate\". Apply it with: kubectl apply -f FILE");
-        foreach (var item in report.Objects.Where(item => item.Output.Count > 0))
-        {
-            foreach (var setting in item.Lost)
-                AppendComment($"LOST: {item.Input.Title} {Describe(setting)}");
-        }
-
-        foreach (var output in report.Objects.SelectMany(item => item.Output))
-        {
-            text.Append("---\n");
-            foreach (var comment in output.Comments)
-                AppendComment(comment);
-            text.Append(YamlText.Write(output.Json));
-        }
-
-        return text.ToString();
-    }
-
-    private Document CreateText()
-    {
-        var others = report.Objects.Where(item => !item.LosesAccessControl).ToLookup(item => item.Outcome);
-        var unchanged = others[MigrationOutcome.Unchanged].ToLookup(item => item.Notes.Count > 0);
-        var unchangedCounts = unchanged[false].CountBy(item => item.Input.Kind)
-            .Select(entry => $"{(entry.Key.Length > 0 ? entry.Key : "Document")}: {entry.Value}");
-        var accessControls = report.Objects.Where(item => item.LosesAccessControl).ToList();
-        var inputNotes = report.Objects.SelectMany(item => item.InputNotes).Distinct();
-        var summary = $"{Count(MigrationOutcome.Unchanged)} unchanged, {Count(MigrationOutcome.Converted)} converted, "
-            + $"{Count(MigrationOutcome.Unsupported)} unsupported, {report.NotChecked.Count} not checked. "
-            + $"{Cell.FormatCount(accessControls.Count, "object")} would lose an access control.";
-        return new Document(
-            CreateSection("Access controls that would be lost", accessControls.SelectMany(Describe)),
-            CreateSection("Unsupported", others[MigrationOutcome.Unsupported].SelectMany(Describe)),
-            CreateSection("Converted", others[MigrationOutcome.Converted].SelectMany(Describe)),
-            CreateSection("Works unchanged", DescribeTogether(unchanged[true]).Concat(unchangedCounts)),
-            CreateSection("Shared hosts", GetSharedHosts()),
-            CreateSection("Not checked", gaps.Select(Describe).Concat(inputNotes)),
-            new TextSection("summary", [summary]));
-    }
-
-    private IEnumerable<string> GetSharedHosts() =>
-        report.Objects.SelectMany(item => item.SharedHosts).Distinct().Order(StringComparer.Ordinal);
-
-    private static TextSection CreateSection(string title, IEnumerable<string> lines) =>
-        new TextSection(title, [.. lines.Select(line => (Cell)line)]) { Title = title };
-
-    /// <summary>Lists unchanged objects that have the same notes one after another, followed by the notes.</summary>
-    private static IEnumerable<string> DescribeTogether(IEnumerable<ObjectReport> items) =>
-        items.GroupBy(item => string.Join('\n', item.Notes)).SelectMany(
-            group => group.Select(item => Describe(item).First()).Concat(Describe(group.First()).Skip(1)));
-
-    private static IEnumerable<string> Describe(ObjectReport item)
-    {
-        yield return item.Input.Origin is { } origin ? $"{item.Input.Title} ({origin})" : item.Input.Title;
-        foreach (var setting in item.Lost.OrderByDescending(setting => setting.Impact))
-            yield return $"{Bullet}{GetLabel(setting.Impact)}: {Describe(setting)}";
-        if (item.Output.Count > 0)
-        {
-            var objects = item.Output.Select(output => new InputObject(output.Json));
-            yield return $"{Bullet}Output: {string.Join(", ", objects.Select(json => $"{json.Kind}/{json.Name}"))}";
-        }
-
-        foreach (var note in item.Notes.Distinct())
-            yield return $"{Bullet}Note: {note}";
-    }
-
-    private static string Describe(InputGap gap) => $"{gap.Subject}: {DiagnosticText.Format(gap.Diagnostic)}";
-
-    private static string Describe(LostSetting setting)
-    {
-        var text = DiagnosticText.Format(setting.Diagnostic);
-        return setting.Diagnostic.Field.Length > 0 ? $"{setting.Diagnostic.Field}: {text}" : text;
-    }
-
-    private static string GetLabel(LossImpact impact) => impact switch
-    {
-        LossImpact.AccessControl => "Access control",
-        LossImpact.FixedIP => "Fixed IP",
-        LossImpact.Announcement => "Announcement",
-        LossImpact.Invalid => "Invalid",
-        _ => "Lost",
-    };
-
-    private Document CreateData() => new(
-        new TableSection(
-            "objects", ObjectColumns,
-            [.. report.Objects.OrderBy(item => !item.LosesAccessControl).Select(CreateRow)]),
-        CreateSection("sharedHosts", GetSharedHosts()),
-        new TableSection("notChecked", GapColumns, [.. gaps.Select(CreateRow)]),
-        new FactsSection("counts",
+        (int Count, string Label)[] counts =
         [
-            new Fact("Unchanged", "unchanged", Count(MigrationOutcome.Unchanged)),
-            new Fact("Converted", "converted", Count(MigrationOutcome.Converted)),
-            new Fact("Unsupported", "unsupported", Count(MigrationOutcome.Unsupported)),
-            new Fact("Not checked", "notChecked", report.NotChecked.Count),
-            new Fact("Access controls", "losingAccessControl", report.Objects.Count(item => item.LosesAccessControl)),
-        ]));
+            (plan.Count(MigrationOutcome.Unchanged), "unchanged"),
+            (plan.Count(MigrationOutcome.Converted), "converted"),
+            (plan.Count(MigrationOutcome.Unsupported), "unsupported"),
+            (plan.Count(MigrationOutcome.NotChecked), "not checked"),
+            (plan.Skipped.Count, "skipped"),
+        ];
+        var parts = counts.Where(entry => entry.Count > 0).Select(entry => $"{entry.Count} {entry.Label}");
+        return string.Join(", ", parts.DefaultIfEmpty("No objects"));
+    }
 
-    private static Cell[] CreateRow(ObjectReport item) =>
-    [
-        item.Input.Title,
-        item.Input.Origin,
-        JsonNamingPolicy.CamelCase.ConvertName(item.Outcome.ToString()),
-        item.LosesAccessControl,
-        new Cell("", new JsonArray([.. item.Lost.Select(ToJson)])),
-        Cell.FromList(item.Notes.Union(item.InputNotes)),
-        new Cell("", new JsonArray([.. item.Output.Select(output => output.Json.DeepClone())])),
-    ];
-
-    private static Cell[] CreateRow(InputGap gap) =>
-    [
-        gap.Subject, gap.Diagnostic.Code, gap.Diagnostic.Message, gap.Diagnostic.Fix, gap.Diagnostic.Effect.ToString(),
-    ];
-
-    private static JsonObject ToJson(LostSetting setting) => new()
+    /// <summary>Returns the last sentences. They rule out a loss only if nothing remains to be checked.</summary>
+    private IEnumerable<string> GetConclusions()
     {
-        ["code"] = setting.Diagnostic.Code,
-        ["field"] = setting.Diagnostic.Field,
-        ["impact"] = JsonNamingPolicy.CamelCase.ConvertName(setting.Impact.ToString()),
-        ["detail"] = setting.Diagnostic.Message,
-        ["fix"] = setting.Diagnostic.Fix,
-        ["effect"] = setting.Diagnostic.Effect.ToString(),
-    };
+        (LossImpact Impact, string Consequence)[] consequences =
+        [
+            (LossImpact.AccessControl, "would lose an access control"),
+            (LossImpact.FixedIP, "would lose an IP"),
+            (LossImpact.Announcement, "would lose an announcement"),
+            (LossImpact.Invalid, "would have invalid settings"),
+        ];
+        foreach (var (impact, consequence) in consequences)
+        {
+            var count = plan.Objects.Count(item => item.Lost.Exists(setting => setting.Impact == impact));
+            if (count > 0)
+                yield return $"{Cell.FormatCount(count, "object")} {consequence}.";
+        }
 
-    private int Count(MigrationOutcome outcome) => report.Objects.Count(item => item.Outcome == outcome);
+        if (plan.IsIncomplete)
+            yield return "The result is incomplete: what was not checked could include an access control or an IP.";
+        else if (!plan.HasProblem)
+            yield return "No loss of an access control, an IP or an announcement was found.";
+    }
 }

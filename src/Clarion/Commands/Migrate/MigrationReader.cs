@@ -19,13 +19,17 @@ internal sealed class MigrationReader
     public List<InputGap> Gaps { get; } = [];
 
     /// <summary>Reads files, and the YAML and JSON files in directories. Hidden directories are skipped.</summary>
-    /// <returns>An error message if a path cannot be read, or null.</returns>
-    public async Task<string?> ReadPathsAsync(string[] paths, Terminal terminal, CancellationToken cancellationToken)
+    /// <param name="output">
+    /// The files that the command replaces. They are skipped, because objects in the input are omitted from the output.
+    /// </param>
+    /// <returns>An error message if one of the given paths cannot be read, or null.</returns>
+    public async Task<string?> ReadPathsAsync(
+        string[] paths, MigrationFiles? output, Terminal terminal, CancellationToken cancellationToken)
     {
         List<string> files;
         try
         {
-            files = [.. paths.SelectMany(FindFiles).Distinct()];
+            files = [.. paths.SelectMany(FindFiles).Distinct().Where(file => output?.Contains(file) != true)];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -35,17 +39,19 @@ internal sealed class MigrationReader
         foreach (var file in files)
         {
             var (text, readError) = await TextFile.ReadAsync(file, terminal, cancellationToken);
-            if (text is null)
+            if (text is not null)
+                ReadText(file, text);
+            else if (paths.Contains(file))
                 return readError;
-            var documents = YamlText.ParseFile(text, out var error);
-            foreach (var (root, lines) in documents)
-                Collect(root, "", path => $"{file}:{lines.GetLine(path)}");
-            if (error is not null)
-            {
-                Gaps.Add(InputGap.Create(
-                    $"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), ExitCode.ProblemFound,
-                    "Fix the YAML, or render the file if it is a template."));
-            }
+            else
+                Gaps.Add(InputGap.Create(file, readError!, ExitCode.Inconclusive, "Make the file readable."));
+        }
+
+        if (Objects.Count == 0 && Gaps.TrueForAll(gap => gap.ExitCode == ExitCode.Success))
+        {
+            Gaps.Add(InputGap.Create(
+                string.Join(", ", paths), "The input has no objects.", ExitCode.Inconclusive,
+                "Pass manifests, or omit the paths to read the cluster."));
         }
 
         return null;
@@ -77,6 +83,19 @@ internal sealed class MigrationReader
         return Directory.EnumerateFiles(path, "*", options)
             .Where(file => Path.GetExtension(file) is ".yaml" or ".yml" or ".json")
             .Order(StringComparer.Ordinal);
+    }
+
+    private void ReadText(string file, string text)
+    {
+        var documents = YamlText.ParseFile(text, out var error);
+        foreach (var (root, lines) in documents)
+            Collect(root, "", path => $"{file}:{lines.GetLine(path)}");
+        if (error is not null)
+        {
+            Gaps.Add(InputGap.Create(
+                $"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), ExitCode.Inconclusive,
+                "Fix the YAML, or render the file if it is a template."));
+        }
     }
 
     /// <summary>Adds a document, or its items if it is a list.</summary>
@@ -128,7 +147,9 @@ internal sealed class MigrationReader
             var isForbidden = error.Reason == ApiErrorReason.Forbidden;
             if (isForbidden && await IsGroupAbsentAsync(session.Client.Raw, resource.Group, cancellationToken))
                 break;
-            var exitCode = isForbidden && !resource.IsCritical ? ExitCode.Success : ExitCode.Unreachable;
+            var exitCode = ExitCode.Unreachable;
+            if (isForbidden)
+                exitCode = resource.IsCritical ? ExitCode.Inconclusive : ExitCode.Success;
             return ([], InputGap.Create(resource.Kind, CommandOutcome.ToSentence(error.Message), exitCode));
         }
 
@@ -148,7 +169,7 @@ internal sealed class MigrationReader
 
 /// <summary>A part of the input that was not checked.</summary>
 /// <param name="Subject">The kind, or the location in a file.</param>
-/// <param name="ExitCode">The lowest exit code of the command. It is nonzero if the gap could hide a problem.</param>
+/// <param name="ExitCode">The exit code unless a loss is known. It is nonzero if the gap could hide a loss.</param>
 internal sealed record InputGap(string Subject, Diagnostic Diagnostic, int ExitCode)
 {
     public static InputGap Create(string subject, string detail, int exitCode, string fix = "")

@@ -54,7 +54,7 @@ public abstract class MigrateClusterTests(ServerFixture api)
         var run = await CliRun.RunAsync(["migrate", "--clarion-namespace", ns, "--kubeconfig", kubeconfig.Path]);
 
         Assert.NotEqual(ExitCode.Unreachable, run.ExitCode);
-        Assert.Contains("Not checked\n  Other resources: ", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("Cannot list", run.Error, StringComparison.Ordinal);
     }
 
     private static async Task<string> ReadExampleConfigMapAsync(string ns)

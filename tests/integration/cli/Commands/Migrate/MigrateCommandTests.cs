@@ -40,14 +40,11 @@ public sealed class MigrateCommandTests
     }
 
     [Fact]
-    public async Task Migrate_command_lists_the_kinds_that_it_did_not_check()
+    public async Task Migrate_command_lists_the_kinds_that_it_skipped()
     {
         var run = await CliRun.RunAsync(["migrate", "-"], "apiVersion: v1\nkind: Namespace\n");
-        Assert.Equal(
-            new CliRun(ExitCode.Success, "",
-                "Not checked\n  Namespace: 1 object skipped.\n\n0 unchanged, 0 converted, 0 unsupported, "
-                    + "1 not checked. 0 objects would lose an access control.\n"),
-            run);
+        Assert.Equal(ExitCode.Success, run.ExitCode);
+        Assert.Contains("Skipped\n  Namespace (1)\n", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -63,7 +60,7 @@ public sealed class MigrateCommandTests
 
             var run = await CliRun.RunAsync(["migrate", folder.FullName]);
 
-            Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+            Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
             Assert.Contains("broken.yaml:", run.Error, StringComparison.Ordinal);
             Assert.Contains("kind: IPAddressPool", run.Output, StringComparison.Ordinal);
         }

@@ -6,9 +6,9 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 public sealed class MigrateForbiddenTests
 {
     [Theory]
-    [InlineData("securitypolicies", "SecurityPolicy", ExitCode.Unreachable)]
-    [InlineData("configmaps", "ConfigMap", ExitCode.Unreachable)]
-    [InlineData("ingresses", "Ingress", ExitCode.Unreachable)]
+    [InlineData("securitypolicies", "SecurityPolicy", ExitCode.Inconclusive)]
+    [InlineData("configmaps", "ConfigMap", ExitCode.Inconclusive)]
+    [InlineData("ingresses", "Ingress", ExitCode.Inconclusive)]
     [InlineData("ingressclasses", "IngressClass", ExitCode.Success)]
     public async Task Forbidden_list_fails_the_command_only_if_it_could_hide_an_access_control(
         string resource, string kind, int exitCode)

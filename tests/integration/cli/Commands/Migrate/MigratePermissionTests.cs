@@ -12,7 +12,7 @@ public sealed class MigratePermissionTests(ApiServerFixture api)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Migrate_command_names_the_missing_permission_and_exits_with_3_when_forbidden()
+    public async Task Migrate_command_names_the_missing_permission_and_exits_with_4_when_forbidden()
     {
         var server = await api.GetServerAsync();
         using var kubeconfig = TemporaryKubeconfig.Create(server);
@@ -22,7 +22,7 @@ public sealed class MigratePermissionTests(ApiServerFixture api)
                 .Replace("\"token\"", "\"as\": \"nobody\", \"token\"", StringComparison.Ordinal),
             Cancellation);
         var run = await CliRun.RunAsync(["migrate", "--kubeconfig", kubeconfig.Path]);
-        Assert.Equal(ExitCode.Unreachable, run.ExitCode);
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
         Assert.Contains("Service: Cannot list services", run.Error, StringComparison.Ordinal);
         Assert.Contains("grant verb \"list\" on resource \"services\"", run.Error, StringComparison.Ordinal);
         // Traefik's CRDs are not installed, so the missing permission for them hides nothing.

@@ -14,7 +14,7 @@ public sealed class MigrateServiceTests
     {
         await using var api = await StartAsync();
         Set(api, "Node", "n1", "status", "addresses", $$"""[{"type": "{{type}}", "address": "192.0.2.1"}]""");
-        var report = await MigrateAsync(api, ExitCode.Success, "0 unsupported");
+        var report = await MigrateAsync(api, ExitCode.Success, "No loss of");
         Assert.DoesNotContain("shop/web", report, StringComparison.Ordinal);
     }
 
@@ -91,7 +91,7 @@ public sealed class MigrateServiceTests
     {
         await using var api = await StartAsync();
         api.Forbid("nodes");
-        await MigrateAsync(api, ExitCode.Unreachable, "IPs and announcements: Cannot list nodes");
+        await MigrateAsync(api, ExitCode.Inconclusive, "IPs and announcements: Cannot list nodes");
     }
 
     private static async Task<RecordedApiServer> StartAsync() =>

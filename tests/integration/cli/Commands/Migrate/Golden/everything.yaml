@@ -159,15 +159,21 @@ metadata:
 spec:
   ipAddressPools:
   - lan
-Converted
+Notes
   ConfigMap/metallb-system/config (everything.yaml:1)
-  - Output: BFDProfile/fast-one, Community/communities, BGPPeer/peer1, Secret/bgp-password-peer2, BGPPeer/peer2, BGPPeer/peer3, IPAddressPool/my-pool, BGPAdvertisement/my-pool, BGPAdvertisement/my-pool-2, IPAddressPool/plain-bgp, BGPAdvertisement/plain-bgp, IPAddressPool/lan, L2Advertisement/lan
-  - Note: Renamed from "Fast_One".
-  - Note: hold-time was 30.4s and has been rounded to whole seconds.
-  - Note: The password is now in Secret "bgp-password-peer2", where access to it can be restricted.
-  - Note: Renamed from "My_Pool". Services that request this pool by annotation must now use "my-pool".
-  - Note: Clarion ignores the ConfigMap after you apply the output. You can then delete it.
-  - Note: BGPPeer/metallb-system/peer2 spec.bfdProfile: BFDProfile "fast-one" enables echoMode, which requires a directly connected IPv4 peer, so this session runs without echo mode. No action is required. Remove the setting to clear the warning.
+  - Renamed from "Fast_One".
+  - hold-time was 30.4s and has been rounded to whole seconds.
+  - The password is now in Secret "bgp-password-peer2", where access to it can be restricted.
+  - Renamed from "My_Pool". Services that request this pool by annotation must now use "my-pool".
+  - Clarion ignores the ConfigMap after you apply the output. You can then delete it.
+  - BGPPeer/metallb-system/peer2 spec.bfdProfile: BFDProfile "fast-one" enables echoMode, which requires a directly connected IPv4 peer, so this session runs without echo mode. No action is required. Remove the setting to clear the warning.
 
-0 unchanged, 1 converted, 0 unsupported, 0 not checked. 0 objects would lose an access control.
+Generated objects
+  BFDProfile (1), Community (1), BGPPeer (3), Secret (1), IPAddressPool (3), BGPAdvertisement (3), L2Advertisement (1)
+
+Next steps
+  1. Save standard output to a file, and create the objects: kubectl apply -f FILE
+
+1 converted.
+No loss of an access control, an IP or an announcement was found.
 exit 0
