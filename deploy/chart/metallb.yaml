@@ -1,4 +1,4 @@
-# The values of MetalLB's chart that Clarion does not use. templates/NOTES.txt reads this file.
+# The values of MetalLB's chart that Clarion does not use. templates/_values.tpl reads this file.
 
 # Values that are safe to ignore, grouped by the reason. The installation notes list the ones that the user has set.
 ignored:
@@ -16,21 +16,76 @@ ignored:
   speakers discover each other automatically: [speaker.memberlist.mlBindAddrOverride, speaker.memberlist.mlSecretKeyPath]
   Kubernetes 1.25 removed PodSecurityPolicy: [psp]
 
-# Values that request unsupported behavior. Any setting other than MetalLB's default fails the installation.
-rejected:
-  controller.image.repository: {default: quay.io/metallb/controller, fix: "set image.repository"}
-  speaker.image.repository: {default: quay.io/metallb/speaker, fix: "set image.repository"}
-  controller.enabled: {default: true, fix: "set controller.replicas to 0"}
-  speaker.enabled: {default: true, fix: "set speaker.nodeSelector to a label that no node has"}
-  rbac.create: {default: true, fix: "let the chart create the RBAC objects, which Clarion requires"}
-  speaker.memberlist.enabled: {default: true, fix: "allow UDP port 7946 and ICMP echo between the nodes"}
-  speaker.secretName: {default: "", fix: 'name the Secret "memberlist"'}
-  speaker.wanConfig: {default: false, fix: "set speaker.extraArgs to [--wan]"}
-  controller.command: {default: "", fix: "pass options in controller.extraArgs"}
-  speaker.command: {default: "", fix: "pass options in speaker.extraArgs"}
-  configInline: {default: {}, fix: 'apply the objects that "clarion migrate values.yaml" converts it to'}
-  existingConfigMap: {default: "", fix: 'convert that ConfigMap with "clarion migrate"'}
+# Values that request behavior that Clarion lacks. A setting that is neither empty nor harmless causes a warning.
+unsupported:
+  controller.image.repository: {harmless: [quay.io/metallb/controller], fix: "To use a mirror, set image.repository."}
+  speaker.image.repository: {harmless: [quay.io/metallb/speaker], fix: "To use a mirror, set image.repository."}
+  rbac.create: {harmless: [true], fix: "Review the chart's RBAC objects, which Clarion requires."}
+  controller.webhookMode: {harmless: [enabled, disabled], fix: "To stop IP allocation, set controller.enabled=false."}
+  speaker.memberlist.enabled: {harmless: [true], fix: "Allow UDP port 7946 and ICMP echo between the nodes."}
+  speaker.secretName: {harmless: [memberlist], fix: 'To use your own key, name its Secret "memberlist".'}
+  controller.command: {harmless: [], fix: "Pass options in controller.extraArgs."}
+  speaker.command: {harmless: [], fix: "Pass options in speaker.extraArgs."}
+  existingConfigMap: {harmless: [config], fix: 'To keep the pools of that ConfigMap, run "clarion migrate" on it.'}
   prometheus.podMonitor.tlsConfig.insecureSkipVerify: &unverified
-    {default: true, fix: "let Prometheus skip verification, because each pod generates its own certificate"}
+    {harmless: [true], fix: "Let Prometheus skip verification, because each pod generates its own certificate."}
   prometheus.serviceMonitor.controller.tlsConfig.insecureSkipVerify: *unverified
   prometheus.serviceMonitor.speaker.tlsConfig.insecureSkipVerify: *unverified
+
+# The keys of the sections that accept unknown keys, as in MetalLB's chart. Any other key causes a warning.
+# Templates cannot read values.schema.json, so a test compares these lists with that file.
+known:
+  "":
+    [global, enabled, image, imagePullSecrets, loadBalancerClass, singleNode, controller, speaker, gateway, ingress,
+     crds, networkpolicies, prometheus, configInline, existingConfigMap, frr-k8s, frrk8s, fullnameOverride,
+     nameOverride, psp, rbac, tls]
+  controller:
+    [replicas, podDisruptionBudget, removeDeadEndpoints, strategy, logLevel, extraArgs, extraContainers, resources,
+     securityContext, priorityClassName, runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations,
+     enabled, command, image, livenessProbe, readinessProbe, serviceAccount, tlsCipherSuites, tlsMinVersion,
+     webhookMode]
+  controller.strategy: &strategy [type, rollingUpdate]
+  speaker:
+    [tolerateMaster, memberlist, excludeInterfaces, passwordSecrets, announceRate, ignoreExcludeLB, stableFlows,
+     updateStrategy, logLevel, extraArgs, extraContainers, resources, securityContext, priorityClassName,
+     runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations, bgpDebounceTimeout, enabled,
+     command, frr, frrMetrics, image, initContainers, livenessProbe, readinessProbe, reloader, secretName,
+     serviceAccount, startupProbe, wanConfig]
+  speaker.memberlist: [mlBindPort, enabled, mlBindAddrOverride, mlSecretKeyPath]
+  speaker.excludeInterfaces: [enabled]
+  speaker.updateStrategy: *strategy
+  crds: [enabled, validationFailurePolicy]
+  networkpolicies: [enabled, defaultDeny, apiPort]
+  prometheus:
+    [scrapeAnnotations, metricsPort, rbacPrometheus, serviceAccount, namespace, podMonitor, serviceMonitor,
+     prometheusRule, controllerMetricsTLSSecret, rbacProxy, secureMetricsPort, speakerMetricsTLSSecret]
+  prometheus.podMonitor:
+    [enabled, additionalLabels, annotations, jobLabel, interval, metricRelabelings, relabelings, tlsConfig]
+  prometheus.serviceMonitor: [enabled, jobLabel, interval, metricRelabelings, relabelings, controller, speaker]
+  prometheus.serviceMonitor.controller: &serviceMonitor [additionalLabels, annotations, tlsConfig]
+  prometheus.serviceMonitor.speaker: *serviceMonitor
+  prometheus.prometheusRule:
+    [enabled, additionalLabels, annotations, runbookUrl, staleConfig, configNotLoaded, addressPoolExhausted,
+     addressPoolUsage, bgpSessionDown, addressAnnouncedTwice, addressConflict, speakerGone, nodesUnheard, speakerLate,
+     noController, servicesWaiting, servicesUnannounced, addressDown, addressDegraded, addressHealthUnknown,
+     stableFlowsInactive, proxyStale, routeFailing, extraAlerts]
+  prometheus.prometheusRule.staleConfig: &alert [enabled, labels, excludePools, thresholds]
+  prometheus.prometheusRule.configNotLoaded: *alert
+  prometheus.prometheusRule.addressPoolExhausted: *alert
+  prometheus.prometheusRule.addressPoolUsage: *alert
+  prometheus.prometheusRule.bgpSessionDown: *alert
+  prometheus.prometheusRule.addressAnnouncedTwice: *alert
+  prometheus.prometheusRule.addressConflict: *alert
+  prometheus.prometheusRule.speakerGone: *alert
+  prometheus.prometheusRule.nodesUnheard: *alert
+  prometheus.prometheusRule.speakerLate: *alert
+  prometheus.prometheusRule.noController: *alert
+  prometheus.prometheusRule.servicesWaiting: *alert
+  prometheus.prometheusRule.servicesUnannounced: *alert
+  prometheus.prometheusRule.addressDown: *alert
+  prometheus.prometheusRule.addressDegraded: *alert
+  prometheus.prometheusRule.addressHealthUnknown: *alert
+  prometheus.prometheusRule.stableFlowsInactive: *alert
+  prometheus.prometheusRule.proxyStale: *alert
+  prometheus.prometheusRule.routeFailing: *alert
+  rbac: [create]

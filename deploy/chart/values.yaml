@@ -23,6 +23,8 @@ singleNode: false
 
 # The controller, which allocates load balancer IPs.
 controller:
+  # Run the controller. Without it, Clarion allocates no IPs.
+  enabled: true
   # Number of controller replicas. One replica is the leader, and the others are on standby.
   replicas: 1
   # The controller's PodDisruptionBudget.
@@ -74,6 +76,10 @@ controller:
 
 # The speaker, which announces load balancer IPs in layer 2 mode and advertises them over BGP.
 speaker:
+  # Run the speakers. Without them, Clarion announces no IPs.
+  enabled: true
+  # Pass `--wan` to the speakers, for nodes that are connected by slow links.
+  wanConfig: false
   # Also run speakers on control plane nodes.
   tolerateMaster: true
   # Gossip between the speakers.

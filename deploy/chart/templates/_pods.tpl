@@ -2,7 +2,7 @@
 {{- define "clarion.metadata" -}}
 {{- $root := index . 0 }}{{ $component := index . 1 }}{{ $values := index . 2 -}}
 labels:
-  {{- merge (dict "app" "metallb" "component" $component) $values.labels | toYaml | nindent 2 }}
+  {{- merge (dict "app" "metallb" "component" $component) ($values.labels | default dict) | include "clarion.strings" | nindent 2 }}
 {{- $annotations := dict }}
 {{- if $root.Values.prometheus.scrapeAnnotations }}
 {{- $isProxy := eq $component "gateway-proxy" }}
@@ -10,9 +10,9 @@ labels:
 {{- $scheme := $isProxy | ternary "http" "https" }}
 {{- $annotations = dict "prometheus.io/scrape" "true" "prometheus.io/scheme" $scheme "prometheus.io/port" $port }}
 {{- end }}
-{{- with mergeOverwrite $annotations $values.podAnnotations }}
+{{- with mergeOverwrite $annotations ($values.podAnnotations | default dict) }}
 annotations:
-  {{- toYaml . | nindent 2 }}
+  {{- include "clarion.strings" . | nindent 2 }}
 {{- end }}
 {{- end }}
 
@@ -60,7 +60,7 @@ resources:
 {{- define "clarion.options" -}}
 {{- $root := index . 0 }}{{ $values := index . 1 -}}
 - --port={{ $root.Values.prometheus.metricsPort }}
-- --log-level={{ $values.logLevel }}
+- --log-level={{ $values.logLevel | default "info" }}
 {{- with $root.Values.loadBalancerClass }}
 - --lb-class={{ . }}
 {{- end }}

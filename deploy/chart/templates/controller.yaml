@@ -1,4 +1,4 @@
-{{- $hasWebhook := eq .Values.controller.webhookMode "enabled" }}
+{{- $hasWebhook := include "clarion.hasWebhook" . }}
 {{- $removesDeadEndpoints := .Values.controller.removeDeadEndpoints }}
 {{ include "clarion.emptySecret" (list "clarion-gossip" .Release.Namespace) }}
 {{- if $hasWebhook }}
@@ -132,6 +132,7 @@ subjects:
   - kind: ServiceAccount
     name: controller
     namespace: {{ toYaml .Release.Namespace }}
+{{- if include "clarion.isEnabled" .Values.controller }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -150,7 +151,7 @@ spec:
   {{- end }}
   revisionHistoryLimit: 3
   strategy:
-    {{- toYaml .Values.controller.strategy | nindent 4 }}
+    {{- pick (.Values.controller.strategy | default dict) "type" "rollingUpdate" | toYaml | nindent 4 }}
   selector:
     matchLabels:
       app: metallb
@@ -197,7 +198,7 @@ spec:
           {{- include "clarion.container" (list . .Values.controller) | nindent 10 }}
           args:
             - controller
-            - --webhook-mode={{ .Values.controller.webhookMode }}
+            - --webhook-mode={{ empty $hasWebhook | ternary "disabled" "enabled" }}
             {{- if $removesDeadEndpoints }}
             - --remove-dead-endpoints
             {{- if or .Values.gateway.enabled .Values.gateway.external .Values.ingress.enabled }}
@@ -269,4 +270,5 @@ spec:
     matchLabels:
       app: metallb
       component: controller
+{{- end }}
 {{- end }}

@@ -10,7 +10,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ toYaml $.Release.Namespace }}
   labels:
-    {{- merge (dict "app" "metallb") $monitor.additionalLabels | toYaml | nindent 4 }}
+    {{- merge (dict "app" "metallb") ($monitor.additionalLabels | default dict) | toYaml | nindent 4 }}
   {{- with $monitor.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
@@ -29,7 +29,7 @@ spec:
   podMetricsEndpoints:
     - scheme: {{ $isProxy | ternary "http" "https" }}
       {{- with $monitor.interval }}
-      interval: {{ . }}
+      interval: {{ . }}{{ if not (kindIs "string" .) }}s{{ end }}
       {{- end }}
       # Set the port by relabeling. The speakers declare no port, because it would block their rolling update.
       relabelings:
@@ -152,7 +152,7 @@ metadata:
   name: metallb
   namespace: {{ toYaml $.Release.Namespace }}
   labels:
-    {{- merge (dict "app" "metallb") .additionalLabels | toYaml | nindent 4 }}
+    {{- merge (dict "app" "metallb") (.additionalLabels | default dict) | toYaml | nindent 4 }}
   {{- with .annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

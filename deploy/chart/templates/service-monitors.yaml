@@ -63,7 +63,7 @@ spec:
       # Without this setting, the name of the Service above would replace the "service" label of the metrics.
       honorLabels: true
       {{- with $monitor.interval }}
-      interval: {{ . }}
+      interval: {{ . }}{{ if not (kindIs "string" .) }}s{{ end }}
       {{- end }}
       {{- with $monitor.relabelings }}
       relabelings:

@@ -139,6 +139,7 @@ data:
   excludel2.yaml: |
     announcedInterfacesToExclude: ["^docker.*", "^cbr.*", "^dummy.*", "^virbr.*", "^lxcbr.*", "^veth.*", "^lo$", "^cali.*", "^tunl.*", "^flannel.*", "^kube-ipvs.*", "^cni.*", "^nodelocaldns.*", "^lxc.*"]
 {{- end }}
+{{- if include "clarion.isEnabled" .Values.speaker }}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -153,7 +154,7 @@ spec:
   # By default, the new speaker on a node takes over before the old speaker stops, so traffic is not interrupted.
   # No container may declare a port, because two pods with the same host port cannot run on one node.
   updateStrategy:
-    {{- $strategy := .Values.speaker.updateStrategy }}
+    {{- $strategy := pick (.Values.speaker.updateStrategy | default dict) "type" "rollingUpdate" }}
     {{- eq $strategy.type "OnDelete" | ternary (pick $strategy "type") $strategy | toYaml | nindent 4 }}
   selector:
     matchLabels:
@@ -190,6 +191,9 @@ spec:
             - --ml-bindport={{ .Values.speaker.memberlist.mlBindPort }}
             {{- with .Values.speaker.announceRate }}
             - --announce-rate={{ . }}
+            {{- end }}
+            {{- if and .Values.speaker.wanConfig (not (has "--wan" .Values.speaker.extraArgs)) }}
+            - --wan
             {{- end }}
             {{- if .Values.speaker.ignoreExcludeLB }}
             - --ignore-exclude-lb
@@ -270,3 +274,4 @@ spec:
         - name: snapshot
           emptyDir:
             medium: Memory
+{{- end }}

@@ -1,4 +1,4 @@
-{{- if eq .Values.controller.webhookMode "enabled" }}
+{{- if include "clarion.hasWebhook" . }}
 ---
 apiVersion: v1
 kind: Service

@@ -19,10 +19,9 @@ public sealed class ChartTests
     }
 
     [Theory]
-    [InlineData("controler.replicas=2", "additional properties 'controler' not allowed")]
-    [InlineData("speaker.tolerateMasters=true", "at '/speaker': additional properties 'tolerateMasters' not allowed")]
-    [InlineData("controller.image.repository=mirror/controller", "controller.image.repository", "set image.repository")]
-    [InlineData("speaker.enabled=false", "speaker.enabled", "set speaker.nodeSelector")]
+    [InlineData("ingress.enable=true", "at '/ingress': additional properties 'enable' not allowed")]
+    [InlineData("gateway.proxy.label.a=b", "'label' not allowed")]
+    [InlineData("speaker.stableFlows.enable=true", "'enable' not allowed")]
     [InlineData("gateway.enabled=true,gateway.namespace=metallb-system", "Choose another namespace.")]
     public void Chart_rejects_an_unsupported_value_and_names_it(string value, params string[] expectedFragments)
     {
@@ -33,6 +32,9 @@ public sealed class ChartTests
     }
 
     [Theory]
+    [InlineData("speaker.wanConfig=true", "- --wan")]
+    [InlineData("speaker.labels.rack=1", "rack: \"1\"")]
+    [InlineData("prometheus.podMonitor.enabled=true,prometheus.podMonitor.interval=30", "interval: 30s")]
     [InlineData("controller.replicas=2", "replicas: 2")]
     [InlineData("controller.podDisruptionBudget.enabled=true", "kind: PodDisruptionBudget")]
     [InlineData("controller.removeDeadEndpoints=true", "- --remove-dead-endpoints")]

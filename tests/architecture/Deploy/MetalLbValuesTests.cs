@@ -32,14 +32,62 @@ public sealed class MetalLbValuesTests
     }
 
     [Theory]
-    [InlineData("configInline.peers[0].password=hidden", "clarion migrate values.yaml")]
+    [InlineData("speaker.secretName=memberlist", null)]
+    [InlineData("speaker.labels=null,controller.podAnnotations=null", null)]
+    [InlineData("speaker.secretName=key", "speaker.secretName=\"key\" has no effect")]
     [InlineData("speaker.command=/wrapper", "speaker.extraArgs")]
-    [InlineData("psp.creat=true", "'creat' not allowed")]
-    [InlineData("prometheus.serviceMonitor.enable=true", "'enable' not allowed")]
+    [InlineData("controller.image.repository=mirror/controller", "set image.repository")]
+    [InlineData("rbac.create=false", "rbac.create=false has no effect")]
+    [InlineData("controler.replicas=2", "controler is unknown")]
+    [InlineData("prometheus.serviceMonitor.enable=true", "prometheus.serviceMonitor.enable is unknown")]
     [InlineData("prometheus.serviceMonitor.speaker.tlsConfig.insecureSkipVerify=false", "skip verification")]
+    public void Chart_accepts_what_MetalLB_accepts_and_warns_if_it_has_no_effect(string value, string? expected)
+    {
+        ChartTests.SkipIfHelmIsMissing();
+        var warnings = Helm.RenderTemplate(Repository.Root, $"--set={value}").Split('\n')
+            .Where(line => line.StartsWith("# WARNING: ", StringComparison.Ordinal));
+        if (expected is null)
+            Assert.Empty(warnings);
+        else
+            Assert.Contains(expected, Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("speaker", "Deployment")]
+    [InlineData("controller", "DaemonSet")]
+    public void Disabled_component_has_no_pods(string component, string remainingKind)
+    {
+        var workload = Assert.Single(Render($"--set={component}.enabled=false"), item => GetContainers(item).Any());
+        Assert.Equal(remainingKind, (string?)workload["kind"]);
+    }
+
+    [Fact]
+    public void Every_section_of_the_schema_rejects_unknown_keys_or_warns_about_them()
+    {
+        var schema = JsonNode.Parse(File.ReadAllText(Repository.GetPath("deploy/chart/values.schema.json")))!;
+        var text = File.ReadAllText(Repository.GetPath("deploy/chart/metallb.yaml"));
+        Assert.True(YamlText.TryParse(text, out var metalLb, out _));
+        var known = metalLb!["known"]!.AsObject()
+            .SelectMany(section => section.Value!.AsArray(), (section, key) => $"{section.Key}.{key}".TrimStart('.'));
+
+        Assert.Equal(GetOpenKeys(schema, "").Order(StringComparer.Ordinal), known.Order(StringComparer.Ordinal));
+
+        IEnumerable<string> GetOpenKeys(JsonNode section, string prefix)
+        {
+            if ((string?)section["$ref"] is { } reference)
+                section = schema["definitions"]![reference.Split('/')[^1]]!;
+            if (section["additionalProperties"] is not null || section["properties"] is not JsonObject keys)
+                return [];
+            return keys.SelectMany(entry => GetOpenKeys(entry.Value!, $"{prefix}{entry.Key}.")
+                .Append(prefix + entry.Key));
+        }
+    }
+
+    [Theory]
+    [InlineData("configInline.peers[0].password=hidden", "clarion migrate values.yaml")]
     [InlineData("prometheus.serviceMonitor.enabled=true,prometheus.podMonitor.enabled=true", "twice")]
     [InlineData("speaker.resources.limits.memory=32MB", "is not a quantity")]
-    public void Chart_rejects_a_typo_or_a_setting_that_would_not_work(string value, string expected)
+    public void Chart_rejects_a_setting_that_would_not_work(string value, string expected)
     {
         ChartTests.SkipIfHelmIsMissing();
         var exception = Assert.Throws<InvalidOperationException>(() => Render($"--set={value}"));
