@@ -24,4 +24,17 @@ public sealed record InputObject(JsonObject Json, string? Origin = null)
     public string Title => Kind.Length == 0
         ? "Document"
         : string.Join('/', new[] { Kind, Namespace, Name }.Where(part => part.Length > 0));
+
+    /// <summary>Returns whether two objects have the same namespace, or one gets it when it is applied.</summary>
+    internal bool MayShareNamespace(InputObject other) =>
+        Namespace == other.Namespace || Namespace.Length == 0 || other.Namespace.Length == 0;
+
+    /// <summary>Returns the addresses in the status of a Service, an Ingress or a Gateway.</summary>
+    internal IEnumerable<string> GetStatusAddresses()
+    {
+        var status = Json.GetObject("status");
+        var entries = status.GetObject("loadBalancer").GetArray("ingress") ?? status.GetArray("addresses");
+        return entries.EnumerateObjects().Select(entry => entry.GetString("ip") ?? entry.GetString("value"))
+            .OfType<string>();
+    }
 }

@@ -12,11 +12,36 @@ internal sealed class MigrationContext(MigrationInput input)
     public const string MetalLbGroup = "metallb.io";
 
     private readonly HashSet<(string Kind, string Name)> createdNames = [];
+    private readonly Dictionary<InputObject, ObjectReport> reportsByObject = [];
 
     public MigrationInput Input => input;
 
     /// <summary>The valid objects that exist after the migration: unchanged inputs and converted output.</summary>
     public List<InputObject> Accepted { get; } = [];
+
+    /// <summary>The reports of the earlier sources.</summary>
+    public List<ObjectReport> Reports { get; } = [];
+
+    public void AddReports(List<ObjectReport> reports)
+    {
+        Reports.AddRange(reports);
+        foreach (var report in reports)
+            reportsByObject.TryAdd(report.Input, report);
+    }
+
+    public bool HasReport(InputObject item) => reportsByObject.ContainsKey(item);
+
+    /// <summary>Returns the existing report of an object, or a new one that the source must return.</summary>
+    public ObjectReport GetReport(InputObject item)
+    {
+        if (!reportsByObject.TryGetValue(item, out var report))
+        {
+            report = new ObjectReport(item);
+            reportsByObject.Add(item, report);
+        }
+
+        return report;
+    }
 
     /// <summary>Returns the input objects of a resource, in any API version.</summary>
     public IEnumerable<InputObject> Find(SourceResource resource) =>

@@ -9,11 +9,13 @@ namespace Clarion.Migration;
 /// Validates objects as one configuration, in which earlier objects take precedence. Each result has the position of
 /// its object in the list.
 /// </param>
+/// <param name="Translate">Returns the gateway controller's diagnostics for objects, in the same form.</param>
 public sealed record MigrationInput(
     IReadOnlyList<InputObject> Objects,
     string Namespace,
     Func<string, (JsonNode? Root, string? Error)> ParseYaml,
-    Func<IReadOnlyList<JsonObject>, IEnumerable<(int Index, Diagnostic Diagnostic)>> Validate)
+    Func<IReadOnlyList<JsonObject>, IEnumerable<(int Index, Diagnostic Diagnostic)>> Validate,
+    Func<IReadOnlyList<JsonObject>, IEnumerable<(int Index, Diagnostic Diagnostic)>> Translate)
 {
     /// <summary>Whether the objects come from a cluster, so that a missing object is known not to exist.</summary>
     public bool IsCluster { get; init; }

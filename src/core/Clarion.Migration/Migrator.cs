@@ -1,5 +1,6 @@
 using Clarion.Migration.Sources;
 using Clarion.Migration.Sources.Ingresses;
+using Clarion.Migration.Sources.Proxies;
 using Clarion.Model.Legacy.Migration;
 
 namespace Clarion.Migration;
@@ -20,6 +21,10 @@ public static class Migrator
         new IngressSource(),
         new EnvoyGatewaySource(),
         new TraefikSource(),
+        new ProxySource(),
+        new PodPolicySource(),
+        new GatewaySource(),
+        new UnrecognizedSource(),
     ];
 
     /// <summary>The resources to read from a cluster.</summary>
@@ -28,13 +33,13 @@ public static class Migrator
     public static MigrationReport Run(MigrationInput input)
     {
         var context = new MigrationContext(input);
-        var reports = new List<ObjectReport>();
+        var reports = context.Reports;
         foreach (var source in Sources)
         {
-            var sourceReports = source.Analyze(context).ToList();
+            var sourceReports = source.Analyze(context).Except(reports).ToList();
             RemoveNameConflicts(context, sourceReports);
             Validate(context, sourceReports);
-            reports.AddRange(sourceReports);
+            context.AddReports(sourceReports);
         }
 
         var checkedObjects = reports.Select(report => report.Input).ToHashSet();

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Core;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Model.Validation;
 
@@ -46,6 +47,25 @@ public sealed class ObjectReport(InputObject input)
     }
 
     public bool LosesAccessControl => Lost.Exists(setting => setting.Impact == LossImpact.AccessControl);
+
+    /// <summary>The Service that the object needs and that does not exist yet, or null.</summary>
+    public Service? NewService { get; internal set; }
+
+    /// <summary>Whether the object is the Service of a proxy that Clarion replaces.</summary>
+    public bool IsProxyService { get; internal set; }
+
+    /// <summary>Whether the object is a policy that may protect all sites of a proxy.</summary>
+    internal bool AppliesToProxy { get; set; }
+
+    internal bool MayLoseAccessControl =>
+        Lost.Exists(setting => setting.Impact is LossImpact.AccessControl or LossImpact.NotChecked);
+
+    /// <summary>Reports the object as not checked, unless it already may lose an access control.</summary>
+    internal void MarkUnchecked(string detail, string fix)
+    {
+        if (!MayLoseAccessControl)
+            Lose("", detail, fix, LossImpact.NotChecked);
+    }
 
     /// <param name="field">The path of the setting, or an empty string for the whole object.</param>
     /// <param name="detail">A sentence that states why the setting is lost.</param>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Clarion.Commands.Validate;
 using Clarion.Kubernetes.Yaml;
@@ -87,8 +88,14 @@ internal sealed class MigrateCommand : DocumentedCommand
         return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), format, files);
     }
 
-    private static MigrationReport Migrate(MigrationReader reader, string ns, bool isCluster) => Migrator.Run(
-        new MigrationInput(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns)) { IsCluster = isCluster });
+    private static MigrationReport Migrate(MigrationReader reader, string ns, bool isCluster)
+    {
+        var input = new MigrationInput(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate);
+        var report = Migrator.Run(input with { IsCluster = isCluster });
+        if (!isCluster)
+            NewServiceCheck.RunOnFiles(report, reader.Objects, ns);
+        return report;
+    }
 
     private int Print(MigrationPlan plan, OutputFormat format, MigrationFiles? files)
     {
@@ -111,6 +118,14 @@ internal sealed class MigrateCommand : DocumentedCommand
 
     private static (JsonNode? Root, string? Error) ParseYaml(string text) =>
         YamlText.TryParse(text, out var root, out var error) ? (root, null) : (null, error.ToString());
+
+    private static IEnumerable<(int Index, Diagnostic Diagnostic)> Translate(IReadOnlyList<JsonObject> objects)
+    {
+        var manifests = objects.Select((json, index) => new ManifestObject($"{index}", new YamlLineMap(), "", json));
+        var findings = new List<ManifestDiagnostic>();
+        GatewayValidator.Validate([.. manifests], findings, new NotCheckedList());
+        return findings.Select(finding => (int.Parse(finding.File, CultureInfo.InvariantCulture), finding.Diagnostic));
+    }
 
     /// <summary>Runs the checks of <c>clarion validate</c> on objects that have no file.</summary>
     private static IEnumerable<(int Index, Diagnostic Diagnostic)> Validate(

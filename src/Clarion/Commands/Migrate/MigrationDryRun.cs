@@ -29,7 +29,7 @@ internal static class MigrationDryRun
         var serviceReports = report.Objects
             .Where(item => item.Input.Kind == "Service" && item.Input.Spec.GetString("type") == "LoadBalancer")
             .ToDictionary(item => new ObjectKey(item.Input.Namespace, item.Input.Name));
-        if (serviceReports.Count == 0)
+        if (serviceReports.Count == 0 && report.Objects.All(item => item.NewService is null))
             return [];
         var reader = new ClusterSnapshotReader(session) { ListsAllServices = true };
         if (!(await reader.ReadAsync(cancellationToken)).TryGet(out var current, out var error))
@@ -53,6 +53,7 @@ internal static class MigrationDryRun
                 changes.AddTo(serviceReport, service, announced.GetService(service.Name));
         }
 
+        NewServiceCheck.Run(report, announced.Snapshot);
         return [.. GetLimits(snapshot, layer2Statuses, bgpStatuses)];
     }
 

@@ -67,7 +67,7 @@ internal sealed class MigrationReader
         Gaps.AddRange(results.Select(result => result.Gap).OfType<InputGap>().Distinct());
         Gaps.Add(InputGap.Create(
             "Other resources", "Only the resources in docs/reference/migration-report.md were read.", ExitCode.Success,
-            "For Gateways and routes, run \"clarion validate\" on their manifests."));
+            "If you replace a proxy, compare both with \"clarion migrate verify\"."));
     }
 
     private static IEnumerable<string> FindFiles(string path)

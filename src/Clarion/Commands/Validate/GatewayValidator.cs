@@ -23,7 +23,7 @@ namespace Clarion.Commands.Validate;
 /// <remarks>To check another kind, add it to <see cref="ReadObjects"/>.</remarks>
 internal sealed class GatewayValidator
 {
-    private const string DefaultClass = "clarion";
+    public const string DefaultClass = "clarion";
 
     /// <summary>The name of the stand-in Gateway. It is not a valid object name, so it cannot conflict.</summary>
     private const string StandInName = "(parent)";

@@ -60,6 +60,8 @@ internal sealed class ValidateCommand : DocumentedCommand
 
         var validator = new ManifestValidator(parsed.GetRequiredValue(clarionNamespace));
         findings.AddRange(validator.Validate(objects));
+        if (!findings.Exists(finding => finding.Diagnostic.IsError))
+            findings.AddRange(AllocationValidator.ValidateGateways(objects, parsed.GetRequiredValue(clarionNamespace)));
         var notChecked = new NotCheckedList();
         var translated = GatewayValidator.Validate(
             [.. objects.Where(item => !validator.RejectedPolicies.Contains(item))], findings, notChecked);

@@ -1,3 +1,4 @@
+using Clarion.Migration.Sources.Proxies;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Migration.Sources;
@@ -5,6 +6,8 @@ namespace Clarion.Migration.Sources;
 /// <summary>Names the equivalent of each field of Envoy Gateway's resources. Nothing is converted.</summary>
 internal sealed class EnvoyGatewaySource : IMigrationSource
 {
+    private static readonly SourceResource Proxies = Create("EnvoyProxy", "envoyproxies", isCritical: true);
+
     private static readonly (SourceResource Resource, Func<string, Equivalent?> Find)[] Kinds =
     [
         Classify(ForeignPolicyKind.EnvoySecurity, FindSecurityField),
@@ -15,12 +18,33 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
         (Create("HTTPRouteFilter", "httproutefilters", isCritical: true), FindFilterField),
         (Create("Backend", "backends", isCritical: false),
             _ => new Equivalent("Use an ExternalName Service, or a Service with an EndpointSlice.")),
-        (Create("EnvoyProxy", "envoyproxies", isCritical: true), FindProxyField),
     ];
 
-    public IReadOnlyList<SourceResource> Resources { get; } = [.. Kinds.Select(kind => kind.Resource)];
+    public IReadOnlyList<SourceResource> Resources { get; } = [.. Kinds.Select(kind => kind.Resource), Proxies];
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context) =>
+        ReportPolicies(context).Concat(context.Find(Proxies).Select(item => ReportProxy(context, item)));
+
+    private static ObjectReport ReportProxy(MigrationContext context, InputObject item)
+    {
+        var report = new ObjectReport(item);
+        var settings = Setting.FindAll(context, item);
+        ProxyServiceSettings.Report(report, settings);
+        foreach (var request in settings.Where(ProxyServiceSettings.IsRequestedIP))
+        {
+            report.Lose(request.Path, $"Clarion does not read the EnvoyProxy's request for {request.Value}.",
+                "Use spec.addresses in the Gateway.", LossImpact.FixedIP);
+        }
+
+        if (settings.Exists(setting => setting.Path.Split('.').Any(name => name is "bootstrap" or "patch")))
+            report.MarkUnchecked("The EnvoyProxy has a patch or a bootstrap.", "Check it for IPs and access controls.");
+        var reported = report.Lost.ConvertAll(loss => loss.Diagnostic.Field);
+        var allFields = FieldEquivalents.Report(item, "Envoy Gateway", FindProxyField).Lost;
+        report.Lost.AddRange(allFields.ExceptBy(reported, loss => loss.Diagnostic.Field));
+        return report;
+    }
+
+    private static IEnumerable<ObjectReport> ReportPolicies(MigrationContext context) =>
         from kind in Kinds
         from item in context.Find(kind.Resource)
         select FieldEquivalents.Report(
@@ -104,10 +128,8 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     private static Equivalent? FindProxyField(string path) => path switch
     {
         "provider" or "provider.kubernetes" or "provider.kubernetes.envoyService" => null,
-        "provider.kubernetes.envoyService.loadBalancerSourceRanges" => Equivalent.AccessPolicy("sourceRanges"),
         "provider.kubernetes.envoyService.externalTrafficPolicy"
             or "provider.kubernetes.envoyService.loadBalancerClass" => Equivalent.Policy("service"),
-        "provider.kubernetes.envoyService.loadBalancerIP" => new Equivalent("Use spec.addresses in the Gateway."),
         "provider.kubernetes.envoyService.annotations" or "provider.kubernetes.envoyService.labels" =>
             new Equivalent("Use spec.infrastructure in the Gateway."),
         _ => new Equivalent("Configure the proxies with Clarion's Helm values, and remove the parametersRef."),

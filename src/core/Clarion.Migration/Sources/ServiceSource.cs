@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Clarion.Api;
 using Clarion.Api.Vocabulary;
 using Clarion.Migration.Sources.Ingresses;
+using Clarion.Migration.Sources.Proxies;
 using Clarion.Model.Pools;
 using Clarion.Model.Selectors;
 using Clarion.Schemas;
@@ -30,12 +32,37 @@ internal sealed class ServiceSource : IMigrationSource
             if (service.Spec.GetString("type") == "LoadBalancer")
             {
                 CheckClass(report);
-                CheckAnnotations(report);
+                CheckAnnotations(report, service.Annotations, "metadata.annotations");
                 var arePoolsKnown = context.Input.IsCluster || pools.Count > 0;
                 CheckAddresses(report, pools, arePoolsKnown, sharedAddresses);
+                if (!context.Input.IsCluster)
+                    report.NewService = IngressSimulation.Read(service.Json, Kinds.Service).Value;
+            }
+            else if (service.Spec["type"] is null && ReadRequests(report).Count > 0)
+            {
+                report.MarkUnchecked("The Service requests an IP, but has no type.",
+                    "Render the file if it is a patch.");
             }
 
+            CheckProxyAnnotations(report);
             yield return report;
+        }
+    }
+
+    /// <summary>Reports the annotations with which other proxies attach settings, such as plugins.</summary>
+    public static void CheckProxyAnnotations(ObjectReport report)
+    {
+        foreach (var (name, _) in report.Input.Annotations)
+        {
+            // ingress-nginx reads annotations only from Ingresses, and most of Traefik's describe the backend.
+            if (ProxyNames.Find(name) is { } product and not ProxyNames.IngressNginx)
+            {
+                report.Lose($"metadata.annotations[{name}]", $"Clarion ignores this annotation of {product}.",
+                    "Check that you do not need it.",
+                    product == ProxyNames.Traefik && !name.EndsWith("middlewares", StringComparison.Ordinal)
+                        ? LossImpact.Setting
+                        : LossImpact.NotChecked);
+            }
         }
     }
 
@@ -56,15 +83,16 @@ internal sealed class ServiceSource : IMigrationSource
             LossImpact.FixedIP);
     }
 
-    private static void CheckAnnotations(ObjectReport report)
+    /// <summary>Reports the annotations of other load balancers that have no effect on a Service.</summary>
+    public static void CheckAnnotations(ObjectReport report, JsonObject annotations, string path)
     {
-        foreach (var (name, value) in report.Input.Annotations)
+        foreach (var (name, value) in annotations)
         {
             // Migrator validates the supported annotations with the controller's parser.
             var isHarmless = ForeignAnnotations.IsSupported(name) || name == KubeVipHost;
             if (isHarmless || ForeignAnnotations.FindProduct(name) is not { } product)
                 continue;
-            var field = $"metadata.annotations[{name}]";
+            var field = $"{path}[{name}]";
             if (ParseAddresses($"{value}").Count > 0)
             {
                 report.Lose(field, $"Clarion ignores {product}'s request for {value}.",
@@ -98,16 +126,12 @@ internal sealed class ServiceSource : IMigrationSource
                 report.Lose(field, $"The Service would lose {address}, because it can have one IP of each family.",
                     "Request the same IP everywhere, or create a Service for each IP.", LossImpact.FixedIP);
             }
-            else if (!arePoolsKnown)
-            {
-                report.Notes.Add($"The input has no pools. Check that an IPAddressPool contains {address}.");
-            }
-            else if (pool is null)
+            else if (pool is null && arePoolsKnown)
             {
                 report.Lose(field, $"No pool contains {address}, so the Service would lose this IP.",
                     $"Add {address}/{address.BitCount} to an IPAddressPool.", LossImpact.FixedIP);
             }
-            else if (Excludes(pool, service))
+            else if (pool is not null && Excludes(pool, service))
             {
                 report.Lose(field, $"Pool \"{pool.Name}\" contains {address}, but does not allow this Service.",
                     "Change the pool's serviceAllocation.", LossImpact.FixedIP);

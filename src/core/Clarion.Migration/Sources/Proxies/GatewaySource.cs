@@ -1,0 +1,227 @@
+using System.Text.Json.Nodes;
+using Clarion.Api;
+using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
+using Clarion.Migration.Sources.Ingresses;
+using Clarion.Model.Validation;
+using Clarion.Schemas;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+
+namespace Clarion.Migration.Sources.Proxies;
+
+/// <summary>Reports what the gateway controller would do with the Gateways and routes if it served them all.</summary>
+internal sealed class GatewaySource : IMigrationSource
+{
+    private const string DefaultClass = "clarion";
+    private const string CiliumController = "io.cilium/gateway-controller";
+
+    /// <summary>The controllers whose policies and installation-wide settings other sources report.</summary>
+    private static readonly string[] KnownControllers =
+        [CiliumController, "gateway.envoyproxy.io/gatewayclass-controller", "traefik.io/gateway-controller"];
+
+    private static readonly SourceResource Classes = Create(Kinds.GatewayClass);
+
+    /// <summary>The resources that get a report. Parents come before their children.</summary>
+    private static readonly SourceResource[] Served =
+    [
+        Create(Kinds.Gateway), Create(Kinds.ListenerSet), Create(Kinds.HttpRoute), Create(Kinds.GrpcRoute),
+        Create(Kinds.TlsRoute), Create(Kinds.TcpRoute), Create(Kinds.UdpRoute), Create(Kinds.BackendTlsPolicy),
+    ];
+
+    public IReadOnlyList<SourceResource> Resources { get; } = [Classes, .. Served];
+
+    public IEnumerable<ObjectReport> Analyze(MigrationContext context)
+    {
+        var reports = Served.SelectMany(context.Find).Where(item => item.Name.Length > 0)
+            .Select(context.GetReport).ToList();
+        if (reports.Count == 0)
+            return reports;
+        Translate(context, reports);
+        var policies = context.Input.Objects.Where(item => GetTargets(item).Any() && MayControlAccess(context, item))
+            .ToList();
+        foreach (var report in reports)
+        {
+            if (report.Input.Kind == Kinds.Gateway.Kind)
+            {
+                report.HelmValues["gateway.enabled"] = true;
+                CheckClass(context, report);
+                CheckAddresses(context, report);
+            }
+
+            CheckExtensions(context, report);
+            if (policies.Exists(policy => MayTarget(policy, report.Input)))
+            {
+                report.MarkUnchecked("Another product's policy, which Clarion does not apply, may protect the object.",
+                    "Resolve what the report lists for that policy.");
+            }
+
+            CheckParents(report, reports);
+        }
+
+        return reports;
+    }
+
+    private static SourceResource Create<T>(ObjectKind<T> kind)
+        where T : class, IObject =>
+        new SourceResource(kind.Group, kind.Kind, kind.Plural, [.. kind.Versions.Union(["v1beta1"])])
+        {
+            IsCritical = true,
+        };
+
+    private static void Translate(MigrationContext context, List<ObjectReport> reports)
+    {
+        var references = context.Input.Objects.Where(item => item.Kind is "Service" or "Namespace" or "ReferenceGrant"
+            || ForeignPolicyKind.All.Any(kind => kind.Resource.Group == item.Group));
+        List<JsonObject> objects =
+            [.. reports.Select(report => MoveToClarion(report.Input)), .. references.Select(item => item.Json)];
+        foreach (var (index, problem) in context.Input.Translate(objects).Where(entry => entry.Index < reports.Count))
+            reports[index].Lose(problem, GetImpact(problem));
+    }
+
+    private static JsonObject MoveToClarion(InputObject item)
+    {
+        if (item.Kind != Kinds.Gateway.Kind)
+            return item.Json;
+        var copy = item.Json.DeepClone().AsObject();
+        var spec = copy.GetOrAddObject("spec");
+        spec["gatewayClassName"] = DefaultClass;
+        spec.GetObject("infrastructure")?.Remove("parametersRef");
+        return copy;
+    }
+
+    private static LossImpact GetImpact(Diagnostic problem) => problem switch
+    {
+        { Effect: DiagnosticEffect.FailsClosed } => LossImpact.AccessControl,
+        { IsError: true } => LossImpact.Invalid,
+        { Code: nameof(ValidationReason.Duplicate) } => LossImpact.NotChecked,
+        // An ignored option of a listener can require client certificates.
+        { Code: nameof(RoutingReason.SettingIgnored), Subject.Kind: "Gateway" or "ListenerSet" } =>
+            LossImpact.NotChecked,
+        { Effect: DiagnosticEffect.Ignored } => LossImpact.Setting,
+        _ => LossImpact.NotChecked,
+    };
+
+    private static void CheckClass(MigrationContext context, ObjectReport report)
+    {
+        var name = report.Input.Spec.GetString("gatewayClassName");
+        var classSpec = context.Find(Classes).FirstOrDefault(item => item.Name == name)?.Spec;
+        var controller = classSpec.GetString("controllerName") ?? name switch
+        {
+            DefaultClass => ControllerNames.Gateway,
+            "cilium" => CiliumController,
+            _ => "",
+        };
+        CheckParameters(context, report, report.Input.Spec.GetObject("infrastructure").GetObject("parametersRef"));
+        if (controller == ControllerNames.Gateway)
+            return;
+        CheckParameters(context, report, classSpec.GetObject("parametersRef"));
+        report.Notes.Add($"Create a copy of the Gateway with the class {DefaultClass} and without a parametersRef.");
+        if (!KnownControllers.Contains(controller))
+        {
+            report.Lose("spec.gatewayClassName",
+                $"The controller of GatewayClass \"{name}\" is unknown, so its settings and policies were not checked.",
+                "Include the GatewayClass in the input, or compare both proxies with \"clarion migrate verify\".",
+                LossImpact.NotChecked);
+        }
+        else if (context.Reports.Exists(other => other.AppliesToProxy))
+        {
+            report.MarkUnchecked("A policy for the old proxy's pods may protect the Gateway.",
+                "Resolve what the report lists for that policy.");
+        }
+    }
+
+    private static void CheckParameters(MigrationContext context, ObjectReport report, JsonObject? reference)
+    {
+        var kind = reference.GetString("kind");
+        var name = reference.GetString("name");
+        var found = context.Reports.FindAll(other => other.Input.Kind == kind && other.Input.Name == name);
+        var isHarmless = found.Count > 0
+            && found.SelectMany(other => other.Lost).All(loss => loss.Impact < LossImpact.NotChecked);
+        if (reference is not null && !isHarmless)
+        {
+            report.Lose("parametersRef", $"Clarion does not read {kind} \"{name}\", which configures the Gateway.",
+                "Move its fixed IPs to spec.addresses, and its source ranges to a TrafficPolicy.",
+                LossImpact.NotChecked);
+        }
+    }
+
+    private static void CheckAddresses(MigrationContext context, ObjectReport report)
+    {
+        var item = report.Input;
+
+        // Some controllers copy the Gateway's own annotations to its Service.
+        var annotations = item.Annotations
+            .Select(entry => new Setting($"metadata.annotations.{entry.Key}", $"{entry.Value}")).ToList();
+        ProxyServiceSettings.Report(report, annotations);
+        var copied = item.Spec.GetObject("infrastructure").GetObject("annotations") ?? [];
+        ServiceSource.CheckAnnotations(report, copied, "spec.infrastructure.annotations");
+        var specValues = Setting.FindAll(context, item).Select(setting => setting.Value);
+        foreach (var request in annotations.Where(ProxyServiceSettings.IsRequestedIP)
+            .ExceptBy(specValues, setting => setting.Value))
+        {
+            report.Lose(request.Path, $"Clarion ignores the request for {request.Value} in a Gateway's metadata.",
+                "Use spec.addresses in the Gateway.", LossImpact.FixedIP);
+        }
+
+        if (IngressSimulation.Read(item.Json, Kinds.Gateway).Value is { } gateway
+            && gateway.Spec.Addresses.All(address => address is not null))
+        {
+            var listeners = gateway.Spec.Listeners.Where(listener => listener is not null);
+            report.NewService = GatewayService.Build(gateway, ExposedPort.FromListeners(listeners));
+        }
+    }
+
+    private static void CheckExtensions(MigrationContext context, ObjectReport report)
+    {
+        var settings = Setting.FindAll(context, report.Input);
+        foreach (var name in settings.Where(setting => setting.PathEndsWith("extensionRef.name")))
+        {
+            report.Lose(name.Path, $"The ExtensionRef filter \"{name.Value}\" may restrict access.",
+                "Attach an equivalent TrafficPolicy to a copy of the route without the filter.",
+                LossImpact.AccessControl);
+        }
+
+        ServiceSource.CheckProxyAnnotations(report);
+    }
+
+    private static void CheckParents(ObjectReport report, List<ObjectReport> reports)
+    {
+        var item = report.Input;
+        var references = item.Spec.GetArray("parentRefs").EnumerateObjects().Append(item.Spec.GetObject("parentRef"))
+            .OfType<JsonObject>().ToList();
+        if (references.Count == 0 && item.Kind.EndsWith("Route", StringComparison.Ordinal))
+            report.MarkUnchecked("The route has no parentRefs.", "Name a Gateway, or render the patch.");
+        foreach (var reference in references)
+        {
+            var parents = reports.FindAll(other => other.Input.Kind == (reference.GetString("kind") ?? "Gateway")
+                && other.Input.Name == reference.GetString("name")
+                && other.Input.Namespace == (reference.GetString("namespace") ?? item.Namespace));
+            if (parents.Count == 0)
+            {
+                report.MarkUnchecked("The parent Gateway is not in the input, so its policies are unknown.",
+                    "Include the Gateway with its namespace, or run \"clarion migrate\" against the cluster.");
+            }
+            else if (parents.Exists(parent => parent.MayLoseAccessControl))
+            {
+                report.MarkUnchecked("The parent Gateway may have an access control that Clarion would not apply.",
+                    "Resolve what the report lists for the Gateway.");
+            }
+        }
+    }
+
+    private static IEnumerable<JsonObject> GetTargets(InputObject policy) =>
+        policy.Spec.GetArray("targetRefs").EnumerateObjects()
+            .Concat(policy.Spec.GetArray("targetSelectors").EnumerateObjects())
+            .Append(policy.Spec.GetObject("targetRef")).OfType<JsonObject>();
+
+    private static bool MayControlAccess(MigrationContext context, InputObject policy) =>
+        policy.Group != Kinds.TrafficPolicy.Group
+        && (!context.HasReport(policy) || context.GetReport(policy).MayLoseAccessControl);
+
+    /// <summary>Returns whether a policy may target an object. Label selectors are assumed to match.</summary>
+    private static bool MayTarget(InputObject policy, InputObject item) => GetTargets(policy).Any(target =>
+        target.GetString("kind") == item.Kind && (target.GetString("name") ?? item.Name) == item.Name
+        && (policy.MayShareNamespace(item) || (target["namespace"] ?? target["namespaces"]) is not null));
+}

@@ -1,0 +1,116 @@
+using System.Text.Json.Nodes;
+using Clarion.Migration.Sources.Ingresses;
+using Clarion.Schemas;
+
+namespace Clarion.Migration.Sources.Proxies;
+
+/// <summary>
+/// Reports the network and mesh policies that select the old proxy's pods, because they will not select Clarion's.
+/// A policy for an application's pods remains in effect.
+/// </summary>
+internal sealed class PodPolicySource : IMigrationSource
+{
+    private const string Fix = "Recreate the restriction in a TrafficPolicy for Clarion's Gateway or IngressClass.";
+
+    /// <summary>The fields in which Kubernetes, Cilium and Calico list client addresses.</summary>
+    private static readonly string[] AddressFields = ["ipBlock", "fromCIDR", "\"nets\"", "\"notNets\""];
+
+    private static readonly SourceResource[] NetworkPolicies =
+    [
+        Create("networking.k8s.io", "NetworkPolicy", "networkpolicies", "v1"),
+        Create("cilium.io", "CiliumNetworkPolicy", "ciliumnetworkpolicies", "v2"),
+        Create("crd.projectcalico.org", "NetworkPolicy", "networkpolicies", "v1"),
+    ];
+
+    private static readonly SourceResource[] ClusterPolicies =
+    [
+        Create("cilium.io", "CiliumClusterwideNetworkPolicy", "ciliumclusterwidenetworkpolicies", "v2"),
+        Create("crd.projectcalico.org", "GlobalNetworkPolicy", "globalnetworkpolicies", "v1"),
+        Create("policy.networking.k8s.io", "AdminNetworkPolicy", "adminnetworkpolicies", "v1alpha1"),
+        Create("crd.antrea.io", "ClusterNetworkPolicy", "clusternetworkpolicies", "v1beta1"),
+    ];
+
+    private static readonly SourceResource[] MeshPolicies =
+    [
+        Create("security.istio.io", "AuthorizationPolicy", "authorizationpolicies", "v1", "v1beta1"),
+        Create("security.istio.io", "RequestAuthentication", "requestauthentications", "v1", "v1beta1"),
+        Create("networking.istio.io", "EnvoyFilter", "envoyfilters", "v1alpha3"),
+        Create("extensions.istio.io", "WasmPlugin", "wasmplugins", "v1alpha1"),
+    ];
+
+    public IReadOnlyList<SourceResource> Resources { get; } = [.. NetworkPolicies, .. ClusterPolicies, .. MeshPolicies];
+
+    public IEnumerable<ObjectReport> Analyze(MigrationContext context)
+    {
+        var proxies = ProxyWorkload.FindAll(context);
+        var mayHaveProxy = !context.Input.IsCluster || proxies.Count > 0
+            || context.Input.Objects.Any(item => item.Kind is "Ingress" or "Gateway");
+        foreach (var resource in Resources)
+        {
+            foreach (var policy in context.Find(resource))
+            {
+                var report = context.GetReport(policy);
+                if (mayHaveProxy && policy.Namespace != IngressSimulation.ComponentNamespace)
+                {
+                    // Cilium also accepts a list of specs.
+                    foreach (var spec in policy.Json.GetArray("specs").EnumerateObjects().Append(policy.Spec))
+                        Check(context, report, resource, spec, proxies);
+                }
+
+                yield return report;
+            }
+        }
+    }
+
+    private static void Check(
+        MigrationContext context,
+        ObjectReport report,
+        SourceResource resource,
+        JsonObject spec,
+        List<ProxyWorkload> proxies)
+    {
+        var isMesh = MeshPolicies.Contains(resource);
+        var rules = $"{spec["ingress"]}{spec["ingressDeny"]}";
+        if (!isMesh && rules.Length == 0)
+            return;
+        var selectsProxy = SelectsProxy(context, report.Input, spec, proxies);
+        var listsClients = AddressFields.Any(field => rules.Contains(field, StringComparison.Ordinal));
+
+        // Files may lack the proxy's workload, so any list of client addresses could be meant for it.
+        var maySelectProxy = isMesh || ClusterPolicies.Contains(resource) || (listsClients && !context.Input.IsCluster);
+        if (selectsProxy && (listsClients || resource.Group == "security.istio.io"))
+        {
+            report.Lose("spec", "The policy restricts access at the old proxy's pods, and does not apply to Clarion's.",
+                Fix, LossImpact.AccessControl);
+        }
+        else if (selectsProxy || maySelectProxy)
+        {
+            report.MarkUnchecked("The policy may apply to the old proxy's pods, but not to Clarion's.",
+                "If it restricts the clients of a site, recreate the restriction in a TrafficPolicy.");
+        }
+        else if (ProxyNames.Find(rules) is not null || rules.Contains("\"ingress\"", StringComparison.Ordinal))
+        {
+            report.Lose("spec.ingress", "The policy admits the old proxy's pods, and may block Clarion's.",
+                $"Also admit the namespace {IngressSimulation.ComponentNamespace}.");
+        }
+
+        report.AppliesToProxy |= report.MayLoseAccessControl && (selectsProxy || isMesh);
+    }
+
+    /// <summary>Returns whether a policy selects a proxy. Selector expressions are assumed to match.</summary>
+    private static bool SelectsProxy(
+        MigrationContext context, InputObject policy, JsonObject spec, List<ProxyWorkload> proxies)
+    {
+        var selector = spec["podSelector"] ?? spec["endpointSelector"] ?? spec["selector"] ?? spec["workloadSelector"];
+        var labels = (selector as JsonObject).GetObject("matchLabels") ?? (selector as JsonObject).GetObject("labels");
+        var namesProxy = ProxyNames.Find($"{selector}") is not null
+            || $"{selector}".Contains("/gateway-name", StringComparison.Ordinal);
+        if (namesProxy || proxies.Exists(proxy => proxy.IsSelectedBy(policy, labels)))
+            return true;
+        return labels is not { Count: > 0 } && (ProxyNames.Find(policy.Namespace) is not null
+            || context.Input.Objects.Any(item => item.Kind == "Gateway" && item.Namespace == policy.Namespace));
+    }
+
+    private static SourceResource Create(string group, string kind, string plural, params string[] versions) =>
+        new SourceResource(group, kind, plural, versions) { IsCritical = true };
+}

@@ -1,0 +1,207 @@
+using System.Text.Json.Nodes;
+using Clarion.CommandLine;
+using Clarion.Output;
+using Clarion.Tests.Integration.Commands.Reading;
+
+namespace Clarion.Tests.Integration.Commands.Migrate;
+
+/// <summary>Tests <c>clarion migrate</c> on templates, other proxies, their policies, and Gateways.</summary>
+public sealed class MigrateProxyTests
+{
+    private const string GatewayApi = "gateway.networking.k8s.io/v1";
+    private const string Address = "'--entryPoints.web.address=:80'";
+    private const string OldLabel = "serviceSelectors: [{matchLabels: {io.cilium.gateway/owning-gateway: a}}]";
+    private const string FromOffice = "ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]";
+
+    [Theory]
+    [InlineData("{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease}", "against the cluster")]
+    [InlineData("{apiVersion: argoproj.io/v1alpha1, kind: Application}", "against the cluster")]
+    [InlineData("{apiVersion: helm.cattle.io/v1, kind: HelmChart}", "against the cluster")]
+    [InlineData("{kind: Kustomization, resources: [], patches: [{path: a.yaml}]}", "against the cluster")]
+    [InlineData("{kind: Kustomization, resources: [../base]}", "against the cluster")]
+    [InlineData("{apiVersion: v1, kind: ConfigMap, data: {values.yaml: 'a: b'}}", "against the cluster")]
+    [InlineData("{ingress: {enabled: true}}", "against the cluster")]
+    [InlineData("{apiVersion: example.com/v1, kind: Deployment}", "does not understand")]
+    [InlineData("{apiVersion: v1, kind: Service, metadata: {annotations: {konghq.com/plugins: a}}}", "of Kong")]
+    [InlineData("{apiVersion: v1, kind: Service, spec: {loadBalancerIP: 192.0.2.1}}", "has no type")]
+    [InlineData("{apiVersion: v1, kind: Service, spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.1}}", "no pools")]
+    public async Task Input_that_is_not_understood_is_not_checked(string input, string phrase)
+    {
+        var run = await MigrateFilesAsync(input);
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
+        AssertLoss(run, "", "notChecked", phrase);
+    }
+
+    [Fact]
+    public async Task Applications_and_their_policies_pass_without_a_proxy()
+    {
+        var runs = await MigrateBothAsync(
+            CreateWorkload("image: traefik/whoami"), Create("cert-manager.io/v1", "Certificate", ""),
+            Create("networking.k8s.io/v1", "NetworkPolicy", "podSelector: {}, ingress: [{from: [{podSelector: {}}]}]"));
+        Assert.All(runs, run => Assert.Equal(ExitCode.Success, run.ExitCode));
+    }
+
+    [Theory]
+    [InlineData($"args: [{Address}, --entryPoints.web.http.middlewares=login@file]", "accessControl")]
+    [InlineData($"command: [traefik, {Address}, --entrypoints.web.http.middlewares, login@file]", "accessControl")]
+    [InlineData("env: [{name: TRAEFIK_ENTRYPOINTS_WEB_HTTP_MIDDLEWARES, value: login@file}]", "accessControl")]
+    [InlineData($"args: [{Address}, --configFile=/a.toml]", "notChecked")]
+    [InlineData($"args: [{Address}, --entrypoints.web.http.tls.options=mtls@file]", "notChecked")]
+    [InlineData($"args: [{Address}], volumeMounts: [{{mountPath: /etc/traefik/}}]", "notChecked")]
+    [InlineData("args: []", "notChecked")]
+    public async Task Entry_point_of_Traefik_stops_the_migration(string container, string impact)
+    {
+        var ingress = Create("networking.k8s.io/v1", "Ingress",
+            "ingressClassName: traefik, defaultBackend: {service: {name: web, port: {number: 80}}}");
+        foreach (var run in await MigrateBothAsync(CreateWorkload($"image: 'traefik:v3', {container}"), ingress))
+        {
+            Assert.NotEqual(ExitCode.Success, run.ExitCode);
+            AssertLoss(run, "Deployment/", impact, "");
+            AssertLoss(run, "Ingress/", "notChecked", "");
+        }
+    }
+
+    [Fact]
+    public async Task Traefik_with_harmless_options_passes()
+    {
+        var runs = await MigrateBothAsync(CreateWorkload($"image: traefik, args: [{Address}, --log.level=INFO]"));
+        Assert.All(runs, run => Assert.Equal(ExitCode.Success, run.ExitCode));
+    }
+
+    [Theory]
+    [InlineData("{kind: HelmRelease, spec: {values: {ports: {web: {http: {middlewares: [login@file]}}}}}}")]
+    [InlineData("{additionalArguments: [--entrypoints.web.http.middlewares=login@file]}")]
+    [InlineData("{apiVersion: helm.cattle.io/v1, kind: HelmChartConfig, "
+        + "spec: {valuesContent: 'ports: {web: {middlewares: [login@file]}}'}}")]
+    [InlineData("{kind: ConfigMap, data: {a.yml: 'entryPoints: {web: {http: {middlewares: [login@file]}}}'}}")]
+    public async Task Entry_point_middleware_is_found_in_values_and_files(string input) =>
+        AssertLoss(await MigrateFilesAsync(input), "", "accessControl", "login@file");
+
+    [Theory]
+    [InlineData("traefik")]
+    [InlineData("kong")]
+    public async Task Service_of_a_proxy_loses_its_source_ranges_and_its_reserved_pool(string image)
+    {
+        var service = Create("v1", "Service", "type: LoadBalancer, selector: {app: edge}, clusterIP: 10.96.0.9, "
+            + "loadBalancerIP: 203.0.113.5, loadBalancerSourceRanges: [10.0.0.0/8]");
+        var pool = CreatePool("namespaces: [shop]");
+        foreach (var run in await MigrateBothAsync(CreateWorkload($"image: {image}"), service, pool))
+        {
+            AssertLoss(run, "Service/shop/a", "accessControl", "10.0.0.0/8");
+            AssertLoss(run, "Service/shop/a", "setting", "another IP than 203.0.113.5");
+            AssertLoss(run, "Service/shop/a", "fixedIP", "would not get 203.0.113.5");
+        }
+    }
+
+    [Theory]
+    [InlineData("networking.k8s.io/v1", "NetworkPolicy", $"podSelector: {{}}, {FromOffice}", "accessControl")]
+    [InlineData("security.istio.io/v1", "AuthorizationPolicy", "selector: {matchLabels: {app: edge}}", "accessControl")]
+    [InlineData("networking.istio.io/v1alpha3", "EnvoyFilter", "configPatches: [{}]", "notChecked")]
+    [InlineData("cilium.io/v2", "CiliumNetworkPolicy",
+        "endpointSelector: {matchLabels: {'k8s:app': edge}}, ingress: [{fromCIDR: [10.0.0.0/8]}]", "accessControl")]
+    public async Task Policy_for_the_pods_of_a_proxy_is_reported_with_the_routes(
+        string apiVersion, string kind, string spec, string impact)
+    {
+        var runs = await MigrateBothAsync(
+            CreateWorkload("image: envoyproxy/gateway"), Create(apiVersion, kind, spec), CreateGateway("cilium"),
+            CreateRoute());
+        Assert.All(runs, run => AssertLoss(run, kind, impact, "old proxy"));
+        Assert.All(runs, run => AssertLoss(run, "HTTPRoute", "notChecked", "parent Gateway"));
+    }
+
+    [Theory]
+    [InlineData("cilium", ExitCode.Success)]
+    [InlineData("other", ExitCode.Inconclusive)]
+    public async Task Gateway_passes_only_if_its_controller_is_known(string className, int exitCode)
+    {
+        var runs = await MigrateBothAsync(CreatePool(), CreateGateway(className), CreateRoute());
+        Assert.All(runs, run => Assert.True(run.ExitCode == exitCode, run.Output));
+    }
+
+    [Theory]
+    [InlineData("", "infrastructure: {annotations: {lbipam.cilium.io/ips: 198.51.100.7}}", "198.51.100.7")]
+    [InlineData(OldLabel, "addresses: [{value: 203.0.113.9}]", "owning-gateway")]
+    public async Task Gateway_that_would_not_get_its_IP_is_reported(string allocation, string request, string phrase)
+    {
+        var pool = CreatePool(allocation);
+        var runs = await MigrateBothAsync(pool, CreateGateway("cilium", request));
+        Assert.All(runs, run => AssertLoss(run, "Gateway/", "fixedIP", phrase));
+
+        var validated = await CliRun.RunAsync(["validate", "-"], $"{pool}\n---\n{CreateGateway("clarion", request)}");
+        Assert.Contains(phrase, validated.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Advertisement_that_selects_the_old_proxy_is_reported()
+    {
+        var advertisement = Create("metallb.io/v1beta1", "L2Advertisement", OldLabel, "metallb-system");
+        var run = await MigrateFilesAsync(CreatePool(), advertisement, CreateGateway("cilium"));
+        AssertLoss(run, "Gateway/", "announcement", "owning-gateway");
+    }
+
+    [Fact]
+    public async Task Service_in_a_file_that_would_be_pending_is_reported()
+    {
+        var run = await MigrateFilesAsync(CreatePool("namespaces: [b]"), Create("v1", "Service", "type: LoadBalancer"));
+        AssertLoss(run, "Service/", "invalid", "would not get an IP");
+    }
+
+    [Theory]
+    [InlineData("loadBalancerIP: 203.0.113.7")]
+    [InlineData("annotations: {metallb.io/loadBalancerIPs: 203.0.113.7}")]
+    [InlineData("patch: {value: {spec: {externalIPs: [203.0.113.7]}}}")]
+    public async Task IP_in_an_EnvoyProxy_is_lost(string service)
+    {
+        var run = await MigrateFilesAsync(Create("gateway.envoyproxy.io/v1alpha1", "EnvoyProxy",
+            $$"""provider: {kubernetes: {envoyService: { {{service}} } } }"""));
+        AssertLoss(run, "EnvoyProxy", "fixedIP", "203.0.113.7");
+    }
+
+    [Theory]
+    [InlineData("filters: [{type: ExtensionRef, extensionRef: {group: a.io, kind: B, name: c}}]", "accessControl")]
+    [InlineData("matches: [{path: {type: RegularExpression, value: '('}}]", "invalid")]
+    public async Task Route_that_Clarion_would_reject_is_reported(string rule, string impact)
+    {
+        var runs = await MigrateBothAsync(CreateGateway("cilium"), CreateRoute(rule));
+        Assert.All(runs, run => AssertLoss(run, "HTTPRoute", impact, ""));
+    }
+
+    private static string Create(string apiVersion, string kind, string spec, string ns = "shop") =>
+        $"{{apiVersion: {apiVersion}, kind: {kind}, metadata: {{name: a, namespace: {ns}}}, spec: {{{spec}}}}}";
+
+    private static string CreateWorkload(string container) => Create("apps/v1", "Deployment",
+        $$"""template: {metadata: {labels: {app: edge} }, spec: {containers: [{ {{container}} }]} }""");
+
+    private static string CreatePool(string allocation = "") => Create("metallb.io/v1beta1", "IPAddressPool",
+        $"addresses: [203.0.113.0/28], serviceAllocation: {{{allocation}}}", "metallb-system");
+
+    private static string CreateGateway(string className, string fields = "addresses: []") => Create(GatewayApi,
+        "Gateway", $"gatewayClassName: {className}, listeners: [{{name: http, port: 80, protocol: HTTP}}], {fields}");
+
+    private static string CreateRoute(string rule = "backendRefs: [{name: app, port: 80}]") =>
+        Create(GatewayApi, "HTTPRoute", $"parentRefs: [{{name: a}}], rules: [{{{rule}}}]");
+
+    private static Task<CliRun> MigrateFilesAsync(params string[] documents) =>
+        CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents));
+
+    /// <summary>Runs the command on the documents as files, and on a cluster that contains them.</summary>
+    private static async Task<CliRun[]> MigrateBothAsync(params string[] documents)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Remove("SpeakerReport");
+        foreach (var document in documents)
+            api.Add(document);
+        return [await MigrateFilesAsync(documents), await RecordedCli.RunAsync(api, "migrate -o json")];
+    }
+
+    private static void AssertLoss(CliRun run, string titlePrefix, string impact, string phrase)
+    {
+        var matches =
+            from item in JsonNode.Parse(run.Output)!["objects"]!.AsArray()
+            where $"{item["object"]}".StartsWith(titlePrefix, StringComparison.Ordinal)
+            from loss in item["lost"]!.AsArray()
+            where $"{loss["impact"]}" == impact
+            select $"{loss["detail"]} {loss["fix"]}";
+        Assert.True(matches.Any(text => text.Contains(phrase, StringComparison.Ordinal)), run.Output);
+    }
+}
