@@ -26,7 +26,8 @@ internal static class Templates
     /// <summary>Returns whether a template has more than the one chart that a source may have recognized.</summary>
     public static bool HasSeveralApplications(InputObject item) => item.Kind switch
     {
-        "Application" => item.Spec.GetArray("sources") is { Count: > 1 },
+        "Application" => item.Spec.GetArray("sources").EnumerateObjects()
+            .Count(source => (source["chart"] ?? source["path"]) is not null) > 1,
         "HelmRelease" => item.Spec.GetArray("postRenderers") is { Count: > 0 },
         "" => ApplicationValues.Any(name => item.Json[name] is not null),
         _ => false,

@@ -7,7 +7,7 @@ using Clarion.Translation.Exposure;
 namespace Clarion.Migration.Sources.Proxies;
 
 /// <summary>
-/// Reports the Services and the installation-wide settings of proxies. <see cref="NginxConfigSource"/> converts those
+/// Reports the Services and the installation-wide settings of proxies. <see cref="IngressSource"/> converts those
 /// of ingress-nginx.
 /// </summary>
 internal sealed class ProxySource : IMigrationSource
@@ -68,13 +68,11 @@ internal sealed class ProxySource : IMigrationSource
 
     private static bool IsServedByTraefik(MigrationContext context, InputObject item)
     {
-        if (item.Kind is not ("Ingress" or "Gateway"))
+        if (item.Kind != "Gateway")
             return item.Kind.StartsWith("IngressRoute", StringComparison.Ordinal);
-        var name = item.Spec.GetString("gatewayClassName") ?? item.Spec.GetString("ingressClassName")
-            ?? item.Annotations.GetString("kubernetes.io/ingress.class");
-        var classKind = $"{item.Kind}Class";
-        return context.Input.Objects.Where(other => other.Kind == classKind && (name is null || other.Name == name))
-            .Select(other => $"{other.Spec["controller"] ?? other.Spec["controllerName"]}").DefaultIfEmpty(name ?? "")
+        var name = item.Spec.GetString("gatewayClassName");
+        return context.Input.Objects.Where(other => other.Kind == "GatewayClass" && other.Name == name)
+            .Select(other => $"{other.Spec["controllerName"]}")
             .Any(controller => ProxyNames.Find(controller) == ProxyNames.Traefik);
     }
 

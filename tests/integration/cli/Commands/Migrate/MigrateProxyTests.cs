@@ -51,13 +51,12 @@ public sealed class MigrateProxyTests
     [InlineData("args: []", "notChecked")]
     public async Task Entry_point_of_Traefik_stops_the_migration(string container, string impact)
     {
-        var ingress = Create("networking.k8s.io/v1", "Ingress",
-            "ingressClassName: traefik, defaultBackend: {service: {name: web, port: {number: 80}}}");
-        foreach (var run in await MigrateBothAsync(CreateWorkload($"image: 'traefik:v3', {container}"), ingress))
+        var route = Create("traefik.io/v1alpha1", "IngressRoute", "entryPoints: [web]");
+        foreach (var run in await MigrateBothAsync(CreateWorkload($"image: 'traefik:v3', {container}"), route))
         {
             Assert.NotEqual(ExitCode.Success, run.ExitCode);
             AssertLoss(run, "Deployment/", impact, "");
-            AssertLoss(run, "Ingress/", "notChecked", "");
+            AssertLoss(run, "IngressRoute/", "notChecked", "entry points");
         }
     }
 
