@@ -14,8 +14,12 @@ internal static class RegexPrefixes
     /// <summary>Returns whether an expression has no operator except for dots, so that it is not compiled.</summary>
     public static bool IsSimple(string pattern) => !pattern.AsSpan().ContainsAny(Operators);
 
-    /// <summary>Returns the equivalent expression that matches a whole path.</summary>
-    public static string ToWholePathPattern(string pattern) => $"(?i:{pattern})(?s:.*)";
+    /// <summary>
+    /// Returns the equivalent expression that matches a whole path. ingress-nginx only puts <c>^</c> in front of an
+    /// expression, so the second alternative of <c>/a|/b</c> matches anywhere in the path.
+    /// </summary>
+    public static string ToWholePathPattern(string pattern) =>
+        IsAlternation(pattern) ? $"(?s:.*)(?i:^{pattern})(?s:.*)" : $"(?i:{pattern})(?s:.*)";
 
     /// <inheritdoc cref="StringMatcher.ValidatePattern"/>
     public static string? Validate(string pattern) => IsSimple(pattern)
@@ -42,8 +46,7 @@ internal static class RegexPrefixes
         var end = pattern.AsSpan().IndexOfAny(OperatorsAndDot);
         if (end < 0)
             return pattern;
-        if (pattern.Contains('|', StringComparison.Ordinal)
-            && PatternParser.ParseTree(pattern, maxCaptures: 0).Root is PatternNode.Alternation)
+        if (IsAlternation(pattern))
             return "";
 
         // A repetition can also follow text that matches nothing, such as (?i) or \Q\E.
@@ -51,4 +54,7 @@ internal static class RegexPrefixes
         Rune.DecodeLastFromUtf16(pattern.AsSpan(0, end), out _, out var lastLength);
         return pattern[..(canRepeatLast ? end - lastLength : end)];
     }
+
+    private static bool IsAlternation(string pattern) => pattern.Contains('|', StringComparison.Ordinal)
+        && PatternParser.ParseTree(pattern, maxCaptures: 0).Root is PatternNode.Alternation;
 }

@@ -20,6 +20,9 @@ public static class IngressNames
     /// <summary>The key of the policy for the rules and hosts that fail closed.</summary>
     internal const string DenyAllPolicy = "(Ingress)/deny-all";
 
+    /// <summary>The key of the policy that responds with 404 after the access controls and redirects.</summary>
+    internal const string NotFoundPolicy = "(Ingress)/not-found";
+
     private const string Suffix = " (Ingress)";
 
     /// <summary>

@@ -13,7 +13,7 @@ namespace Clarion.Translation.Ingresses;
 internal static class CanaryGuards
 {
     /// <summary>Returns the rules, which must follow the other paths of the host so that they lose every tie.</summary>
-    /// <param name="servedPaths">The paths of the main Ingresses, with distinct identities.</param>
+    /// <param name="servedPaths">The paths of the main Ingresses.</param>
     /// <param name="closedNamespaces">Receives an error for each namespace whose paths could outrank a guard.</param>
     public static List<HttpRule> Create(
         SharedHost shared,
@@ -22,7 +22,8 @@ internal static class CanaryGuards
     {
         if (shared.Canaries.Count == 0)
             return [];
-        var receivers = servedPaths.ToDictionary(entry => entry.Path.Identity, entry => entry.Ingress);
+        var receivers = servedPaths.DistinctBy(entry => entry.Path.Identity)
+            .ToDictionary(entry => entry.Path.Identity, entry => entry.Ingress);
         var guards = new List<HttpRule>();
         foreach (var (canary, spec) in shared.Canaries.Where(entry => entry.Ingress.ControlsAccess))
         {

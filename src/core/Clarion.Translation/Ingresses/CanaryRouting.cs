@@ -26,7 +26,7 @@ internal sealed class CanaryRouting
             where entry.Ingress.Links is { BudgetError: null } && entry.Spec.HasRule
             from path in entry.Ingress.GetPaths(entry.Spec)
             select (entry.Ingress, Path: path);
-        canaries = paths.ToLookup(entry => GetId(entry.Ingress, entry.Path));
+        canaries = paths.ToLookup(entry => GetId(shared, entry.Ingress, entry.Path));
         foreach (var (canary, _) in shared.Canaries)
         {
             if (canary.Links?.BudgetError is { } error)
@@ -63,8 +63,12 @@ internal sealed class CanaryRouting
     }
 
     /// <summary>Returns a value that is equal for a canary's path and its main path.</summary>
-    public static PathId GetId(IngressState ingress, PathSpec path) =>
-        new(ingress.Key.Namespace, path == ingress.DefaultBackend ? default : path.Identity);
+    public static PathId GetId(SharedHost shared, IngressState ingress, PathSpec path)
+    {
+        // As regular expressions, /a and /a/ are different paths.
+        var identity = shared.UsesRegex(ingress) ? (path.Identity.IsExact, path.Pattern) : path.Identity;
+        return new PathId(ingress.Key.Namespace, path == ingress.DefaultBackend ? default : identity);
+    }
 
     /// <summary>Charges a canary for the copies of the main rules that <see cref="Split"/> creates on a host.</summary>
     public static void AddCopies(WorkMeter meter, SharedHost shared, IngressState canary, HostSpec spec)
@@ -131,7 +135,7 @@ internal sealed class CanaryRouting
     /// <summary>Returns the oldest canary of a path that can receive requests, or null.</summary>
     private (IngressState Ingress, PathSpec Path)? Select(IngressState main, PathSpec path)
     {
-        var id = GetId(main, path);
+        var id = GetId(shared, main, path);
         usedPaths.Add(id);
         (IngressState Ingress, PathSpec Path)? selected = null;
         foreach (var entry in canaries[id].Where(entry => entry.Ingress.Settings.Canary is not null))
@@ -189,6 +193,6 @@ internal sealed class CanaryRouting
         return true;
     }
 
-    /// <param name="Path">The <see cref="PathSpec.Identity"/>, or the default value for a default backend.</param>
+    /// <param name="Path">The identity of the path, or the default value for a default backend.</param>
     public readonly record struct PathId(string Namespace, (bool IsExact, string Path) Path);
 }

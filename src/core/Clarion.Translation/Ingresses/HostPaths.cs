@@ -37,8 +37,8 @@ internal sealed class HostPaths(SharedHost shared)
     {
         mainPaths ??= shared.All.Where(entry => entry.Ingress.IsUsable && entry.Spec.HasRule)
             .SelectMany(entry => entry.Ingress.GetPaths(entry.Spec), (entry, main) => (entry.Ingress, Path: main))
-            .ToLookup(entry => CanaryRouting.GetId(entry.Ingress, entry.Path));
-        return mainPaths[CanaryRouting.GetId(canary, path)];
+            .ToLookup(entry => CanaryRouting.GetId(shared, entry.Ingress, entry.Path));
+        return mainPaths[CanaryRouting.GetId(shared, canary, path)];
     }
 
     private List<RankedPath> Rank()

@@ -12,49 +12,37 @@ namespace Clarion.Translation.Ingresses;
 internal sealed class HostRules
 {
     private readonly SharedHost shared;
-    private readonly Func<string, SharedHost> findHost;
+    private readonly PathSelection selection;
     private readonly RegexPrecedences precedences;
 
     /// <summary>The further policy that an Ingress needs on this host.</summary>
     private readonly Dictionary<IngressState, string> hostPolicies = [];
 
-    /// <summary>
-    /// The error of each namespace whose Ingresses fail closed because a protected path is not served.
-    /// </summary>
-    private readonly Dictionary<string, Diagnostic> closedNamespaces = new(StringComparer.Ordinal);
-
     /// <param name="findHost">Returns a host of the class with all its Ingresses.</param>
     public HostRules(SharedHost shared, Func<string, SharedHost> findHost)
     {
         this.shared = shared;
-        this.findHost = findHost;
         Canaries = new CanaryRouting(shared);
         RedirectsToHttps = shared.All.Exists(entry => entry.Spec.RequiresTls && shared.ControlsTls(entry.Ingress));
-        var paths = SelectPaths();
-        var defaultBackend = SelectDefaultBackend(paths);
-        var canaryGuards = CanaryGuards.Create(shared, paths, closedNamespaces);
+        selection = new PathSelection(shared, findHost);
+        var paths = selection.SelectPaths();
+        var defaultBackend = selection.SelectDefaultBackend(paths);
+        var root = defaultBackend.Count > 0 ? defaultBackend : selection.SelectEmptyRoot(paths);
+        var canaryGuards = CanaryGuards.Create(shared, paths, selection.ClosedNamespaces);
         precedences = new RegexPrecedences(shared, paths.Concat(defaultBackend));
-        foreach (var ingress in paths.Concat(defaultBackend).Select(entry => entry.Ingress).Distinct())
+        foreach (var ingress in paths.Concat(root).Select(entry => entry.Ingress).Distinct())
             CheckAccessControls(ingress);
 
         var exactRivals = paths.Where(entry => !entry.Path.Identity.IsExact)
             .ToLookup(entry => entry.Path.Pattern, entry => entry.Ingress.Key.Namespace, StringComparer.Ordinal);
 
-        // nginx tries longer expressions first, and those of the same length in descending order.
-        var ordered =
-            from entry in paths
-            let pattern = shared.UsesRegex(entry.Ingress) ? entry.Path.Pattern : ""
-            select (entry.Ingress, entry.Path, Pattern: pattern);
-        ordered = ordered.OrderByDescending(entry => shared.IsOfOwner(entry.Ingress))
-            .ThenByDescending(entry => entry.Pattern.Length)
-            .ThenByDescending(entry => entry.Pattern, StringComparer.Ordinal);
         Rules =
         [
             .. CreateAppRootRule(paths),
-            .. ordered.SelectMany(entry => CreatePathRules(entry.Ingress, entry.Path, exactRivals)),
+            .. precedences.Sort(paths).SelectMany(entry => CreatePathRules(entry.Ingress, entry.Path, exactRivals)),
             .. CreateSlashRedirects(paths),
             .. canaryGuards,
-            .. defaultBackend.SelectMany(entry => CreateDefaultRules(entry.Ingress, entry.Path)),
+            .. root.SelectMany(entry => CreateDefaultRules(entry.Ingress, entry.Path)),
         ];
         Canaries.ReportUnused();
     }
@@ -69,121 +57,13 @@ internal sealed class HostRules
     /// <summary>The policies that only this host and its aliases use.</summary>
     public List<SnapshotPart> Parts { get; } = [];
 
-    /// <summary>Returns the paths that no preceding path conflicts with.</summary>
-    private List<(IngressState Ingress, PathSpec Path)> SelectPaths()
-    {
-        var selected = new List<(IngressState, PathSpec)>();
-        var firstByStem = new Dictionary<string, IngressState>(StringComparer.Ordinal);
-        var firstByIdentity = new Dictionary<(bool, string), IngressState>();
-        foreach (var (ingress, spec) in shared.All)
-        {
-            foreach (var path in spec.Paths)
-            {
-                // Another path type must not let one namespace outrank the same path of another namespace.
-                firstByStem.TryAdd(path.Stem, ingress);
-                var isStemFree = firstByStem[path.Stem].Key.Namespace == ingress.Key.Namespace;
-                if (isStemFree && firstByIdentity.TryAdd(path.Identity, ingress))
-                {
-                    selected.Add((ingress, path));
-                    continue;
-                }
-
-                // The remaining requests must not reach a less specific path, which may lack the access controls.
-                var receiver = path.CoveringIdentities.Select(firstByIdentity.GetValueOrDefault)
-                    .FirstOrDefault(state => state is not null);
-                var isTaken = receiver is not null && receiver.Key.Namespace != ingress.Key.Namespace;
-                if (!isTaken && firstByIdentity.TryAdd(path.Identity, ingress))
-                {
-                    selected.Add((ingress, path));
-                    shared.Report(
-                        ingress, RoutingReason.IngressConflict,
-                        $"Path {UserText.Quote(path.Path)} receives only those requests for {shared.Description} "
-                        + $"that the same path of Ingress {firstByStem[path.Stem].Key} does not match.",
-                        "Use another host or path.");
-                    continue;
-                }
-
-                if (isTaken)
-                    CheckLostPath(ingress, path, receiver!);
-                var winner = isStemFree ? firstByIdentity[path.Identity] : firstByStem[path.Stem];
-                var rival = winner == ingress ? "an earlier path of this Ingress" : $"Ingress {winner.Key}";
-                shared.Report(
-                    ingress, RoutingReason.IngressConflict,
-                    $"Path {UserText.Quote(path.Path)} is not served for {shared.Description}, because {rival} "
-                        + "uses it.",
-                    "Use another host or path.");
-            }
-        }
-
-        return selected;
-    }
-
-    /// <summary>
-    /// Closes a namespace that loses a protected path. With regular expressions, equal paths can differ in their
-    /// requests or precedence, so some requests could reach another path of the namespace without the access controls.
-    /// </summary>
-    private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner)
-    {
-        if (!ingress.ControlsAccess || !(shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
-            return;
-        closedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
-            $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "
-                + $"{ingress.Key}, which conflicts with Ingress {winner.Key} on {shared.Description}.",
-            "Remove that path from one of the two Ingresses."));
-    }
-
-    /// <returns>At most one default backend.</returns>
-    private List<(IngressState Ingress, PathSpec Path)> SelectDefaultBackend(
-        List<(IngressState Ingress, PathSpec Path)> paths)
-    {
-        // For unknown hosts, an Ingress that consists of a default backend precedes those that also have rules.
-        var candidates = shared.All
-            .Where(entry => entry.Ingress.DefaultBackend is not null)
-            .Where(entry => entry.Spec.HasRule || shared.Host.Length == 0)
-            .OrderByDescending(entry => entry.Spec.HasRule);
-        var winner = paths.Where(entry => entry.Path.Identity == (false, "/"))
-            .Select(entry => entry.Ingress).FirstOrDefault();
-        var selected = new List<(IngressState, PathSpec)>();
-        foreach (var (ingress, spec) in candidates)
-        {
-            if (shared.Host.Length > 0 && !shared.IsOfOwner(ingress))
-            {
-                shared.ReportOtherOwner(ingress, "spec.defaultBackend");
-            }
-            else if (winner is null && (spec.HasRule || !IsBehindHostControls(ingress)))
-            {
-                winner = ingress;
-                selected.Add((ingress, ingress.DefaultBackend!));
-            }
-            else if (spec.HasRule && winner != ingress)
-            {
-                shared.Report(
-                    ingress, RoutingReason.IngressConflict,
-                    $"spec.defaultBackend is not used for {shared.Description}, because Ingress {winner!.Key} receives "
-                        + "all requests that match no other path.",
-                    "Remove spec.defaultBackend, or use another host.");
-            }
-        }
-
-        return selected;
-    }
-
-    /// <summary>
-    /// Returns whether the hosts of an Ingress have access controls that requests for an unknown host would bypass.
-    /// That is assumed for a host on which the Ingress is rejected.
-    /// </summary>
-    private bool IsBehindHostControls(IngressState ingress) => ingress.ValidatesClients
-        || ingress.Hosts.Where(spec => spec.HasRule).Select(spec => findHost(spec.Host))
-            .Any(host => !host.ServesNamespace(ingress.Key.Namespace) || host.ClientValidator is not null
-                || host.FindProtectedSibling(ingress) is not null);
-
     /// <summary>Resolves the access controls of an Ingress that depend on other Ingresses.</summary>
     private void CheckAccessControls(IngressState ingress)
     {
         if (!ingress.IsUsable)
             return;
         var isSolver = shared.IsSolver(ingress);
-        if (!isSolver && closedNamespaces.TryGetValue(ingress.Key.Namespace, out var conflict))
+        if (!isSolver && selection.ClosedNamespaces.TryGetValue(ingress.Key.Namespace, out var conflict))
         {
             Deny(ingress, conflict);
         }
@@ -228,12 +108,13 @@ internal sealed class HostRules
     private IEnumerable<HttpRule> CreateDefaultRules(IngressState ingress, PathSpec path)
     {
         var rule = CreateRule(ingress, path);
-        if (shared.IsOfOwner(ingress) || !shared.UsesRegex(ingress))
+        if (path == ingress.DefaultBackend && (shared.IsOfOwner(ingress) || !shared.UsesRegex(ingress)))
             return Canaries.Split(rule, ingress, path);
 
-        // A PathPrefix match would outrank the expressions of the same namespace that have no literal prefix.
+        // A PathPrefix match would outrank the expressions of a guest that have no literal prefix.
         var match = new HttpRouteMatch(new HttpPathMatch(MatchTypes.StringPrefix, "/"));
-        return Canaries.Split(rule with { Matches = [match], PrefixPrecedence = 0 }, ingress, path);
+        rule = rule with { Matches = [match], PrefixPrecedence = 0 };
+        return path == ingress.DefaultBackend ? Canaries.Split(rule, ingress, path) : [rule];
     }
 
     /// <param name="exactRivals">The namespaces of all paths that are not exact, by pattern.</param>
@@ -242,9 +123,9 @@ internal sealed class HostRules
     {
         var rule = CreateRule(ingress, path);
         var rivals = path.Identity.IsExact ? exactRivals[path.Pattern] : [];
-        if (!shared.UsesRegex(ingress) || rivals.Contains(ingress.Key.Namespace))
+        if (!shared.UsesRegex(ingress) || (!ingress.IsNginxClass && rivals.Contains(ingress.Key.Namespace)))
         {
-            if (path.Match.Type == MatchTypes.StringPrefix && path.Path.AsSpan().ContainsAny("*(|[^"))
+            if (!path.Identity.IsExact && path.Path.AsSpan().ContainsAny("*(|[^"))
             {
                 shared.Report(
                     ingress, RoutingReason.SettingIgnored,
@@ -256,7 +137,7 @@ internal sealed class HostRules
         }
 
         // The path of another namespace must neither take the exact path nor remove the expression.
-        var exactRules = rivals.Any() ? Canaries.Split(rule, ingress, path) : [];
+        var exactRules = rivals.Any(ns => ns != ingress.Key.Namespace) ? Canaries.Split(rule, ingress, path) : [];
         return [.. exactRules, .. CreateRegexRules(rule, ingress, path)];
     }
 
@@ -264,7 +145,7 @@ internal sealed class HostRules
     {
         rule = rule with
         {
-            Matches = [new HttpRouteMatch(shared.GetMatch(ingress, path))],
+            Matches = [new HttpRouteMatch(selection.GetMatch(ingress, path))],
             PrefixPrecedence = precedences.Assign(ingress, path),
         };
         if (ingress.Mode != IngressMode.Served || path.Expression.Error is not { } cause)
@@ -341,9 +222,12 @@ internal sealed class HostRules
         if (hostPolicies.TryGetValue(ingress, out var hostPolicy)
             && (!skipsLogin || hostPolicy == IngressNames.DenyAllPolicy))
             policies.Add(hostPolicy);
+        var isEmptyRoot = ingress.DefaultBackend is null && path == ingress.Root;
+        if (isEmptyRoot)
+            policies.Add(IngressNames.NotFoundPolicy);
         policies.AddRange(ingress.PolicyParts.Select(part => part.Name));
 
-        var rule = ingress.IsUsable
+        var rule = ingress.IsUsable && !isEmptyRoot
             ? PathRules.Create(ingress, path, shared.UsesRegex(ingress))
             : PathRules.CreateWithoutBackend(ingress, path);
         return rule with

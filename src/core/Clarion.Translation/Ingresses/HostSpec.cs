@@ -54,6 +54,9 @@ internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Back
     /// <summary>The path in canonical form, so that two spellings of one path conflict.</summary>
     public string Path => Match.Value!;
 
+    /// <summary>Whether the path is the prefix <c>/</c>.</summary>
+    public bool IsRoot => Match is { Type: "PathPrefix", Value: "/" };
+
     /// <summary>Whether the path sends HTTP-01 challenges to a solver of cert-manager.</summary>
     public bool LeadsToSolver =>
         IsAcmePath(Path) && Service?.Name.StartsWith(SolverPrefix, StringComparison.Ordinal) == true;

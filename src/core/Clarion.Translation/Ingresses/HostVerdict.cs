@@ -38,6 +38,7 @@ internal sealed class HostVerdict
         Requests =
         [
             .. requests.OrderBy(request => request.Ingress.Ingress.Metadata.CreationTimestamp)
+                .ThenByDescending(request => GetNginxTiebreaker(request.Ingress), StringComparer.Ordinal)
                 .ThenBy(request => request.Ingress.Key),
         ];
         var assigned = settings?.Assignments.GetValueOrDefault(key.Host);
@@ -134,6 +135,10 @@ internal sealed class HostVerdict
             ? request.Namespace == Ranking[0] && HasConsent(request.Namespace)
             : AllowsPaths(request.Namespace);
     }
+
+    /// <summary>Among Ingresses that were created in the same second, ingress-nginx prefers the last name.</summary>
+    private static string GetNginxTiebreaker(IngressState state) =>
+        state is { IsNginxClass: true, Ingress.Metadata.CreationTimestamp: not null } ? state.Key.ToString() : "";
 
     private static string? SelectNewOwner(List<HostRequest> requests, HostVerdict? reservation, string? previous) =>
         requests.Where(request => request.IsSite && request.IsServed)

@@ -59,8 +59,13 @@ internal static class IngressCharges
                 meter.AddExpression(expression);
                 meter.AddMatchCost(spec.Host, expression.InstructionCount);
             }
+        }
 
-            if (path != state.DefaultBackend && state.Parsed.FindRewrite(path) is { } rewrite)
+        if (NginxLocations.NeedsEmptyRoot(state, spec))
+            AddRule(meter, state, PathRules.CreateWithoutBackend(state, state.Root));
+        foreach (var path in meter.Visit(state.Settings.UsesRegex ? NginxLocations.GetRewrittenPaths(state, spec) : []))
+        {
+            if (state.Parsed.FindRewrite(path) is { } rewrite)
             {
                 meter.AddExpression(rewrite.Expression);
                 meter.AddConfig(rewrite.Policy, SnapshotJson.Default.ProxyPolicy);

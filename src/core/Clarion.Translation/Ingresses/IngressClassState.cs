@@ -106,6 +106,8 @@ internal sealed class IngressClassState
         yield return CreatePolicy(IngressNames.HttpsRedirectPolicy, new ProxyPolicy { RedirectsToHttps = true });
         yield return CreatePolicy(IngressNames.CleartextPolicy, new ProxyPolicy { RedirectsToHttps = false });
         yield return CreatePolicy(IngressNames.DenyAllPolicy, ProxyPolicy.DenyAll);
+        yield return CreatePolicy(
+            IngressNames.NotFoundPolicy, new ProxyPolicy { DirectResponse = new DirectResponseRule(404) });
 
         // This listener responds with 404 to the hosts that no Ingress names.
         var listener = new GatewayListener("default", "", [], DefaultCertificates) { Tls = Tls };

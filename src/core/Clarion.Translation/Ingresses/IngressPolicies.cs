@@ -37,7 +37,8 @@ internal sealed class IngressPolicies
         hasLogin = settings.BasicAuth is not null || settings.ExternalAuth is not null;
         if (ingress.Hosts.Any(spec => spec.Paths.Exists(SkipsLogin)))
             Add(ChallengeName, "permanent-redirect or temporal-redirect", settings.Policy);
-        foreach (var path in ingress.Hosts.SelectMany(spec => spec.Paths))
+        var paths = ingress.Hosts.SelectMany(spec => NginxLocations.GetRewrittenPaths(ingress, spec));
+        foreach (var path in paths.DistinctBy(path => path.Index))
         {
             if (ingress.Parsed.FindRewrite(path) is { } rewrite)
                 Add(GetRewriteName(path), "rewrite-target", rewrite.Policy, rewrite.Expression);

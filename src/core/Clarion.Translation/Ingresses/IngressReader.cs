@@ -29,11 +29,16 @@ internal sealed class IngressReader
         this.usesRegex = usesRegex;
         foreach (var (index, rule) in ingress.Spec.Rules.Index())
             ReadRule(rule, $"spec.rules[{index}]");
+        const string Field = "spec.defaultBackend";
+        Root = new PathSpec(pathCount, new HttpPathMatch("PathPrefix", "/"), new BackendSpec(null, null, Field));
         if (ingress.Spec.DefaultBackend is { } backend)
         {
-            var source = AddBackend(backend, "spec.defaultBackend");
-            DefaultBackend = new PathSpec(pathCount, new HttpPathMatch("PathPrefix", "/"), source);
-            Hosts.TryAdd("", new HostSpec("") { HasRule = ingress.Spec.Rules.Count == 0 });
+            Root = Root with { Backend = AddBackend(backend, Field) };
+            DefaultBackend = Root;
+
+            // ingress-nginx sends unknown hosts only to an Ingress without rules.
+            if (!isNginxClass || ingress.Spec.Rules.Count == 0)
+                Hosts.TryAdd("", new HostSpec("") { HasRule = ingress.Spec.Rules.Count == 0 });
         }
 
         IngressTlsReader.AddTo(Hosts, ingress);
@@ -43,6 +48,9 @@ internal sealed class IngressReader
 
     /// <summary>The default backend as a path that matches every request, or null.</summary>
     public PathSpec? DefaultBackend { get; }
+
+    /// <summary>The path for unmatched requests: the default backend, or else a path without a backend.</summary>
+    public PathSpec Root { get; }
 
     /// <summary>The backends of all paths, followed by the default backend.</summary>
     public List<BackendSpec> Backends { get; } = [];
@@ -90,7 +98,9 @@ internal sealed class IngressReader
 
         if (path.PathType == "Exact")
             return new HttpPathMatch("Exact", value);
-        if (path.PathType == "Prefix" || value == "/")
+
+        // ingress-nginx treats ImplementationSpecific as Prefix.
+        if (isNginxClass || path.PathType == "Prefix" || value == "/")
             return new HttpPathMatch("PathPrefix", value);
         return new HttpPathMatch(MatchTypes.StringPrefix, value);
     }

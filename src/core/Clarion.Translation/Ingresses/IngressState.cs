@@ -51,7 +51,7 @@ internal sealed class IngressState
 
         // A mistyped value must not keep a protected expression from matching its requests.
         if (HasAccessControl && FindProblem("use-regex")?.Kind == AnnotationProblemKind.InvalidValue)
-            Settings = Settings with { UsesRegex = true };
+            Settings = Settings with { UsesRegex = true, DeclaresRegex = true };
 
         ValidatesClients = Settings.ClientValidation is not null
             || (!Settings.IsPassthrough && FindProblem("auth-tls-secret")?.FailsClosed == true);
@@ -99,6 +99,9 @@ internal sealed class IngressState
 
     /// <inheritdoc cref="IngressReader.DefaultBackend"/>
     public PathSpec? DefaultBackend => spec.DefaultBackend;
+
+    /// <inheritdoc cref="IngressReader.Root"/>
+    public PathSpec Root => spec.Root;
 
     /// <summary>The backend of the annotation <c>default-backend</c>, or null.</summary>
     public Backend? Fallback { get; private set; }
@@ -151,7 +154,8 @@ internal sealed class IngressState
     /// <summary>The usable certificates, by Secret. Empty unless the Ingress is served.</summary>
     public Dictionary<ObjectKey, ListenerCertificate> Certificates { get; private set; } = [];
 
-    private bool HasAccessControl => Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
+    /// <summary>Whether the Ingress requests an access control. The budget verdict does not matter.</summary>
+    public bool HasAccessControl => Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
         || Settings is { BasicAuth: not null } or { ExternalAuth: not null } or { ClientValidation: not null }
         || Settings.Policy is { SourceRanges: not null } or { RateLimits: not null } or { ConnectionLimit: not null };
 

@@ -50,7 +50,11 @@ internal sealed class ParsedIngress(Ingress ingress)
     public IngressReader GetSpec(bool isNginxClass, bool usesRegex)
     {
         if (spec is null || specOptions != (isNginxClass, usesRegex))
+        {
             spec = new IngressReader(ingress, isNginxClass, usesRegex);
+            rewritesByPath = null;
+        }
+
         specOptions = (isNginxClass, usesRegex);
         return spec;
     }
@@ -58,7 +62,13 @@ internal sealed class ParsedIngress(Ingress ingress)
     /// <summary>Returns the effect of <c>rewrite-target</c> on a path, or null if the path is not rewritten.</summary>
     public PathRewrite? FindRewrite(PathSpec path)
     {
-        if (Settings.Rewrite is not { } rewrite || path.Pattern == rewrite.Target || path.Expression.Error is not null)
+        // A fixed redirect precedes the rewrite.
+        if (Settings is not { Rewrite: { } rewrite, Policy.RegexRedirect: null } || path.Expression.Error is not null)
+            return null;
+
+        // ingress-nginx compares the target with a plain prefix again after it has appended the slash.
+        var isTarget = path.Pattern == rewrite.Target;
+        if (isTarget && !(specOptions.IsNginxClass && NginxLocations.AppendsSlash(Settings, path)))
             return null;
         rewritesByPath ??= [];
         if (rewritesByPath.TryGetValue(path.Index, out var cached))
@@ -67,7 +77,8 @@ internal sealed class ParsedIngress(Ingress ingress)
         // nginx replaces a group that the path does not have with nothing.
         var usedGroups = rewrite.Target.Split('$').Skip(1).Select(rest => rest[0] - '0').DefaultIfEmpty().Max();
         var missingGroups = Math.Max(usedGroups - PatternParser.ParseTree(path.Pattern, MaxGroups).CaptureCount, 0);
-        var pattern = path.Pattern + string.Concat(Enumerable.Repeat("()", missingGroups));
+        var pattern = (isTarget ? $"^{path.Pattern}/" : path.Pattern)
+            + string.Concat(Enumerable.Repeat("()", missingGroups));
         var policy = rewrite.AddTo(new ProxyPolicy(), pattern);
         var expression = ParsedExpression.Parse(policy) ?? new ParsedExpression(pattern.Length, 0, null);
         return rewritesByPath[path.Index] = new PathRewrite(policy, expression);

@@ -10,10 +10,48 @@ namespace Clarion.Translation.Ingresses;
 internal sealed class RegexPrecedences(
     SharedHost shared, IEnumerable<(IngressState Ingress, PathSpec Path)> servedPaths)
 {
+    private static readonly Comparer<string> PatternOrder = Comparer<string>.Create(
+        (left, right) => left.Length == right.Length ? string.CompareOrdinal(left, right) : left.Length - right.Length);
+
     /// <summary>The expression with the shortest literal prefix so far, for each namespace but the owner's.</summary>
     private readonly Dictionary<string, (int Precedence, string Pattern)> lowest = new(StringComparer.Ordinal);
 
+    /// <summary>The precedence of each protected prefix that <see cref="Sort"/> has moved forward.</summary>
+    private readonly Dictionary<PathSpec, int> raised = new(ReferenceEqualityComparer.Instance);
+
     private HashSet<string>? ownerStems;
+
+    /// <summary>
+    /// Sorts paths as ingress-nginx does: longer expressions first, and those of the same length in descending order.
+    /// In addition, a protected prefix such as <c>/api</c> competes as <c>/api/</c> with open paths such as
+    /// <c>/(.*)</c>. It never passes a path with an access control.
+    /// </summary>
+    public List<(IngressState Ingress, PathSpec Path)> Sort(List<(IngressState Ingress, PathSpec Path)> paths)
+    {
+        var sorted = new List<(IngressState, PathSpec)>();
+        var open = new Queue<(IngressState Ingress, PathSpec Path)>();
+        var nginxOrder = paths.OrderByDescending(entry => shared.IsOfOwner(entry.Ingress))
+            .ThenByDescending(entry => shared.UsesRegex(entry.Ingress) ? entry.Path.Pattern : "", PatternOrder);
+        foreach (var (ingress, path) in nginxOrder)
+        {
+            if (!ingress.ControlsAccess)
+            {
+                open.Enqueue((ingress, path));
+                continue;
+            }
+
+            var canPass = shared.IsOfOwner(ingress) && shared.UsesRegex(ingress) && path.Expression.IsSimple
+                && ShadowedPaths.RestrictsClients(ingress) && NginxLocations.AppendsSlash(ingress.Settings, path);
+            var withSlash = $"{path.Pattern}/";
+            while (open.TryPeek(out var next) && (!canPass || PatternOrder.Compare(next.Path.Pattern, withSlash) >= 0))
+                sorted.Add(open.Dequeue());
+            if (open.TryPeek(out var passed))
+                raised.Add(path, passed.Path.Pattern.Length);
+            sorted.Add((ingress, path));
+        }
+
+        return [.. sorted, .. open];
+    }
 
     /// <summary>
     /// Returns the precedence of a path, and reports the path if the owner receives its requests. The calls for one
@@ -22,7 +60,7 @@ internal sealed class RegexPrecedences(
     public int Assign(IngressState ingress, PathSpec path)
     {
         if (shared.IsOfOwner(ingress))
-            return path.Pattern.Length;
+            return raised.GetValueOrDefault(path, path.Pattern.Length);
         var ns = ingress.Key.Namespace;
         var literal = path.Expression.LiteralPrefix;
         var literalLength = literal.TrimEnd('/').Length;

@@ -36,7 +36,7 @@ internal static class ShadowedPaths
             if (!protectedIngresses.TryGetValue(candidate.Rule.Route, out var ingress))
                 continue;
             var path = GetPath(candidate.Rule);
-            var request = IsRegex(candidate.Rule) ? candidate.Expression!.SimplePrefix : path;
+            var request = IsRegex(candidate.Rule) ? candidate.Expression?.SimplePrefix ?? path : path;
             var meter = new MatchMeter(MaxStepsPerPath);
             if (request is not ['/', ..] || !candidate.Matches(request, meter))
                 continue;
@@ -54,7 +54,7 @@ internal static class ShadowedPaths
     }
 
     /// <summary>Client validation does not count, because it also protects the other paths of the host.</summary>
-    private static bool RestrictsClients(IngressState ingress) => ingress.TrafficPolicies.NeedsGuard(null)
+    public static bool RestrictsClients(IngressState ingress) => ingress.TrafficPolicies.NeedsGuard(null)
         || ingress.Settings is { BasicAuth: not null } or { ExternalAuth: not null }
             or { Policy.SourceRanges: not null };
 

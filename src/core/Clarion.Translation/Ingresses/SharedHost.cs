@@ -28,7 +28,11 @@ internal sealed class SharedHost
         All = [.. byIsCanary[false]];
         Canaries = [.. byIsCanary[true]];
         WithRules = [.. All.Where(entry => entry.Spec.HasRule).Select(entry => entry.Ingress)];
-        regexNamespaces = [.. WithRules.Where(state => state.Settings.UsesRegex).Select(state => state.Key.Namespace)];
+        regexNamespaces =
+        [
+            .. WithRules.GroupBy(state => state.Key.Namespace)
+                .Where(states => NginxLocations.UseRegex(host, [.. states])).Select(states => states.Key),
+        ];
     }
 
     public string Host { get; }

@@ -245,7 +245,7 @@ internal sealed class IngressCluster : IAsyncDisposable
         var key = new ObjectKey((string?)metadata["namespace"] ?? "", (string)metadata["name"]!);
         var createdAt = informer.Store.TryGet(key, out var existing) ? existing.Metadata.CreationTimestamp : null;
         lastVersion++;
-        metadata["creationTimestamp"] = $"{(createdAt ?? DateTimeOffset.UnixEpoch.AddSeconds(lastVersion)):s}Z";
+        metadata["creationTimestamp"] ??= $"{(createdAt ?? DateTimeOffset.UnixEpoch.AddSeconds(lastVersion)):s}Z";
         metadata["uid"] = key.ToString();
         metadata["generation"] = lastVersion;
         metadata["resourceVersion"] = $"{lastVersion}";

@@ -103,6 +103,8 @@ internal sealed class IngressSource : IMigrationSource
         var result = simulation.Translate(ingresses, className, isPermissive: true);
         var withDefaults = simulation.Translate(ingresses, className, isPermissive: false);
         ListSharedHosts(candidates, result.Ingresses, className);
+        if (isNginx)
+            NginxPathDifferences.Report(candidates.Select(entry => (entry.Report, entry.Ingress, entry.Settings)));
         var denied = FindDeniedRoutes(result.Snapshot);
         var servedHosts = result.Snapshot.Ports.SelectMany(port => port.AllListeners)
             .SelectMany(listener => listener.Rules, (listener, rule) => (rule.Route, listener.Hostname)).ToHashSet();

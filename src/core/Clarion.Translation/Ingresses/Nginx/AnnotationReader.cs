@@ -20,7 +20,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     private readonly HashSet<string> acknowledgedNames =
     [
         .. AnnotationSyntax.Split(annotations.GetValueOrDefault(Annotations.AcknowledgeUnsupported) ?? "")
-            .Select(name => name.Contains('/', StringComparison.Ordinal) ? name : NginxAnnotations.Prefix + name),
+            .Select(name => name.AsSpan().ContainsAny('/', '.') ? name : NginxAnnotations.Prefix + name),
     ];
 
     public List<AnnotationProblem> Problems { get; } = [];

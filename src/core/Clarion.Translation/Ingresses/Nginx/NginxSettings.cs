@@ -29,8 +29,11 @@ public sealed record NginxSettings
 
     public NginxRewrite? Rewrite { get; init; }
 
-    /// <summary>Whether the paths are regular expressions, because of <c>use-regex</c> or a rewrite.</summary>
+    /// <summary>Whether the paths can be regular expressions, because of <c>use-regex</c> or a rewrite.</summary>
     public bool UsesRegex { get; init; }
+
+    /// <summary>The value of <c>use-regex</c>.</summary>
+    public bool DeclaresRegex { get; init; }
 
     /// <summary>Further hostnames for the rules, in lowercase. They can be wildcards.</summary>
     public IReadOnlyList<string> ServerAliases { get; init; } = [];
@@ -77,6 +80,9 @@ public sealed record NginxRedirects(
 /// <summary>The value of <c>rewrite-target</c>: a path or a URL, with capture groups of the Ingress path.</summary>
 public sealed record NginxRewrite(string Target)
 {
+    /// <summary>Whether the target is a URL.</summary>
+    public bool IsRedirect => Target.StartsWith("http", StringComparison.Ordinal);
+
     /// <summary>Adds the rewrite for one path to a policy. As in nginx, a URL is a redirect with 302.</summary>
     /// <param name="path">The path of the Ingress rule, which must be a valid regular expression.</param>
     public ProxyPolicy AddTo(ProxyPolicy policy, string path)
@@ -85,7 +91,7 @@ public sealed record NginxRewrite(string Target)
         if (path == Target)
             return policy;
         var pattern = $"(?i){path}";
-        return Target.StartsWith("http", StringComparison.Ordinal)
+        return IsRedirect
             ? policy with { RegexRedirect = policy.RegexRedirect ?? new RegexRedirectRule(pattern, Target) }
             : policy with { RegexRewrite = new RegexRewriteRule(pattern, Target) };
     }

@@ -32,6 +32,7 @@ internal static class RoutingAnnotations
     public static NginxSettings Read(AnnotationReader reader, NginxSettings settings)
     {
         var rewrite = ReadRewrite(reader);
+        var declaresRegex = reader.ReadBoolean("use-regex") == true;
         var aliases = reader.ReadList(
             "server-alias",
             alias => AnnotationSyntax.IsHostname(alias is ['*', '.', .. var domain] ? domain : alias),
@@ -46,7 +47,8 @@ internal static class RoutingAnnotations
                 reader.ReadBoolean("from-to-www-redirect") == true),
             Rewrite = rewrite,
             // An unusable target counts too, because a protected path would otherwise stop matching its requests.
-            UsesRegex = reader.ReadBoolean("use-regex") == true || reader.HasValue("rewrite-target"),
+            UsesRegex = declaresRegex || reader.HasValue("rewrite-target"),
+            DeclaresRegex = declaresRegex,
             ServerAliases = [.. (aliases ?? []).Select(alias => alias.ToLowerInvariant()).Distinct()],
             IsPassthrough = reader.ReadBoolean("ssl-passthrough") == true,
             Canary = ReadCanary(reader),

@@ -22,23 +22,19 @@ internal static class UnreadAnnotations
         "limit", "waf", "modsec", "owasp", "app-protect", "acl", "satisfy",
     ];
 
-    /// <summary>Traefik's conventional public entry points. Any other one may be reachable only internally.</summary>
-    private static readonly string[] PublicEntryPoints = ["web", "websecure", "http", "https"];
-
     public static void Report(AnnotationReader reader)
     {
         var unknownCount = 0;
         foreach (var (annotation, rawValue) in reader.Unread.ToList())
         {
             var value = rawValue ?? "";
-            if (annotation.Split('/', 2) is not [var prefix, var name])
-                continue;
+            var name = annotation.Split('/', 2)[^1];
             AnnotationProblem? problem = null;
             if (IngressAnnotationPrefixes.FindUnsupportedProduct(annotation) is { } product)
             {
                 problem = DescribeForeign(annotation, name, value, product);
             }
-            else if (prefix + "/" == Annotations.ClarionPrefix
+            else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
                 && annotation is not (Annotations.AcknowledgeUnsupported or Annotations.ShareHostsWith))
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
@@ -108,17 +104,15 @@ internal static class UnreadAnnotations
         var fix = NginxAnnotationCatalog.Find(name) is { Support: AnnotationSupport.Supported }
             ? $"Use {NginxAnnotations.Prefix}{name} instead."
             : "Use a TrafficPolicy instead, or remove the annotation.";
-        var namesPrivateEntryPoint = name == "router.entrypoints"
-            && value.Split(',', StringSplitOptions.TrimEntries).Except(PublicEntryPoints).Any();
         return new AnnotationProblem(
             AnnotationProblemKind.Unsupported, annotation, value,
             $"Annotation {annotation} belongs to {product} and is not supported.", fix)
         {
-            CouldRestrictAccess =
-                (HasAccessKeyword(name) || namesPrivateEntryPoint) && !string.IsNullOrWhiteSpace(value),
+            CouldRestrictAccess = !ForeignAnnotations.IsHarmless(name, value),
         };
     }
 
-    private static bool HasAccessKeyword(string name) =>
+    /// <summary>Returns whether the name of an annotation suggests an access control.</summary>
+    public static bool HasAccessKeyword(string name) =>
         AccessKeywords.Any(keyword => name.Contains(keyword, StringComparison.OrdinalIgnoreCase));
 }

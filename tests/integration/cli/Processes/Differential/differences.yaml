@@ -78,12 +78,6 @@
   nginx: set_cookie in balancer/sticky.lua uses the path of the rule by default.
   explanation: Traefik uses /.
 
-- name: string-prefix
-  nginx: >-
-    updateServerLocations in location.go leaves an ImplementationSpecific path as it is, so it matches any URL that
-    starts with it.
-  explanation: Traefik matches whole path segments.
-
 - name: trailing-slash
   nginx: >-
     buildLocation in template.go keeps the trailing slash, and nginx redirects to a location that has a trailing slash

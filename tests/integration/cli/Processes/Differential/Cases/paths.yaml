@@ -36,10 +36,7 @@
     - {send: GET http://paths.example/prefixed, expect: {status: 404}}
     - {send: GET http://paths.example/prefix/deep/a, expect: {backend: second GET /prefix/deep/a}}
     - {send: GET http://paths.example/loose/a, expect: {backend: web GET /loose/a}}
-    - send: GET http://paths.example/loosely
-      expect: {backend: web GET /loosely, status: 200}
-      traefik: {status: 404}
-      because: [string-prefix]
+    - {send: GET http://paths.example/loosely, expect: {status: 404}}
     - {send: GET http://paths.example/empty, expect: {status: 503}}
     - send: GET http://paths.example/missing
       expect: {status: 500}

@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+
+namespace Clarion.Tests.Integration.Commands.Migrate;
+
+/// <summary>Tests the reports on path selection, and on the annotations of other proxies.</summary>
+public sealed class MigratePathTests
+{
+    private const string Nginx = "nginx.ingress.kubernetes.io/";
+    private const string Private = $"{Nginx}allowlist-source-range: 192.0.2.1";
+
+    [Theory]
+    [InlineData("/app/(.*)", $"{Nginx}rewrite-target: /$1", "stay encoded")]
+    [InlineData("/", $"{Nginx}app-root: /app", "omits the port")]
+    [InlineData("/api", "", "double slashes")]
+    public async Task Difference_is_reported_only_for_an_affected_Ingress(string path, string annotation, string text)
+    {
+        Assert.Contains(text, await MigrateAsync(Create("a", path, annotation)), StringComparison.Ordinal);
+        Assert.DoesNotContain(text, await MigrateAsync(Create("a", "/", "")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Missing_health_endpoint_is_reported() =>
+        Assert.Contains("/healthz", await MigrateAsync(Create("a", "/", "")), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("/", $"{Nginx}use-regex: 'true'", true)]
+    [InlineData("/api/", "", true)]
+    [InlineData("/", $"{Nginx}rewrite-target: /", false)]
+    public async Task Protected_path_is_not_checked_if_another_namespace_affects_it(
+        string path, string annotation, bool isReported)
+    {
+        var output = await MigrateAsync(Create("a", "/api", Private), Create("b", path, annotation));
+
+        Assert.Equal(isReported, GetImpacts(output, "isolates their paths").Contains("notChecked"));
+    }
+
+    [Theory]
+    [InlineData("pomerium", "ingress.pomerium.io/allow_any_authenticated_user")]
+    [InlineData("kong", "konghq.com/plugins")]
+    [InlineData("apisix", "k8s.apisix.apache.org/allowlist-source-range")]
+    public async Task Access_control_of_another_proxy_is_reported_as_lost(string className, string annotation)
+    {
+        var output = await MigrateAsync(Create("a", "/", $"{annotation}: x", className));
+
+        Assert.Contains("accessControl", GetImpacts(output, annotation));
+    }
+
+    private static IEnumerable<string?> GetImpacts(string output, string text) =>
+        JsonNode.Parse(output)!["objects"]!.AsArray().SelectMany(report => report!["lost"]!.AsArray())
+            .Where(loss => loss!.ToJsonString().Contains(text, StringComparison.Ordinal))
+            .Select(loss => (string?)loss!["impact"]);
+
+    private static async Task<string> MigrateAsync(params string[] documents) =>
+        (await CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents))).Output;
+
+    private static string Create(string ns, string path, string annotations, string className = "nginx") => $$"""
+        apiVersion: networking.k8s.io/v1
+        kind: Ingress
+        metadata: {namespace: {{ns}}, name: site, annotations: { {{annotations}} } }
+        spec:
+          ingressClassName: {{className}}
+          rules:
+            - host: shop.example
+              http:
+                paths: [{path: '{{path}}', pathType: Prefix, backend: {service: {name: web, port: {number: 80} } } }]
+        """;
+}

@@ -1,0 +1,63 @@
+namespace Clarion.Tests.Integration.Proxy.Fuzzing.Locations;
+
+/// <summary>An Ingress with at most one rule. Its Service and the realm of its login are named after its ID.</summary>
+/// <param name="Host">The host of the rule, which can be empty, or null if there is no rule.</param>
+/// <param name="CreatedAt">The creation time, in seconds.</param>
+internal sealed record GeneratedIngress(string Id, string? Host, int CreatedAt, List<(string Type, string Path)> Paths)
+{
+    public bool HasDefaultBackend { get; init; }
+
+    public bool HasLogin { get; init; }
+
+    public bool UsesRegex { get; init; }
+
+    public string? RewriteTarget { get; init; }
+
+    public string? Redirect { get; init; }
+}
+
+/// <summary>Generates the Ingresses of a host from few paths, so that they often overlap.</summary>
+internal sealed class IngressGenerator(int seed)
+{
+    public static readonly string[] Ids = ["one", "two", "three", "four"];
+
+    private static readonly string[] Types = ["Exact", "Prefix", "Prefix", "ImplementationSpecific"];
+
+    private static readonly string[] Paths =
+    [
+        "/", "/", "/api", "/api", "/api/", "/API", "/api/v1", "/api-keys", "/a", "/a.i", "/(.*)", "/.*",
+        "/api(/|$)(.*)", "/api/v[0-9]+", "/api$", "/other|/v1",
+    ];
+
+    private readonly Random random = new(seed);
+
+    /// <summary>Creates Ingresses whose configuration nginx accepts.</summary>
+    public List<GeneratedIngress> Create(string host)
+    {
+        while (true)
+        {
+            var paths = random.GetItems(Paths, random.Next(2, 7));
+            var ingresses = Ids.Take(random.Next(Ids.Length) + 1).Select(id => Create(id, host, paths)).ToList();
+            if (!new NginxServerModel(host, ingresses).HasDuplicateLocations)
+                return ingresses;
+        }
+    }
+
+    private GeneratedIngress Create(string id, string host, string[] paths)
+    {
+        var hasRule = host.Length > 0 || IsChosen(75);
+        var count = hasRule && IsChosen(85) ? random.Next(1, 4) : 0;
+        var entries = random.GetItems(Types, count).Zip(random.GetItems(paths, count)).ToList();
+        string[] targets = ["/", "/", "/$1", "/new/$2", "/api", "/api/", "http://new.example/$1"];
+        return new GeneratedIngress(id, hasRule ? host : null, random.Next(4), entries)
+        {
+            HasDefaultBackend = !hasRule || IsChosen(20),
+            HasLogin = IsChosen(35),
+            UsesRegex = IsChosen(12),
+            RewriteTarget = IsChosen(20) ? targets[random.Next(targets.Length)] : null,
+            Redirect = hasRule && IsChosen(8) ? $"http://{id}.example/" : null,
+        };
+    }
+
+    private bool IsChosen(int percent) => random.Next(100) < percent;
+}

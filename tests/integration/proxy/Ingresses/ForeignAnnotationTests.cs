@@ -1,0 +1,49 @@
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
+
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
+
+/// <summary>Tests Ingresses that have the annotations of another proxy.</summary>
+public sealed class ForeignAnnotationTests : AnnotationTest
+{
+    private static readonly string Rules = $"rules: [{Rule("shop", "Prefix / web")}]";
+
+    [Theory]
+    [InlineData("ingress.pomerium.io/allow_any_authenticated_user", "true")]
+    [InlineData("ingress.pomerium.io/allow_public_unauthenticated_access", "false")]
+    [InlineData("konghq.com/plugins", "login")]
+    [InlineData("konghq.com/methods", "GET")]
+    [InlineData("plugins.konghq.com", "login")]
+    [InlineData("k8s.apisix.apache.org/allowlist-source-range", "192.0.2.0/24")]
+    [InlineData("haproxy.org/cr-backend", "a/rules")]
+    [InlineData("haproxy-ingress.github.io/future-setting", "x")]
+    [InlineData("ingress.appscode.com/auth-type", "basic")]
+    [InlineData("projectcontour.io/tls-minimum-protocol-version", "1.3")]
+    [InlineData("nginx.org/listen-ports", "8443")]
+    [InlineData("nginx.org/mergeable-ingress-type", "minion")]
+    [InlineData("custom.nginx.org/allowed-ips", "192.0.2.1")]
+    [InlineData("alb.ingress.kubernetes.io/inbound-cidrs", "192.0.2.0/24")]
+    public async Task Annotation_of_a_known_proxy_fails_closed_until_it_is_acknowledged(string name, string value)
+    {
+        Cluster.PutIngress("a/site", Rules, $"{name}: '{value}'");
+        await AssertOutcomesAsync("http://shop/ -> 500");
+        AssertProblem("a/site", name);
+
+        Cluster.PutIngress("a/site", Rules, $"{name}: '{value}', clarion-lb.dev/acknowledge-unsupported: {name}");
+
+        await AssertOutcomesAsync("http://shop/ -> a/web");
+    }
+
+    [Theory]
+    [InlineData("ingress.pomerium.io/allow_public_unauthenticated_access", "true")]
+    [InlineData("konghq.com/strip-path", "true")]
+    [InlineData("haproxy.org/timeout-server", "5s")]
+    [InlineData("projectcontour.io/websocket-routes", "/")]
+    [InlineData("nginx.org/client-max-body-size", "0")]
+    public async Task Harmless_annotation_is_only_reported(string name, string value)
+    {
+        Cluster.PutIngress("a/site", Rules, $"{name}: '{value}'");
+
+        await AssertOutcomesAsync("http://shop/ -> a/web");
+        AssertProblem("a/site", name);
+    }
+}
