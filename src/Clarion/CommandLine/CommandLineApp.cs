@@ -7,6 +7,7 @@ using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
 using Clarion.Commands.Layer2;
 using Clarion.Commands.Migrate;
+using Clarion.Commands.Migrate.Verify;
 using Clarion.Commands.Plan;
 using Clarion.Commands.Validate;
 using Clarion.Proxy;
@@ -78,7 +79,7 @@ internal static class CommandLineApp
             PlanCommand.Create(invocation),
             new ValidateCommand(invocation),
             new DiagCommand(invocation));
-        root.AddGroup("Migrate", new MigrateCommand(invocation));
+        root.AddGroup("Migrate", new MigrateCommand(invocation) { new VerifyCommand(invocation) });
         root.AddGroup(
             "Components", new ControllerCommand(), new SpeakerCommand(), new GatewayControllerCommand(),
             new GatewayProxyCommand());

@@ -18,6 +18,12 @@ internal static class ExitCode
     /// <summary>The command found no problem, but could not check everything.</summary>
     public const int Inconclusive = 4;
 
+    /// <summary>A request that works with the old proxy fails with Clarion.</summary>
+    public const int RequestsBroken = 5;
+
+    /// <summary>The responses of the old proxy and Clarion differ, but no request is exposed or broken.</summary>
+    public const int ResponsesDiffer = 6;
+
     /// <summary>The command was interrupted before it had a result. Shells use 128 + SIGINT for this.</summary>
     public const int Interrupted = 130;
 }

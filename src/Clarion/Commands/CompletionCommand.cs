@@ -117,7 +117,7 @@ internal static class CompletionCommand
                 optionAwaitingValue = FindOptionWithValue(command, word);
             else if (command.Subcommands.FirstOrDefault(child => child.Name == word) is { } subcommand)
                 command = subcommand;
-            else if (command.Subcommands.Count > 0)
+            else if (command.Subcommands.Count > 0 && command.Arguments.Count == 0)
                 return [];
         }
 

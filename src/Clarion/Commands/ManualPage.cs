@@ -12,6 +12,8 @@ internal static class ManualPage
         ("2", "The command line is invalid. Nothing was done."),
         ("3", "The API server was unreachable or denied access."),
         ("4", "The check command found no failure, but could not verify that clients can connect."),
+        ("5", "The migrate verify command found a request that stops working."),
+        ("6", "The migrate verify command found only other differences."),
         ("130", "The command was interrupted before it produced output. With --watch, an interrupt exits with 0."),
     ];
 

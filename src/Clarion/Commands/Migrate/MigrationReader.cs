@@ -70,6 +70,15 @@ internal sealed class MigrationReader
             "If you replace a proxy, compare both with \"clarion migrate verify\"."));
     }
 
+    /// <summary>Lists resources in a cluster. Resources that are not installed are skipped.</summary>
+    public async Task ReadResourcesAsync(
+        ClusterSession session, IEnumerable<SourceResource> resources, CancellationToken cancellationToken)
+    {
+        var results = await Task.WhenAll(resources.Select(resource => ListAsync(session, resource, cancellationToken)));
+        Objects.AddRange(results.SelectMany(result => result.Objects));
+        Gaps.AddRange(results.Select(result => result.Gap).OfType<InputGap>().Distinct());
+    }
+
     private static IEnumerable<string> FindFiles(string path)
     {
         if (!Directory.Exists(path))

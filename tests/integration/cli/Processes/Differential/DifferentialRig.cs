@@ -18,7 +18,7 @@ internal sealed class DifferentialRig : IAsyncDisposable
     private const int ControllerPort = 9000;
 
     /// <summary>The first proxy port that the controller allocates. The port for HTTPS is the next one.</summary>
-    private const int ProxyHttpPort = 20_000;
+    public const int ProxyHttpPort = 20_000;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
@@ -45,18 +45,21 @@ internal sealed class DifferentialRig : IAsyncDisposable
 
     public ProbeClient Traefik { get; }
 
+    public TestServer Server => server!;
+
     public string Logs => $"Controller:\n{string.Join('\n', controllerLogs.Warnings)}\n"
         + $"Proxy:\n{proxy?.Output}{proxy?.Error}\nTraefik:\n{traefik?.Output}{traefik?.Error}";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>Starts both products after all objects exist, so that their first configuration is complete.</summary>
-    public async Task StartAsync(CaseTable table)
+    public async Task StartAsync(CaseTable table, params string[] traefikArguments)
     {
         await backends.StartAsync();
         server = await LocalApiServer.StartAsync(TestTools.Folder);
         await new ClusterObjects(server).CreateAsync([.. table.Ingresses, new("ready.example")], certificates);
-        traefik = CreateTraefikCommand(server).Start();
+        var command = CreateTraefikCommand(server);
+        traefik = (command with { Arguments = [.. command.Arguments, .. traefikArguments] }).Start();
         controllerRun = RunControllerAsync(server);
         await WriteProxyCredentialsAsync(server);
         proxy = new Command(

@@ -1,0 +1,160 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Clarion.Distribution;
+using Clarion.Migration.Verification;
+
+namespace Clarion.Commands.Migrate.Verify;
+
+/// <summary>
+/// Sends requests to one proxy, regardless of what their hostnames resolve to. Each request has a new connection.
+/// The client sends no credentials or cookies, follows no redirects, and reads no body.
+/// </summary>
+internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
+{
+    /// <summary>The timeout for a connection, and then for the TLS handshake and the response headers.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private static readonly UriCreationOptions VerbatimPath = new()
+    {
+        DangerousDisablePathAndQueryCanonicalization = true,
+    };
+
+    /// <summary>The ports that were closed at the start. Each further attempt could take the full timeout.</summary>
+    private readonly Dictionary<int, ProbeResponse> closedPorts = [];
+
+    public ProxyAddress Address => address;
+
+    /// <summary>The endpoints that <see cref="CheckPortsAsync"/> has reached.</summary>
+    public HashSet<EndPoint> Endpoints { get; } = [];
+
+    /// <summary>The most recent failure to connect to a port that was open at the start, or null.</summary>
+    public string? ConnectionError { get; private set; }
+
+    /// <summary>Connects to both ports without sending a request.</summary>
+    /// <returns>The error if neither port is open, or null.</returns>
+    public async Task<string?> CheckPortsAsync(CancellationToken cancellationToken)
+    {
+        foreach (var port in new[] { address.HttpPort, address.HttpsPort })
+        {
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            if (await ConnectAsync(socket, port, cancellationToken) is { } failure)
+                closedPorts[port] = failure;
+            else
+                Endpoints.Add(socket.RemoteEndPoint!);
+        }
+
+        return Endpoints.Count == 0 ? closedPorts[address.HttpsPort].Error : null;
+    }
+
+    public async Task<ProbeResponse> SendAsync(ProbeRequest request, CancellationToken cancellationToken)
+    {
+        var port = address.GetPort(request.UsesTls);
+        if (closedPorts.TryGetValue(port, out var closed))
+            return closed;
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        if (await ConnectAsync(socket, port, cancellationToken) is { } failure)
+        {
+            ConnectionError = failure.Error;
+            return failure;
+        }
+
+        ServerCertificate? presented = null;
+        using var handler = CreateHandler(socket);
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+        {
+            // The request contains no secret, so an invalid certificate is recorded instead of rejected.
+            presented = certificate is null ? null : DescribeCertificate(certificate, chain, errors);
+            return presented is not null;
+        };
+        var response = await ExchangeAsync(handler, request, cancellationToken);
+        return response with { Certificate = presented };
+    }
+
+    private static SocketsHttpHandler CreateHandler(Socket socket)
+    {
+        var isUsed = false;
+        return new SocketsHttpHandler
+        {
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            MaxResponseDrainSize = 0,
+            SslOptions = { CertificateChainPolicy = ChainPolicies.Create(null), AllowTlsResume = false },
+            ConnectCallback = (_, _) =>
+            {
+                // The handler retries if the connection closes early, which would bypass the rate limit.
+                if (isUsed)
+                    throw new IOException("The proxy closed the connection");
+                isUsed = true;
+                return ValueTask.FromResult<Stream>(new NetworkStream(socket, ownsSocket: true));
+            },
+        };
+    }
+
+    private static ServerCertificate DescribeCertificate(
+        X509Certificate certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        List<string> problems = [];
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+            problems.Add("wrong hostname");
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
+            problems.Add("untrusted");
+        if (chain?.ChainStatus.Any(entry => entry.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true)
+            problems.Add("expired or not yet valid");
+        return new ServerCertificate(
+            certificate.Subject, certificate.GetCertHashString(HashAlgorithmName.SHA256), problems);
+    }
+
+    private static ProbeResponse Fail(ProbeFailure failure, string error) =>
+        new(0) { Failure = failure, Error = error.TrimEnd('.') };
+
+    private async Task<ProbeResponse?> ConnectAsync(Socket socket, int port, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            await socket.ConnectAsync(address.Host, port, linked.Token);
+            return null;
+        }
+        catch (Exception exception) when (exception is SocketException or NotSupportedException)
+        {
+            return Fail(ProbeFailure.Unreachable, exception.Message);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return Fail(ProbeFailure.Unreachable, "Connection timed out");
+        }
+    }
+
+    private async Task<ProbeResponse> ExchangeAsync(
+        SocketsHttpHandler handler, ProbeRequest request, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var invoker = new HttpMessageInvoker(handler, disposeHandler: false);
+        using var message = new HttpRequestMessage(
+            request.IsHead ? HttpMethod.Head : HttpMethod.Get, new Uri(request.Url, in VerbatimPath));
+        message.Headers.UserAgent.ParseAdd("clarion-verify");
+        message.Headers.Accept.ParseAdd("*/*");
+        try
+        {
+            using var response = await invoker.SendAsync(message, linked.Token);
+            var headers = from header in response.Headers.NonValidated
+                          from value in header.Value
+                          select (header.Key.ToLowerInvariant(), value);
+            return new ProbeResponse((int)response.StatusCode) { Headers = [.. headers] };
+        }
+        catch (HttpRequestException exception)
+        {
+            return Fail(ProbeFailure.Rejected, exception.GetBaseException().Message);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return Fail(ProbeFailure.Timeout, $"Timed out after {Timeout.TotalSeconds:0} s");
+        }
+    }
+}

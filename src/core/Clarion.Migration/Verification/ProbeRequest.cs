@@ -1,0 +1,28 @@
+namespace Clarion.Migration.Verification;
+
+/// <summary>A request that is sent to both proxies.</summary>
+/// <param name="Object">The title of the object from which the request was derived.</param>
+/// <param name="Host">A valid hostname, for SNI and the Host header.</param>
+/// <param name="Path">A percent-encoded path that starts with a slash.</param>
+public sealed record ProbeRequest(string Object, string Host, string Path, bool UsesTls)
+{
+    /// <summary>Whether the method is HEAD instead of GET.</summary>
+    public bool IsHead { get; init; }
+
+    /// <summary>Whether the host is outside the rules, so that neither proxy is expected to serve it.</summary>
+    public bool IsUnknownHost { get; init; }
+
+    /// <summary>Whether the object configures TLS for the host.</summary>
+    public bool ExpectsTls { get; init; }
+
+    public string Url => $"{(UsesTls ? "https" : "http")}://{Host}{Path}";
+
+    /// <summary>Formats a command for a POSIX shell that sends the request to a proxy.</summary>
+    public string FormatCurlCommand(ProxyAddress proxy) =>
+        $"curl {(IsHead ? "-Ik" : "-ik")} --path-as-is --noproxy '*' "
+        + $"--connect-to {Quote($"::{proxy.FormatEndpoint(UsesTls)}")} {Quote(Url)}";
+
+    public override string ToString() => $"{(IsHead ? "HEAD" : "GET")} {Url}";
+
+    private static string Quote(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

@@ -1,0 +1,38 @@
+namespace Clarion.Migration.Verification;
+
+/// <summary>The result of sending a <see cref="ProbeRequest"/> to one proxy. The content is untrusted.</summary>
+/// <param name="Status">The status code, or 0 if there is a <see cref="Failure"/>.</param>
+public sealed record ProbeResponse(int Status)
+{
+    public ProbeFailure Failure { get; init; }
+
+    /// <summary>The cause of the failure, or null.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>The response headers, with lowercase names.</summary>
+    public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
+
+    public ServerCertificate? Certificate { get; init; }
+
+    public IEnumerable<string> GetHeaders(string name) =>
+        Headers.Where(header => header.Name == name).Select(header => header.Value);
+}
+
+/// <summary>The reason why a request got no response.</summary>
+public enum ProbeFailure
+{
+    None,
+
+    /// <summary>The TCP connection failed.</summary>
+    Unreachable,
+
+    /// <summary>The proxy ended the TLS handshake or the connection, as it does without a client certificate.</summary>
+    Rejected,
+
+    Timeout,
+}
+
+/// <summary>The certificate that a proxy presented.</summary>
+/// <param name="Fingerprint">The SHA-256 hash in hexadecimal.</param>
+/// <param name="Problems">The reasons why a client would reject the certificate, such as "wrong hostname".</param>
+public sealed record ServerCertificate(string Subject, string Fingerprint, IReadOnlyList<string> Problems);

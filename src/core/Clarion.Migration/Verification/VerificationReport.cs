@@ -1,0 +1,104 @@
+namespace Clarion.Migration.Verification;
+
+/// <summary>The result of comparing two proxies.</summary>
+public sealed class VerificationReport
+{
+    /// <param name="comparisons">The requests that both proxies have received at least once.</param>
+    /// <param name="stopReason">The reason why the run ended early, or null.</param>
+    public VerificationReport(RequestPlan plan, IReadOnlyList<RequestComparison> comparisons, string? stopReason)
+    {
+        PlannedCount = plan.Requests.Count;
+        ComparedCount = comparisons.Count(item => item.Observations.Any(observation => observation.Status > 0));
+        Differences =
+        [
+            .. comparisons.SelectMany(item => item.Differences, (item, difference) => (item.Request, difference))
+                .OrderBy(entry => entry.difference.Kind),
+        ];
+
+        List<CoverageGap> gaps = [];
+        if (stopReason is not null)
+            gaps.Add(new CoverageGap(null, $"The run stopped early. {stopReason}", IsInconclusive: true));
+        else
+            gaps.AddRange(FindUnservedHosts(comparisons));
+        gaps.AddRange(comparisons.SelectMany(FindGaps));
+        gaps.AddRange(plan.Gaps);
+        gaps.AddRange(InherentLimits.Select(detail => new CoverageGap(null, detail, IsInconclusive: false)));
+        Gaps = [.. gaps.Distinct()];
+    }
+
+    public int PlannedCount { get; }
+
+    /// <summary>The number of requests to which at least one proxy responded.</summary>
+    public int ComparedCount { get; }
+
+    /// <summary>The confirmed differences, starting with the most serious kind.</summary>
+    public IReadOnlyList<(ProbeRequest Request, ResponseDifference Difference)> Differences { get; }
+
+    public IReadOnlyList<CoverageGap> Gaps { get; }
+
+    /// <summary>Whether the run could have missed a difference that it was meant to find.</summary>
+    public bool IsInconclusive => Gaps.Any(gap => gap.IsInconclusive);
+
+    private static string[] InherentLimits =>
+    [
+        "Source ranges that include this machine. Run the command again from a network that must not have access.",
+        "Everything behind a login, response bodies, the choice of backend, and the headers that backends receive.",
+        "Methods other than GET and HEAD, CORS requests, rate and size limits, HTTP/2, gRPC, WebSocket, TCP and UDP.",
+        "Hosts and paths that no Ingress, HTTPRoute or IngressRoute names, such as those in snippets or files.",
+    ];
+
+    /// <summary>Counts the requests that have a difference of a kind.</summary>
+    public int CountRequests(DifferenceKind kind) =>
+        Differences.Where(entry => entry.Difference.Kind == kind).DistinctBy(entry => entry.Request).Count();
+
+    /// <summary>Finds the hosts for which equal responses prove nothing, as any two proxies would agree.</summary>
+    private static IEnumerable<CoverageGap> FindUnservedHosts(IReadOnlyList<RequestComparison> comparisons)
+    {
+        var known = comparisons.Where(item => !item.Request.IsUnknownHost).ToList();
+        if (known.Count == 0)
+            yield return new CoverageGap(null, "No host of a rule was compared.", IsInconclusive: true);
+        foreach (var host in known.GroupBy(item => item.Request.Host))
+        {
+            var expectsTls = host.Any(item => item.Request.ExpectsTls);
+            var relevant = host.Where(item => item.Request.UsesTls || !expectsTls);
+            if (relevant.SelectMany(item => item.Observations).Any(observation => observation.IsRouted))
+                continue;
+            yield return new CoverageGap(
+                host.Key,
+                $"Neither proxy served a page of the host{(expectsTls ? " over HTTPS" : "")}. Check the addresses "
+                    + "and the application, or test the host yourself and skip it with --exclude-host.",
+                IsInconclusive: true);
+        }
+    }
+
+    private static IEnumerable<CoverageGap> FindGaps(RequestComparison comparison)
+    {
+        var request = comparison.Request;
+        var subject = $"{request.Object}: {request}";
+        foreach (var difference in comparison.UnconfirmedDifferences)
+        {
+            yield return new CoverageGap(
+                $"{subject} (old: {difference.OldValue}, Clarion: {difference.NewValue})",
+                "Repeating the request did not confirm a difference. The application may be flaky, so try again.",
+                IsInconclusive: true);
+        }
+
+        if (request.IsUnknownHost)
+            yield break;
+        var responses = comparison.Observations.Select(observation => observation.Response).ToList();
+        if (responses.Any(response => response.Status is > 0 and < 500))
+            yield break;
+        if (responses.Any(response => response.Status >= 500 || response.Failure == ProbeFailure.Timeout))
+        {
+            yield return new CoverageGap(
+                subject, "The request failed on both proxies. Repair the application, or use --exclude-path.",
+                IsInconclusive: true);
+        }
+        else
+        {
+            yield return new CoverageGap(
+                request.Host, $"Neither proxy responded over {(request.UsesTls ? "HTTPS" : "HTTP")}.",
+                IsInconclusive: false);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+using System.Collections.Concurrent;
+using Clarion.CommandLine;
+using Clarion.Output;
+using Clarion.Testing.Network;
+using Clarion.Testing.Processes;
+
+namespace Clarion.Tests.Integration.Commands.Migrate.Verify;
+
+/// <summary>Runs <c>clarion migrate verify</c> against real nginx servers with planted differences.</summary>
+public sealed class VerifyNginxTests : IAsyncDisposable
+{
+    private const string Site = $"https://{NginxPair.Host}";
+    private const string BasicAuth = "auth_basic staff; auth_basic_user_file page;";
+    private const string Sso = "return 302 https://id.example/start?client_id=shop&state=$request_id&flow=$request_id;";
+    private const string HttpsOnly = "if ($scheme = http) { return 308 https://$host$request_uri; }";
+
+    private readonly NginxPair nginx = new();
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => nginx.DisposeAsync();
+
+    [Theory]
+    [InlineData(BasicAuth, "", "/api", "requires a login")]
+    [InlineData(BasicAuth, "return 302 /dashboard;", "/api", "requires a login")]
+    [InlineData(Sso, "", "/api", "requires a login")]
+    [InlineData(Sso, "return 302 /login;", "/api", "requires a login")]
+    [InlineData("return 302 /gate/$request_id;", "", "/api", "possibly to a login")]
+    [InlineData("return 302 https://id.example/;", "return 302 /home;", "/api", "possibly to a login")]
+    [InlineData("deny all;", "", "/api", "403")]
+    [InlineData("location /api { deny all; }", "location /api/ { deny all; }", "/api-keys", "403")]
+    [InlineData("location ~* ^/api { deny all; }", "location /api { deny all; }", "/API", "403")]
+    [InlineData("location = /api/ { return 404; }", "", "/api/", "404")]
+    [InlineData("ssl_verify_client on; ssl_client_certificate site;", "", "/api", "400")]
+    [InlineData("ssl_reject_handshake on;", "", "/api", "TLS handshake")]
+    [InlineData("return 444;", "", "/api", "connection")]
+    public async Task A_request_that_only_the_old_proxy_refuses_exits_with_1(
+        string old, string replacement, string path, string cause)
+    {
+        await nginx.StartAsync(old, replacement);
+
+        var run = await RunAsync($"--path {path} --exclude-path /api/clarion-verify");
+
+        run.AssertExitCode(1, cause);
+        run.AssertDifference("exposed", Site + path, cause);
+    }
+
+    [Theory]
+    [InlineData(HttpsOnly, "", 1, "requires HTTPS")]
+    [InlineData("", "return 502;", 5, "responds with 502")]
+    [InlineData("", Sso, 5, "redirects instead")]
+    [InlineData("", "ssl_reject_handshake on;", 5, "does not respond over HTTPS")]
+    [InlineData(BasicAuth, "deny all;", 5, "responds with 403")]
+    [InlineData(BasicAuth, "return 404;", 5, "instead of checking access")]
+    [InlineData(BasicAuth, "auth_basic guests; auth_basic_user_file page;", 6, "www-authenticate")]
+    [InlineData("add_header Strict-Transport-Security max-age=9;", "", 6, "strict-transport-security")]
+    [InlineData("add_header Set-Cookie 'a=1; Secure';", "add_header Set-Cookie a=1;", 6, "cookie")]
+    [InlineData("return 301 /a;", "return 301 /b;", 6, "redirect target")]
+    [InlineData("return 301 /a;", "return 308 /a;", 6, "status differs")]
+    [InlineData(Sso, "return 302 https://id.example/start?client_id=other;", 6, "client_id")]
+    [InlineData("return 302 /a;", "absolute_redirect off; return 302 /a;", 0, "")]
+    public async Task The_exit_code_names_the_kind_of_difference(
+        string old, string replacement, int exitCode, string phrase)
+    {
+        await nginx.StartAsync(old, replacement);
+
+        (await RunAsync()).AssertExitCode(exitCode, phrase);
+    }
+
+    [Theory]
+    [InlineData("backend", 5, "wrong hostname")]
+    [InlineData("renewed", 6, "The certificate differs")]
+    public async Task Another_certificate_is_reported(string certificate, int exitCode, string phrase)
+    {
+        await nginx.StartAsync("", "", certificate);
+
+        (await RunAsync()).AssertExitCode(exitCode, phrase);
+    }
+
+    [Theory]
+    [InlineData("", 0, "Source ranges that include this machine")]
+    [InlineData(Sso, 0, "")]
+    [InlineData("add_header Content-Security-Policy \"script-src 'nonce-$request_id'\";", 0, "")]
+    [InlineData("return 404;", 4, "Neither proxy served")]
+    [InlineData("return 444;", 4, "Neither proxy served")]
+    [InlineData(HttpsOnly + "ssl_reject_handshake on;", 4, "Neither proxy served")]
+    [InlineData("if ($scheme = http) { return 503; }", 4, "failed on both")]
+    [InlineData("if ($connection ~ [02468]$) { return 500; }", 4, "flaky")]
+    public async Task Equal_proxies_succeed_only_with_meaningful_responses(string both, int exitCode, string phrase)
+    {
+        await nginx.StartAsync(both, both);
+
+        (await RunAsync()).AssertExitCode(exitCode, phrase);
+    }
+
+    [Theory]
+    [InlineData("if ($host !~ shop) { return 404; }", "", "Unknown host")]
+    [InlineData("deny all;", "if ($connection !~ [01]$) { return 403; }", "403")]
+    public async Task Serving_an_unknown_host_or_only_some_attempts_exits_with_1(
+        string old, string replacement, string phrase)
+    {
+        await nginx.StartAsync(old, replacement);
+
+        (await RunAsync("--path /")).AssertExitCode(1, phrase);
+    }
+
+    [Fact]
+    public async Task The_first_429_stops_the_run()
+    {
+        await nginx.StartAsync("return 429;", "");
+
+        (await RunAsync()).AssertExitCode(4, "with 429");
+
+        Assert.Single(await nginx.ReadRequestsAsync());
+    }
+
+    [Fact]
+    public async Task Requests_are_paced_and_have_no_cookies_and_follow_no_redirects()
+    {
+        const string Redirect = "add_header Set-Cookie a=1; return 302 /next;";
+        await nginx.StartAsync(Redirect, Redirect);
+        var time = new RecordingTime();
+
+        var run = await CliRun.RunAsync(GetArguments("--yes --rate 100 --path /api-keys"), time: time);
+
+        run.AssertExitCode(0, "Comparing request 1 of 2");
+        Assert.Equal(Enumerable.Repeat("GET /api-keys - -", 4), await nginx.ReadRequestsAsync());
+        Assert.Equal(4, time.Delays.Count(delay => delay == TimeSpan.FromMilliseconds(10)));
+    }
+
+    [Theory]
+    [InlineData("--rate 1000", 2, "add --yes")]
+    [InlineData("--dry-run --yes", 0, "/api-keys")]
+    [InlineData("--yes --host typo.example", 4, "no requests")]
+    [InlineData("--yes --exclude-path cron", 2, "Invalid value")]
+    public async Task No_request_is_sent_without_a_confirmed_plan(string options, int exitCode, string phrase)
+    {
+        await nginx.StartAsync("", "");
+
+        (await CliRun.RunAsync(GetArguments(options), input: "y\n")).AssertExitCode(exitCode, phrase);
+
+        Assert.Empty(await nginx.ReadRequestsAsync());
+    }
+
+    [Theory]
+    [InlineData("y\n", 0)]
+    [InlineData("\n", 2)]
+    public async Task The_prompt_defaults_to_no(string reply, int expected)
+    {
+        await nginx.StartAsync("", "");
+        var terminal = new Terminal(new StringReader(reply), TextWriter.Null, TextWriter.Null) { CanPrompt = true };
+
+        var exitCode = await CommandLineApp.RunAsync(
+            GetArguments("--rate 1000"), new Invocation(terminal, TimeProvider.System, "clarion"), Cancellation);
+
+        Assert.Equal(expected, exitCode);
+        Assert.Equal(expected == 0, (await nginx.ReadRequestsAsync()).Length > 0);
+    }
+
+    [Fact]
+    public async Task An_unreachable_proxy_or_two_names_for_one_proxy_fail()
+    {
+        await nginx.StartAsync("", "");
+        var alias = nginx.NewAddress.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+        var closed = $"127.0.0.1:{FreePorts.Closed},1";
+
+        (await CliRun.RunAsync(GetArguments("--yes", old: alias))).AssertExitCode(2, "same address");
+        (await CliRun.RunAsync(GetArguments("--yes", old: closed))).AssertExitCode(3, "Cannot connect");
+
+        Assert.Empty(await nginx.ReadRequestsAsync());
+    }
+
+    [Fact]
+    public async Task An_unreadable_file_makes_the_result_inconclusive()
+    {
+        await nginx.StartAsync("", "");
+
+        var run = await CliRun.RunAsync(GetArguments($"--yes --rate 1000 {nginx.WriteFile("bad.yaml", "a: [")}"));
+
+        run.AssertExitCode(4, "bad.yaml");
+    }
+
+    [Fact]
+    public async Task Hostile_text_controls_neither_the_shell_nor_the_terminal()
+    {
+        const string Path = @"/a';echo$(id)`id`\e[2J\r\n{b}";
+        const string Encoded = "/a';echo$(id)%60id%60%1B%5B2J%0D%0A%7Bb%7D";
+        await nginx.StartAsync("add_header X-Frame-Options '\e[2J';", "");
+
+        var text = await CliRun.RunAsync(GetArguments("--yes --rate 1000", Path));
+        var json = await CliRun.RunAsync(GetArguments("--yes --rate 1000 -o json", Path));
+        var difference = json.AssertDifference("other", Site + Encoded, "x-frame-options");
+        await Command.Bash($"{difference["newCommand"]}").RunOrThrowAsync(Cancellation);
+
+        Assert.DoesNotContain('\e', text.ToString());
+        var requests = await nginx.ReadRequestsAsync();
+        Assert.Equal($"GET {Encoded} - -", requests[0]);
+        Assert.Equal(requests[0], requests[^1]);
+    }
+
+    private Task<CliRun> RunAsync(string filter = "--path /api-keys") =>
+        CliRun.RunAsync(GetArguments($"--yes --rate 1000 -o json {filter}"));
+
+    private string[] GetArguments(string options, string path = "/api", string? old = null)
+    {
+        var file = nginx.WriteFile("ingress.yaml", $$"""
+            kind: Ingress
+            metadata: {name: shop, namespace: shop}
+            spec:
+              rules:
+              - host: {{NginxPair.Host}}
+                http: {paths: [{path: "{{path}}", pathType: Prefix}]}
+            """);
+        return $"migrate verify {file} --old {old ?? nginx.OldAddress} --new {nginx.NewAddress} {options}".Split(' ');
+    }
+
+    private sealed class RecordingTime : TimeProvider
+    {
+        public ConcurrentQueue<TimeSpan> Delays { get; } = new();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Delays.Enqueue(dueTime);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+}
