@@ -2787,6 +2787,19 @@ spec:
                         maxItems: 32
                     description: "The changes to the headers of responses to clients."
                 description: "Modifies request and response headers."
+              ingressOverrides:
+                type: object
+                properties:
+                  acmeChallenges:
+                    type: boolean
+                    description: "Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth. Defaults to false."
+                  allowList:
+                    type: boolean
+                    description: "Whether the annotation allowlist-source-range or whitelist-source-range replaces sourceRanges.allow. Defaults to false."
+                  bodySize:
+                    type: boolean
+                    description: "Whether the annotation proxy-body-size replaces limits.bodySize. Defaults to false."
+                description: "Lets Ingresses override some access controls of this policy. For IngressClasses only."
               jwt:
                 type: object
                 properties:

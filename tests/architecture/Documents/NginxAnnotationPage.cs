@@ -7,7 +7,12 @@ namespace Clarion.Tests.Architecture.Documents;
 internal static partial class NginxAnnotationPage
 {
     public static string Render() =>
-        RenderGroup(
+        "## Differences from ingress-nginx\n\n"
+        + "`clarion migrate` reports each difference for the objects that it affects.\n\n"
+        + string.Concat(NginxDifferences.General.Select(text => $"- {FormatText(text)}\n")) + "\n"
+        + RenderDifferences("Annotation", NginxDifferences.Annotations)
+        + RenderDifferences("ConfigMap key", NginxDifferences.ConfigKeys)
+        + RenderGroup(
             "Supported annotations", AnnotationSupport.Supported, ["Effect", "Requires", "Fails closed if invalid"],
             info => [info.Description, info.Requires ?? "", info.CouldRestrictAccess ? "Yes" : "No"])
         + RenderGroup(
@@ -20,6 +25,17 @@ internal static partial class NginxAnnotationPage
                 info.Description, info.Alternative!, info.CouldRestrictAccess ? "Yes" : "No",
                 info.HarmlessValue is { } value ? $"`{value}`" : "",
             ]);
+
+    private static string RenderDifferences<T>(string header, IEnumerable<NginxDifference<T>> differences)
+    {
+        var rows = differences.Select(difference => new[]
+        {
+            string.Join(", ", difference.Names.Split(' ').Select(name => $"`{name}`")),
+            FormatText(difference.Detail),
+            FormatText(difference.Fix),
+        });
+        return GeneratedPage.FormatTable([header, "Difference", "Action"], rows);
+    }
 
     private static string RenderGroup(
         string title, AnnotationSupport support, string[] headers, Func<AnnotationInfo, string[]> getCells)

@@ -37,7 +37,7 @@ internal static class IngressSettings
     public static List<PolicySetting> Merge(
         Ingress ingress, EffectivePolicy effective, IReadOnlyList<PolicySetting> policySettings)
     {
-        var settings = policySettings.ToList();
+        var settings = policySettings.Select(setting => ApplyOverrides(setting, effective)).ToList();
         var policyNames = settings.Select(setting => $"{setting.Policy}").ToHashSet();
         var ownPolicies = effective.Policies.Where(entry => !policyNames.Contains(entry.Name))
             .Select(entry => entry.Policy).ToList();
@@ -69,6 +69,20 @@ internal static class IngressSettings
         if (effective.DeniesAll && !settings.Exists(setting => setting.Field == EffectiveField.DenyAll))
             settings.Add(new PolicySetting(EffectiveField.DenyAll, "Ingress or its class", null, IsOverridden: false));
         return settings;
+    }
+
+    /// <summary>Marks a default of the class that the rule overrides.</summary>
+    private static PolicySetting ApplyOverrides(PolicySetting setting, EffectivePolicy effective)
+    {
+        var policy = effective.Policies.FirstOrDefault(entry => entry.Name == $"{setting.Policy}").Policy;
+        return (setting.Field, policy) switch
+        {
+            ("sourceRanges", { SourceRanges: null }) or ("limits.bodySize", { MaxBodyBytes: null })
+                or ("externalAuth", { ExternalAuth: null }) => setting with { IsOverridden = true },
+            ("sourceRanges", { SourceRanges.Allow: null }) =>
+                setting with { Value = new JsonObject { ["deny"] = setting.Value?["deny"]?.DeepClone() } },
+            _ => setting,
+        };
     }
 
     /// <param name="defaultOrigin">The origin if the Ingress has none of the annotations.</param>

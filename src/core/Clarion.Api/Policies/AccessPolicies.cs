@@ -104,6 +104,17 @@ public sealed record ConnectionLimitPolicy(
     [property: OneOf("ClientIP", "Header")] string? Key = null,
     [property: Length(1, 256), Rule(1, PolicyRules.HeaderName, PolicyRules.HeaderNameMessage)] string? Header = null);
 
+/// <summary>The access controls of a class that every Ingress can override for its own paths.</summary>
+/// <param name="AllowList">
+/// Whether the annotation allowlist-source-range or whitelist-source-range replaces sourceRanges.allow. Defaults to
+/// false.
+/// </param>
+/// <param name="BodySize">Whether the annotation proxy-body-size replaces limits.bodySize. Defaults to false.</param>
+/// <param name="AcmeChallenges">
+/// Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth. Defaults to false.
+/// </param>
+public sealed record IngressOverridesPolicy(bool? AllowList = null, bool? BodySize = null, bool? AcmeChallenges = null);
+
 /// <summary>The size limits of requests.</summary>
 /// <param name="BodySize">The maximum size of a request body, such as 10Mi. By default, there is no limit.</param>
 /// <param name="HeaderSize">

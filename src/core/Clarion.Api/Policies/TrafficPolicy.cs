@@ -84,6 +84,9 @@ public sealed record TrafficPolicySpec
 
     /// <summary>Configures the LoadBalancer Service of a Gateway. For Gateways only.</summary>
     public ServicePolicy? Service { get; init; }
+
+    /// <summary>Lets Ingresses override some access controls of this policy. For IngressClasses only.</summary>
+    public IngressOverridesPolicy? IngressOverrides { get; init; }
 }
 
 /// <summary>An object to which a TrafficPolicy applies.</summary>

@@ -40,7 +40,13 @@ internal static class StrictJson
     {
         if ((value is null && !property.IsGetNullable) || (value is IEnumerable<object?> items && items.Contains(null)))
             throw new JsonException($"The field {property.Name} lacks a value.");
-        if (value is Enum && !Enum.IsDefined(value.GetType(), value))
+        var isKnown = value switch
+        {
+            OverridableControls controls => OverridableControls.All.HasFlag(controls),
+            Enum => Enum.IsDefined(value.GetType(), value),
+            _ => true,
+        };
+        if (!isKnown)
             throw new JsonException($"The field {property.Name} has the unknown value {value}.");
     }
 

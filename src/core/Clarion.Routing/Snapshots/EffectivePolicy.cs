@@ -5,6 +5,7 @@ namespace Clarion.Routing.Snapshots;
 /// <summary>
 /// The policies that apply to a request or connection. Access controls and headers are cumulative
 /// (<see cref="GetAll"/>). For the other settings, the most specific policy wins (<see cref="Find"/>).
+/// An overridden control (<see cref="ProxyPolicy.Overrides"/>) is absent from its policy.
 /// </summary>
 public sealed class EffectivePolicy
 {
@@ -66,9 +67,33 @@ public sealed class EffectivePolicy
     /// <remarks>In <see cref="Create"/>, the closure would also be allocated for routes without policies.</remarks>
     private static EffectivePolicy Resolve(IReadOnlyDictionary<string, ProxyPolicy> policies, string[] names)
     {
+        var resolved = new List<(string Name, ProxyPolicy Policy)>(names.Length);
+        var overrides = OverridableControls.None;
+
         // A policy with several targets applies once, with the precedence of its most specific target.
-        var distinctNames = Enumerable.Reverse(names).Distinct(StringComparer.Ordinal).Reverse();
-        return new EffectivePolicy(
-            [.. distinctNames.Select(name => (name, policies.GetValueOrDefault(name) ?? ProxyPolicy.DenyAll))]);
+        foreach (var name in Enumerable.Reverse(names).Distinct(StringComparer.Ordinal))
+        {
+            var policy = policies.GetValueOrDefault(name) ?? ProxyPolicy.DenyAll;
+            resolved.Add((name, RemoveControls(policy, overrides & policy.Overridable)));
+            overrides |= policy.Overrides;
+        }
+
+        resolved.Reverse();
+        return new EffectivePolicy([.. resolved]);
+    }
+
+    private static ProxyPolicy RemoveControls(ProxyPolicy policy, OverridableControls controls)
+    {
+        if (controls.HasFlag(OverridableControls.AllowList))
+        {
+            var denied = policy.SourceRanges?.Deny;
+            policy = policy with { SourceRanges = denied is null ? null : new SourceRangeRule(Deny: denied) };
+        }
+
+        if (controls.HasFlag(OverridableControls.BodySize))
+            policy = policy with { MaxBodyBytes = null };
+        if (controls.HasFlag(OverridableControls.ExternalAuth))
+            policy = policy with { ExternalAuth = null };
+        return policy;
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Clarion.Api.Gateways;
 
 namespace Clarion.Routing.Snapshots;
@@ -54,4 +55,12 @@ public sealed record ProxyPolicy
     public HttpHeaderFilter? ResponseHeaders { get; init; }
 
     public CompressionRule? Compression { get; init; }
+
+    /// <summary>The controls of this policy that a more specific policy can override.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public OverridableControls Overridable { get; init; }
+
+    /// <summary>The <see cref="Overridable"/> controls of less specific policies that this policy replaces.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public OverridableControls Overrides { get; init; }
 }

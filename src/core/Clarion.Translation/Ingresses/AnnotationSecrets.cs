@@ -22,6 +22,7 @@ internal sealed class AnnotationSecrets
     public const int MaxSize = 64 * 1024;
 
     private const string CaKey = "ca.crt";
+    private const string RevocationListKey = "ca.crl";
 
     private readonly GatewayObjects objects;
     private readonly Func<PolicyContext> createContext;
@@ -34,7 +35,7 @@ internal sealed class AnnotationSecrets
         if (settings.BasicAuth is { } auth)
             BasicAuth = Read("auth-secret", auth.Secret, secret => ReadUsers(auth, secret));
         if (settings.ClientValidation is { } clients)
-            ClientValidation = Read("auth-tls-secret", clients.Secret, secret => clients.ToSnapshot(ReadCa(secret)));
+            ClientValidation = Read("auth-tls-secret", clients.Secret, secret => ReadClientCa(clients, secret));
         if (settings.Backend.Tls is { } tls)
             BackendTls = Read("proxy-ssl-secret", tls.Secret, secret => ReadBackendTls(tls, secret, metadata.Key));
     }
@@ -90,6 +91,19 @@ internal sealed class AnnotationSecrets
         }
 
         return null;
+    }
+
+    /// <summary>Rejects a revocation list, because the proxy would accept the certificates on it.</summary>
+    private ClientValidation ReadClientCa(NginxClientValidation clients, NamedSecret secret)
+    {
+        if (secret.Content.Entries?.GetValueOrDefault(RevocationListKey) is { Length: > 0 })
+        {
+            secret.Context.RejectReference(
+                $"Secret {secret.Key} has a revocation list in key {RevocationListKey}, which Clarion cannot enforce.",
+                "Exclude the revoked clients with a new CA or with auth-tls-match-cn, and then remove the key.");
+        }
+
+        return clients.ToSnapshot(ReadCa(secret));
     }
 
     private string ReadCa(NamedSecret secret)

@@ -40,7 +40,7 @@ internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Back
     private const string AcmePrefix = "/.well-known/acme-challenge/";
 
     /// <summary>The start of the names that cert-manager generates for the Services of its solvers.</summary>
-    private const string SolverPrefix = "cm-acme-http-solver-";
+    public const string SolverPrefix = "cm-acme-http-solver-";
 
     /// <summary>The path as a regular expression, for hosts that use them.</summary>
     public PathExpression Expression { get; init; } = new("/");

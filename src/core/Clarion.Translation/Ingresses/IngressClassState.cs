@@ -35,8 +35,8 @@ internal sealed class IngressClassState
             !service.IsSideBySide && service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
         IsNginxCompatible = service.FindAnnotation(IngressClassAnnotations.NginxCompatible) == "true";
         ServesNginx = IsNginxCompatible || selector.Find(IngressClassSelector.NginxClassName)?.Metadata.Name == Name;
-        Policies = binder.Bind(
-            "IngressClass", service.Class.Metadata.Key, TargetFeatures.All & ~TargetFeatures.Service, _ => null);
+        const TargetFeatures Features = (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass;
+        Policies = binder.Bind("IngressClass", service.Class.Metadata.Key, Features, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
         DefaultCertificate = ReadDefaultCertificate(objects);
         AuthServices = ReadAuthServices();

@@ -33,10 +33,18 @@ internal sealed class IngressPolicies
             ExternalAuth = ingress.AuthUrl?.FixedServer,
             ErrorPages = CreateErrorPages(),
             RequestHeaders = CreateRequestHeaders(settings),
+            Overrides = ingress.Defaults.Overrides,
         });
-        hasLogin = settings.BasicAuth is not null || settings.ExternalAuth is not null;
+        hasLogin = settings.BasicAuth is not null || settings.ExternalAuth is not null
+            || ingress.Defaults.ExemptsChallenges;
         if (ingress.Hosts.Any(spec => spec.Paths.Exists(SkipsLogin)))
-            Add(ChallengeName, "permanent-redirect or temporal-redirect", settings.Policy);
+        {
+            Add(ChallengeName, "permanent-redirect or temporal-redirect", settings.Policy with
+            {
+                Overrides = ingress.Defaults.Overrides | OverridableControls.ExternalAuth,
+            });
+        }
+
         var paths = ingress.Hosts.SelectMany(spec => NginxLocations.GetRewrittenPaths(ingress, spec));
         foreach (var path in paths.DistinctBy(path => path.Index))
         {
@@ -67,7 +75,7 @@ internal sealed class IngressPolicies
     private string ChallengeName => $"{ingress.Name}/acme-challenge";
 
     /// <summary>
-    /// Returns whether a path is exempt from the login that the annotations require. ingress-nginx exempts all
+    /// Returns whether a path is exempt from the login of the annotations or the class. ingress-nginx exempts all
     /// challenge paths (<c>no-auth-locations</c>), even those that lead to the protected application.
     /// </summary>
     public bool SkipsLogin(PathSpec path) => hasLogin && path.LeadsToSolver;
@@ -76,8 +84,14 @@ internal sealed class IngressPolicies
     public string GetHostRedirectName(string host) => $"{ingress.Name}/redirect to {host}";
 
     /// <summary>Returns the names of the policies of a path, from the lowest precedence to the highest.</summary>
-    public IEnumerable<string> GetNames(PathSpec path) =>
-        new[] { SkipsLogin(path) ? ChallengeName : ingress.Name, GetRewriteName(path) }.Where(byName.ContainsKey);
+    public IEnumerable<string> GetNames(PathSpec path)
+    {
+        var names =
+            new[] { SkipsLogin(path) ? ChallengeName : ingress.Name, GetRewriteName(path) }.Where(byName.ContainsKey);
+
+        // The proxy detects near misses, such as /ADMIN for /admin, by comparing the policies that two rules name.
+        return ingress.Defaults.InheritedAllowList is { } inherited ? names.Prepend(inherited) : names;
+    }
 
     /// <summary>Returns the policy for <c>rewrite-target</c>, or null if the path is not rewritten.</summary>
     public ProxyPolicy? FindRewrite(PathSpec path) => byName.GetValueOrDefault(GetRewriteName(path));
@@ -111,8 +125,9 @@ internal sealed class IngressPolicies
         return hasClassPages ? null : [new ErrorPageRule(codes, new ResponseContent(""))];
     }
 
+    /// <summary>Adds a redirect that precedes the access controls of the Ingress, including an override.</summary>
     private void AddRedirect(string name, string annotation, RegexRedirectRule redirect) =>
-        Add(name, annotation, new ProxyPolicy { RegexRedirect = redirect });
+        Add(name, annotation, new ProxyPolicy { RegexRedirect = redirect, Overrides = ingress.Defaults.Overrides });
 
     /// <param name="annotation">The source of the policy's redirect or rewrite.</param>
     /// <param name="expression">The redirect or rewrite, if it has been parsed already.</param>

@@ -48,6 +48,7 @@ internal sealed class IngressState
         IsCanary = Settings.Canary is not null || FindProblem("canary")?.Kind == AnnotationProblemKind.InvalidValue;
         var features = IsCanary ? TargetFeatures.None : TargetFeatures.HttpRoute;
         TrafficPolicies = binder.Bind(IngressNames.Kind, Key, features, _ => null);
+        Defaults = new ClassDefaults(this);
 
         // A mistyped value must not keep a protected expression from matching its requests.
         if (HasAccessControl && FindProblem("use-regex")?.Kind == AnnotationProblemKind.InvalidValue)
@@ -59,7 +60,7 @@ internal sealed class IngressState
         Secrets = [.. Hosts.SelectMany(host => host.Secrets).Distinct()];
         if (!IsCanary)
             Aliases = HostAlias.CreateAll(Settings, Hosts);
-        NeedsGuard = Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
+        NeedsGuard = HasAccessControl
             || (Ingress.Metadata.Annotations?.Keys ?? []).Any(IngressAnnotationPrefixes.IsKnown);
     }
 
@@ -88,6 +89,8 @@ internal sealed class IngressState
     public bool IsCanary { get; }
 
     public TargetPolicies TrafficPolicies { get; }
+
+    public ClassDefaults Defaults { get; }
 
     public IEnumerable<HostSpec> Hosts => spec.Hosts.Values;
 
@@ -124,6 +127,9 @@ internal sealed class IngressState
     /// <summary>Whether the Ingress has an access control, or fails closed.</summary>
     public bool ControlsAccess => !IsUsable || HasAccessControl;
 
+    /// <summary>Whether <see cref="ControlsAccess"/> holds even without the default allow list of the class.</summary>
+    public bool ControlsAccessItself => !IsUsable || HasOwnAccessControl;
+
     /// <summary>Whether the Ingress requests client certificates, even if its settings are unusable.</summary>
     public bool ValidatesClients { get; }
 
@@ -154,8 +160,10 @@ internal sealed class IngressState
     /// <summary>The usable certificates, by Secret. Empty unless the Ingress is served.</summary>
     public Dictionary<ObjectKey, ListenerCertificate> Certificates { get; private set; } = [];
 
-    /// <summary>Whether the Ingress requests an access control. The budget verdict does not matter.</summary>
-    public bool HasAccessControl => Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
+    /// <summary>Whether the Ingress has or inherits an access control. The budget verdict does not matter.</summary>
+    public bool HasAccessControl => HasOwnAccessControl || Defaults.InheritedAllowList is not null;
+
+    private bool HasOwnAccessControl => Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
         || Settings is { BasicAuth: not null } or { ExternalAuth: not null } or { ClientValidation: not null }
         || Settings.Policy is { SourceRanges: not null } or { RateLimits: not null } or { ConnectionLimit: not null };
 
@@ -312,17 +320,7 @@ internal sealed class IngressState
             errors.Insert(0, IngressErrors.AddDenial(error).AtAnnotation(IngressAuthUrl.Annotation));
         }
 
-        var globalAuth =
-            Ingress.Metadata.Annotations?.GetValueOrDefault($"{NginxAnnotations.Prefix}enable-global-auth");
-        if (AnnotationSyntax.ParseBoolean(globalAuth) == false
-            && Class.Policies.ForObject.Any(binding => binding.Part!.Policy.ExternalAuth is not null))
-        {
-            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
-                $"Annotation {NginxAnnotations.Prefix}enable-global-auth cannot exempt the Ingress from the "
-                    + $"externalAuth of IngressClass {Class.Name}.",
-                "Use another IngressClass.").AtAnnotation($"{NginxAnnotations.Prefix}enable-global-auth"));
-        }
-
+        errors.AddRange(Defaults.FindWarnings());
         var hasNamedHost = Hosts.Any(host => host is { HasRule: true, Host.Length: > 0 });
         if (!hasNamedHost && (Settings.ServerAliases.Count > 0 || Settings.Redirects.RedirectsWww))
         {

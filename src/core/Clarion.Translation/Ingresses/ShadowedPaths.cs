@@ -22,7 +22,7 @@ internal static class ShadowedPaths
             return;
         var protectedIngresses = shared.WithRules.Where(state => RestrictsClients(state) && !shared.IsSolver(state))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
-        var openIngresses = shared.WithRules.Where(state => !state.ControlsAccess)
+        var openIngresses = shared.WithRules.Where(state => !state.ControlsAccessItself)
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
         if (protectedIngresses.Count == 0 || openIngresses.Count == 0)
             return;

@@ -90,9 +90,12 @@ internal sealed class SharedHost
     /// <summary>Returns another Ingress of the same namespace that controls access to the host, or null.</summary>
     public IngressState? FindProtectedSibling(IngressState ingress)
     {
-        protectedByNamespace ??=
-            WithRules.Where(state => state.ControlsAccess && !IsSolver(state)).ToLookup(state => state.Key.Namespace);
-        return protectedByNamespace[ingress.Key.Namespace].FirstOrDefault(other => other != ingress);
+        protectedByNamespace ??= WithRules.Where(state => state.ControlsAccess && !IsSolver(state))
+            .OrderByDescending(state => state.ControlsAccessItself).ToLookup(state => state.Key.Namespace);
+        var sibling = protectedByNamespace[ingress.Key.Namespace].FirstOrDefault(other => other != ingress);
+
+        // The default allow list of the class does not count if both Ingresses have it.
+        return sibling?.ControlsAccessItself == true || ingress.Defaults.OverridesAllowList ? sibling : null;
     }
 
     /// <summary>

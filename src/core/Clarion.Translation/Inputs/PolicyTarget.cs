@@ -34,9 +34,12 @@ internal enum TargetFeatures
     /// <summary>The target has a LoadBalancer Service.</summary>
     Service = 32,
 
+    /// <summary>The target is an IngressClass.</summary>
+    IngressClass = 64,
+
     /// <summary>The features of an HTTPRoute, a GRPCRoute or an Ingress.</summary>
     HttpRoute = Http | Tcp,
 
-    /// <summary>The features that let every field apply.</summary>
+    /// <summary>The features that let every field for Gateways apply.</summary>
     All = Http | Tcp | TlsTermination | Port | Service,
 }

@@ -57,6 +57,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         new PolicyField("upstream.reuseConnections", Http, spec => spec.Upstream?.ReuseConnections),
         new PolicyField("upstream.healthCheck", Tcp, spec => spec.Upstream?.HealthCheck),
         new PolicyField("upstream.hashBy", Http, spec => spec.Upstream?.HashBy) { AppliesToStreams = HashesClientIP },
+        new PolicyField("ingressOverrides", IngressClass, spec => spec.IngressOverrides),
         HeaderSize, AllowUnderscores, ClientIP, MinVersion, CipherSuites, DefaultCertificate, ForwardClientCertificate,
         ExternalTrafficPolicy, LoadBalancerClass,
     ];

@@ -7,12 +7,17 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Implements the HTTPRoute CORS filter (Fetch standard, section 3.3).</summary>
-internal sealed class CorsFilter(HttpCorsFilter filter) : IFilter
+/// <param name="matchesOneLabel">
+/// Whether a wildcard in an origin matches one DNS label, as in ingress-nginx, instead of one or more.
+/// </param>
+internal sealed class CorsFilter(HttpCorsFilter filter, bool matchesOneLabel) : IFilter
 {
     private const int DefaultMaxAgeSeconds = 5;
 
     public static CorsFilter? Create(HttpRule rule) =>
-        rule.Filters.FirstOrDefault(filter => filter.Cors is not null)?.Cors is { } cors ? new CorsFilter(cors) : null;
+        rule.Filters.FirstOrDefault(filter => filter.Cors is not null)?.Cors is { } cors
+            ? new CorsFilter(cors, matchesOneLabel: IngressNames.IsIngress(rule.Route))
+            : null;
 
     /// <summary>Adds the CORS headers to the response, and responds to a preflight request itself.</summary>
     public Task InvokeAsync(Exchange exchange, FilterChain next)
@@ -21,7 +26,7 @@ internal sealed class CorsFilter(HttpCorsFilter filter) : IFilter
         var requestHeaders = context.Request.Headers;
         var isPreflight = HttpMethods.IsOptions(context.Request.Method)
             && requestHeaders.AccessControlRequestMethod.Count > 0 && requestHeaders.Origin.Count > 0;
-        var headers = CreateResponseHeaders(requestHeaders, filter, isPreflight);
+        var headers = CreateResponseHeaders(requestHeaders, isPreflight);
         if (isPreflight)
             context.Response.StatusCode = StatusCodes.Status204NoContent;
         // The filter's headers replace any CORS headers from the endpoint.
@@ -37,8 +42,7 @@ internal sealed class CorsFilter(HttpCorsFilter filter) : IFilter
         return isPreflight ? Task.CompletedTask : next.RunAsync(exchange);
     }
 
-    private static Dictionary<string, string> CreateResponseHeaders(
-        IHeaderDictionary requestHeaders, HttpCorsFilter filter, bool isPreflight)
+    private Dictionary<string, string> CreateResponseHeaders(IHeaderDictionary requestHeaders, bool isPreflight)
     {
         var origin = requestHeaders.Origin.ToString();
         var headers = new Dictionary<string, string>();
@@ -73,8 +77,7 @@ internal sealed class CorsFilter(HttpCorsFilter filter) : IFilter
     private static bool IsCorsHeader(string name) =>
         name.StartsWith("Access-Control-", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns whether an origin matches a pattern. A wildcard matches one or more DNS labels.</summary>
-    private static bool MatchesOrigin(string pattern, string origin)
+    private bool MatchesOrigin(string pattern, string origin)
     {
         if (pattern == "*")
             return true;
@@ -82,6 +85,7 @@ internal sealed class CorsFilter(HttpCorsFilter filter) : IFilter
         if (wildcardIndex < 0)
             return string.Equals(pattern, origin, StringComparison.OrdinalIgnoreCase);
         return origin.Length >= pattern.Length
+            && (!matchesOneLabel || origin.AsSpan().Count('.') == pattern.AsSpan().Count('.'))
             && origin.StartsWith(pattern[..wildcardIndex], StringComparison.OrdinalIgnoreCase)
             && origin.EndsWith(pattern[(wildcardIndex + 1)..], StringComparison.OrdinalIgnoreCase);
     }

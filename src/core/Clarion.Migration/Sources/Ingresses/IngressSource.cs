@@ -108,6 +108,7 @@ internal sealed class IngressSource : IMigrationSource
         var denied = FindDeniedRoutes(result.Snapshot);
         var servedHosts = result.Snapshot.Ports.SelectMany(port => port.AllListeners)
             .SelectMany(listener => listener.Rules, (listener, rule) => (rule.Route, listener.Hostname)).ToHashSet();
+        var review = new NginxAnnotationReview(candidates.Select(entry => (entry.Ingress, entry.Settings)));
         foreach (var candidate in candidates)
         {
             var served = result.Ingresses.Served[candidate.Key];
@@ -115,6 +116,8 @@ internal sealed class IngressSource : IMigrationSource
             var losesHost = candidate.Ingress.Spec.Rules.Any(
                 rule => !servedHosts.Contains((route, rule.Host?.ToLowerInvariant() ?? "")));
             ReportProblems(candidate, served, denied.Contains(route), losesHost, isNginx);
+            if (isNginx)
+                review.Report(candidate.Ingress, candidate.Settings, candidate.Report);
 
             // Helm values resolve these problems. The message or CheckCertificates names the value.
             var requirements = withDefaults.Ingresses.Served[candidate.Key].Problems.Except(served.Problems);
@@ -186,7 +189,7 @@ internal sealed class IngressSource : IMigrationSource
             }
             else
             {
-                report.Lose(diagnostic);
+                report.Lose(diagnostic, NginxAnnotationReview.GetImpact(problem));
             }
         }
 

@@ -31,6 +31,7 @@ internal sealed class NginxConfigConverter(
         Add("compression", ConvertCompression());
         Add("headers", ConvertHeaders());
         Add("errorPages", ConvertErrorPages());
+        AddOverrides();
         reader.ReportUnreadKeys();
         ReportDefaults();
         if (spec.Count == 0)
@@ -101,15 +102,43 @@ internal sealed class NginxConfigConverter(
         List<string> denied = [.. reader.TakeCidrs("denylist-source-range"), .. reader.TakeCidrs("block-cidrs")];
         if (denied.Count > 0)
             ranges["deny"] = MigrationContext.ToArray(denied);
-        var overrides = FindIngresses(
-            _ => true, "whitelist-source-range", "allowlist-source-range", "denylist-source-range");
-        if (ranges.Count > 0 && overrides is not null)
+
+        // nginx inherits block-cidrs only in a location that has no source ranges.
+        string[] replacing = reader.Take("block-cidrs") is null
+            ? ["denylist-source-range"]
+            : ["denylist-source-range", "allowlist-source-range", "whitelist-source-range"];
+        if (denied.Count > 0 && FindIngresses(_ => true, replacing) is { } affected)
         {
-            report.Lose(installation.Path, $"The source ranges of {overrides} no longer replace the global ranges.",
+            report.Lose(installation.Path, $"The source ranges of {affected} no longer replace the global deny list.",
                 "A client must pass both. To admit more clients, use a separate IngressClass.");
         }
 
         return ranges;
+    }
+
+    /// <summary>Lets Ingresses override the converted fields that are only defaults in ingress-nginx.</summary>
+    private void AddOverrides()
+    {
+        if (spec.GetObject("sourceRanges")?["allow"] is not null)
+        {
+            Allow("allowList", "any Ingress can replace the global allow list with its own. cert-manager relies on "
+                + "that for HTTP-01 challenges");
+        }
+
+        if (spec.GetObject("limits")?["bodySize"] is not null)
+            Allow("bodySize", "any Ingress can raise or remove the body limit with proxy-body-size");
+        const string Challenges = $"{NginxDifferences.ChallengeDirectory}/";
+        var exemptPaths = $"{installation.Config["no-auth-locations"] ?? Challenges}"
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (spec["externalAuth"] is not null
+            && exemptPaths.Any(path => Challenges.StartsWith(path, StringComparison.Ordinal)))
+            Allow("acmeChallenges", "cert-manager's HTTP-01 challenges skip the global login");
+
+        void Allow(string field, string effect)
+        {
+            spec.GetOrAddObject("ingressOverrides")[field] = true;
+            report.Notes.Add($"The policy sets ingressOverrides.{field}. As in ingress-nginx, {effect}.");
+        }
     }
 
     private JsonObject? ConvertGlobalAuth()
@@ -149,7 +178,6 @@ internal sealed class NginxConfigConverter(
             + "requestHeaders, and no X-Original-URL or X-Original-Method. Use an endpoint of the server that reads "
             + "X-Forwarded-Host, X-Forwarded-Uri and X-Forwarded-Method. To keep ingress-nginx's protocol, remove "
             + $"externalAuth and set the annotation {NginxAnnotations.Prefix}auth-url on each Ingress.");
-        report.Notes.Add("externalAuth also applies to ACME HTTP-01 challenges. Allow them in the server.");
         var result = new JsonObject
         {
             ["backendRef"] = CreateBackend(service, auth.Url.Port),
@@ -169,18 +197,8 @@ internal sealed class NginxConfigConverter(
         var settings = Parse((Key, reader.Take(Key)));
         foreach (var problem in settings.Problems)
             reader.Lose(Key, $"Invalid size \"{problem.Value}\".", problem.Diagnostic.Fix, LossImpact.Invalid);
-        if (settings.Policy.MaxBodyBytes is not { } limit)
+        if (settings.Policy.MaxBodyBytes is null)
             return null;
-
-        // The limit of a class is an access control, so an Ingress can lower it but cannot raise it.
-        bool IsHigher(string value) => Parse((Key, value)).Policy.MaxBodyBytes is not { } own || own > limit;
-        if (FindIngresses(IsHigher, Key) is { } larger)
-        {
-            reader.Lose(Key, $"A limit for the class would override the higher limit of {larger}.",
-                $"Set the annotation {NginxAnnotations.Prefix}{Key} on the other Ingresses.", LossImpact.AccessControl);
-            return null;
-        }
-
         var size = reader.Take(Key)!.ToUpperInvariant();
         return new JsonObject { ["bodySize"] = char.IsAsciiDigit(size[^1]) ? size : $"{size}i" };
     }
@@ -191,6 +209,8 @@ internal sealed class NginxConfigConverter(
         var usesBrotli = reader.TakeBoolean("enable-brotli") == true;
         if (!usesGzip && !usesBrotli)
             return null;
+        report.Notes.Add("compression offers both gzip and Brotli. Unless the policy sets minSize and contentTypes, it "
+            + "applies to common text types from 1 KiB.");
         var compression = new JsonObject();
         List<string> types = [.. reader.TakeList("gzip-types", ' '), .. reader.TakeList("brotli-types", ' ')];
 
@@ -299,7 +319,7 @@ internal sealed class NginxConfigConverter(
         if (reader.Take("hsts") is null && spec.GetObject("headers")?["hsts"] is null)
             defaults.Add("HSTS for one year (headers.hsts)");
         if (reader.Take("proxy-body-size") is null)
-            defaults.Add("a body limit of 1 MiB (limits.bodySize)");
+            defaults.Add("a body limit of 1 MiB (limits.bodySize with ingressOverrides.bodySize)");
         if (reader.Take("proxy-read-timeout") is null)
             defaults.Add("a read timeout of 60s (upstream.readTimeout)");
         if (reader.Take("proxy-send-timeout") is null)

@@ -1,79 +1,150 @@
-using Clarion.Api.Vocabulary;
+using Clarion.Model.Ingresses;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>Classifies the keys of ingress-nginx's ConfigMap that are not converted.</summary>
 internal static class NginxConfigKeys
 {
-    /// <summary>The parts of the names of keys that tune nginx itself.</summary>
-    private static readonly string[] TuningKeywords =
+    private const string NotApplied = "Clarion does not apply this setting of ingress-nginx.";
+
+    /// <summary>
+    /// The keys that control nginx's internals, or that only modify a feature that is turned off or reported
+    /// separately. <see cref="NginxDifferences.ConfigKeys"/> has the exceptions.
+    /// </summary>
+    private static readonly HashSet<string> TuningKeys =
     [
-        "buffer", "worker", "-hash-", "keep-alive", "keepalive", "ssl-session-", "http2-max-", "lua-shared-dicts",
-        "gzip-", "brotli-", "global-auth-cache-", "nginx-status-", "proxy-stream-", "geoip",
+        "allow-cross-namespace-resources", "allow-snippet-annotations", "annotations-risk-level", "brotli-level",
+        "brotli-min-length", "brotli-types", "client-body-buffer-size", "client-body-timeout",
+        "client-header-buffer-size", "client-header-timeout", "compute-full-forwarded-for", "debug-connections",
+        "default-type", "disable-ipv6-dns", "enable-aio-write", "enable-multi-accept", "enable-serial-reloads",
+        "forwarded-for-header", "forwarded-for-proxy-protocol-header", "geoip2-autoreload-in-minutes",
+        "global-allowed-response-headers", "global-auth-cache-duration", "grpc-buffer-size-kb", "gzip-disable",
+        "gzip-level", "gzip-min-length", "gzip-types", "http2-max-concurrent-streams", "http2-max-field-size",
+        "http2-max-header-size", "http2-max-requests", "keep-alive", "keep-alive-requests",
+        "large-client-header-buffers", "load-balance", "lua-shared-dicts", "map-hash-bucket-size",
+        "max-worker-connections", "max-worker-open-files", "nginx-status-ipv4-whitelist", "nginx-status-ipv6-whitelist",
+        "preserve-trailing-slash", "proxy-buffer-size", "proxy-buffering", "proxy-buffers-number",
+        "proxy-busy-buffers-size", "proxy-headers-hash-bucket-size", "proxy-headers-hash-max-size",
+        "proxy-http-version", "proxy-max-temp-file-size", "proxy-protocol-header-timeout", "proxy-real-ip-cidr",
+        "proxy-request-buffering", "proxy-ssl-location-only", "proxy-stream-next-upstream",
+        "proxy-stream-next-upstream-timeout", "proxy-stream-next-upstream-tries", "proxy-stream-responses",
+        "proxy-stream-timeout", "reuse-port", "server-name-hash-bucket-size", "server-name-hash-max-size",
+        "server-tokens", "ssl-buffer-size", "ssl-dh-param", "ssl-early-data", "ssl-prefer-server-ciphers",
+        "ssl-reject-handshake", "ssl-session-cache", "ssl-session-cache-size", "ssl-session-ticket-key",
+        "ssl-session-tickets", "ssl-session-timeout", "strict-validate-path-type", "upstream-keepalive-connections",
+        "upstream-keepalive-requests", "upstream-keepalive-time", "upstream-keepalive-timeout", "use-geoip",
+        "use-geoip2", "variables-hash-bucket-size", "variables-hash-max-size", "worker-cpu-affinity",
+        "worker-processes", "worker-shutdown-timeout",
     ];
 
-    /// <summary>Other keys that control nginx's internals, or that only modify a feature that is turned off.</summary>
-    private static readonly HashSet<string> NotNeeded =
+    private static readonly HashSet<string> LogKeys =
     [
-        "allow-snippet-annotations", "annotations-risk-level", "annotation-value-word-blocklist", "server-tokens",
-        "allow-cross-namespace-resources", "strict-validate-path-type", "global-allowed-response-headers",
-        "enable-multi-accept", "reuse-port", "enable-aio-write", "enable-serial-reloads", "ssl-dh-param",
-        "ssl-reject-handshake", "ssl-prefer-server-ciphers", "proxy-max-temp-file-size", "proxy-http-version",
-        "compute-full-forwarded-for", "proxy-real-ip-cidr", "forwarded-for-header", "debug-connections",
-        "error-log-level", "error-log-path", "disable-ipv6-dns",
+        "access-log-params", "access-log-path", "disable-access-log", "disable-http-access-log",
+        "disable-stream-access-log", "enable-access-log-for-default-backend", "enable-auth-access-log", "enable-syslog",
+        "error-log-level", "error-log-path", "http-access-log-path", "log-format-escape-json", "log-format-escape-none",
+        "log-format-stream", "log-format-upstream", "skip-access-log-urls", "stream-access-log-path", "syslog-host",
+        "syslog-port",
     ];
 
-    /// <summary>The values for which Clarion needs no setting. An empty value never needs one.</summary>
-    private static readonly Dictionary<string, string> HarmlessValues = new(StringComparer.Ordinal)
+    private static readonly string[] TracingPrefixes =
+    [
+        "enable-opentelemetry", "enable-opentracing", "opentelemetry-", "opentracing-", "otel-", "otlp-", "jaeger-",
+        "zipkin-", "datadog-",
+    ];
+
+    /// <summary>The keys that change behavior, each with the value that matches Clarion's behavior, if any.</summary>
+    private static readonly Dictionary<string, string?> MatchingValues = new(StringComparer.Ordinal)
     {
+        ["allow-backend-server-header"] = "false",
+        ["app-root"] = null,
+        ["disable-ipv6"] = "false",
+        ["disable-proxy-intercept-errors"] = "false",
         ["enable-modsecurity"] = "false",
-        ["enable-owasp-modsecurity-crs"] = "false",
-        ["ssl-redirect"] = "true",
-        ["force-ssl-redirect"] = "false",
-        ["use-http2"] = "true",
         ["enable-ocsp"] = "false",
-        ["enable-opentelemetry"] = "false",
-        ["service-upstream"] = "false",
-        ["load-balance"] = "round_robin",
-        ["http-redirect-code"] = "308",
-        ["limit-req-status-code"] = "503",
-        ["limit-conn-status-code"] = "503",
+        ["enable-owasp-modsecurity-crs"] = "false",
+        ["force-ssl-redirect"] = "false",
+        ["forwarded-host-header"] = "X-Forwarded-Host",
+        ["generate-request-id"] = "true",
+        ["global-auth-always-set-cookie"] = "true",
         ["global-auth-method"] = "GET",
         ["global-auth-signin-redirect-param"] = "rd",
-        ["no-tls-redirect-locations"] = "/.well-known/acme-challenge",
+        ["http-redirect-code"] = "308",
+        ["limit-conn-status-code"] = "503",
+        ["limit-conn-zone-variable"] = "$binary_remote_addr",
+        ["limit-rate"] = "0",
+        ["limit-rate-after"] = "0",
+        ["limit-req-status-code"] = "503",
+        ["no-auth-locations"] = NginxDifferences.ChallengeDirectory,
+        ["no-tls-redirect-locations"] = NginxDifferences.ChallengeDirectory,
+        ["proxy-add-original-uri-header"] = "false",
+        ["proxy-cookie-domain"] = "off",
+        ["proxy-cookie-path"] = "off",
+        ["proxy-next-upstream"] = null,
+        ["proxy-next-upstream-timeout"] = "0",
+        ["proxy-next-upstream-tries"] = null,
+        ["proxy-redirect-from"] = "off",
+        ["proxy-redirect-to"] = "off",
+        ["relative-redirects"] = "false",
+        ["retry-non-idempotent"] = "false",
+        ["service-upstream"] = "false",
+        ["ssl-ecdh-curve"] = "auto",
+        ["ssl-redirect"] = "true",
+        ["upstream-hash-by"] = null,
+        ["upstream-hash-by-subset"] = "false",
+        ["upstream-hash-by-subset-size"] = null,
+        ["use-http2"] = "true",
+        ["use-port-in-redirects"] = "false",
     };
 
-    /// <summary>The parts of the names of keys that can restrict access, or contain code that can.</summary>
-    private static readonly string[] AccessKeywords =
-        ["auth", "snippet", "lua", "plugin", "block", "whitelist", "allowlist", "denylist", "bind-address"];
-
-    /// <summary>Returns the equivalent of a setting, or null if the setting is not needed.</summary>
-    public static Equivalent? Find(string key, string value)
+    /// <summary>Describes the consequence of losing a key. A key that no list has is not checked.</summary>
+    public static (LossImpact Impact, string Detail, string Fix) Classify(string key, string value)
     {
-        bool Has(params string[] keywords) => keywords.Any(word => key.Contains(word, StringComparison.Ordinal));
-        if (value.Length == 0 || NotNeeded.Contains(key) || HarmlessValues.GetValueOrDefault(key) == value)
-            return null;
-        if (Has("modsecurity", "owasp"))
-            return new Equivalent("Run a web application firewall in front of Clarion.", IsAccessControl: true);
-        if (Has("snippet"))
-            return new Equivalent("Express the snippet as a TrafficPolicy.", IsAccessControl: true);
-        if (Has(TuningKeywords))
-            return null;
-        if (Has("log"))
-            return new Equivalent("Configure the access log in Clarion's Helm values.");
-        if (Has("otel", "otlp", "opentelemetry", "opentracing", "jaeger", "zipkin", "datadog"))
-            return new Equivalent("Configure OTLP export for the proxy.");
-        if (key.EndsWith(".yaml", StringComparison.Ordinal))
-            return new Equivalent("Save these Helm values in a file, and check that file.", IsAccessControl: true);
-        return key switch
+        var difference = NginxDifferences.ConfigKeys.FirstOrDefault(entry => entry.Names.Split(' ').Contains(key));
+        if (value.Length > 0 && difference?.Affects(value) == true)
+            return (LossImpact.Setting, $"Key {key} differs. {difference.Detail}", difference.Fix);
+        if (value.Length == 0 || TuningKeys.Contains(key) || MatchesClarion(key, value))
+            return (LossImpact.Tuning, "Clarion does not need this setting of ingress-nginx.", "No action is needed.");
+        if (FindAccessControlFix(key) is { } fix)
+            return (LossImpact.AccessControl, NotApplied, fix);
+        if (LogKeys.Contains(key))
+            return (LossImpact.Tuning, NotApplied, "Configure the access log in Clarion's Helm values.");
+        if (TracingPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)))
+            return (LossImpact.Tuning, NotApplied, "Configure OTLP export for the proxy.");
+        if (MatchingValues.ContainsKey(key))
         {
-            "block-user-agents" or "block-referers" =>
-                Equivalent.AccessPolicy("externalAuth with a server that checks the header"),
-            "no-auth-locations" => new Equivalent(
-                "Serve these paths from an Ingress and a class without authentication.", IsAccessControl: true),
-            "ssl-redirect" or "force-ssl-redirect" =>
-                new Equivalent($"Set the annotation {IngressAnnotationPrefixes.Nginx}{key} on each Ingress."),
-            _ => Has(AccessKeywords) ? Equivalent.Unknown : Equivalent.None,
-        };
+            var alternative = NginxAnnotationCatalog.Find(key) is { Support: AnnotationSupport.Supported }
+                ? $"Set the annotation {NginxAnnotations.Prefix}{key} on each Ingress."
+                : Equivalent.None.Alternative;
+            return (LossImpact.Setting, NotApplied, alternative);
+        }
+
+        var nextStep = key.EndsWith(".yaml", StringComparison.Ordinal)
+            ? "Save these Helm values in a file, and check that file."
+            : "Check whether your version uses the key to restrict access, and remove the key if it does not.";
+        return (LossImpact.NotChecked, "The key is not a setting of ingress-nginx v1.15.", nextStep);
     }
+
+    private static bool MatchesClarion(string key, string value)
+    {
+        var expected = MatchingValues.GetValueOrDefault(key);
+        return expected is "true" or "false"
+            ? AnnotationSyntax.ParseBoolean(value) == AnnotationSyntax.ParseBoolean(expected)
+            : value == expected;
+    }
+
+    /// <summary>Returns the fix for a key that can restrict access or contain code that can, or null.</summary>
+    private static string? FindAccessControlFix(string key) => key switch
+    {
+        "enable-modsecurity" or "enable-owasp-modsecurity-crs" or "modsecurity-snippet" =>
+            "Run a web application firewall in front of Clarion.",
+        "main-snippet" or "http-snippet" or "server-snippet" or "location-snippet" or "stream-snippet"
+            or "global-auth-snippet" => "Express the snippet as a TrafficPolicy.",
+        "block-user-agents" or "block-referers" =>
+            "Use externalAuth with a server that checks the header in a TrafficPolicy.",
+        "limit-conn-zone-variable" => "Use rateLimit or connectionLimit with a header in a TrafficPolicy.",
+        "bind-address" or "plugins" or "global-auth-method" or "global-auth-request-redirect" =>
+            Equivalent.Unknown.Alternative,
+        _ => null,
+    };
 }

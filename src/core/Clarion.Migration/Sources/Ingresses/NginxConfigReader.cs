@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Clarion.Model.Ingresses;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -15,9 +16,17 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
         return Format(installation.Config[key]) is { Length: > 0 } text ? text : null;
     }
 
-    /// <summary>Returns whether a key has one of the values that Go's <c>strconv.ParseBool</c> reads as true.</summary>
-    public bool? TakeBoolean(string key) =>
-        Take(key) is { } text ? text is "1" or "t" or "T" or "true" or "True" or "TRUE" : null;
+    /// <summary>Returns a value that Go's <c>strconv.ParseBool</c> accepts. Any other value is reported.</summary>
+    public bool? TakeBoolean(string key)
+    {
+        var isFirstRead = !readKeys.Contains(key);
+        if (Take(key) is not { } text)
+            return null;
+        var value = AnnotationSyntax.ParseBoolean(text);
+        if (value is null && isFirstRead)
+            Lose(key, $"\"{text}\" is not a Boolean, so ingress-nginx uses its default.", "Use true or false.");
+        return value;
+    }
 
     public string[] TakeList(string key, char separator = ',') =>
         Take(key)?.Split([separator, '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
@@ -45,21 +54,11 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
 
     public void ReportUnreadKeys()
     {
-        var notNeeded = new List<string>();
         foreach (var (key, value) in installation.Config.Where(entry => !readKeys.Contains(entry.Key)))
         {
-            if (NginxConfigKeys.Find(key, Format(value)) is not { } equivalent)
-            {
-                notNeeded.Add(key);
-                continue;
-            }
-
-            var impact = equivalent.IsAccessControl ? LossImpact.AccessControl : LossImpact.Setting;
-            Lose(key, "Clarion does not apply this setting of ingress-nginx.", equivalent.Alternative, impact);
+            var (impact, detail, fix) = NginxConfigKeys.Classify(key, Format(value));
+            Lose(key, detail, fix, impact);
         }
-
-        if (notNeeded.Count > 0)
-            report.Notes.Add($"These keys are not needed: {string.Join(", ", notNeeded)}.");
     }
 
     /// <summary>Helm values can have numbers and Booleans, which the chart converts to strings.</summary>

@@ -5,7 +5,7 @@ public enum AnnotationSupport
 {
     Supported,
 
-    /// <summary>The annotation tunes a part of nginx that Clarion does not have. It is not reported.</summary>
+    /// <summary>The annotation tunes a part of nginx that Clarion does not have. It causes no Event.</summary>
     NotNeeded,
 
     Unsupported,

@@ -20,12 +20,13 @@ internal static class LimitAnnotations
     {
         var allow = ReadRanges(reader, reader.Choose("allowlist-source-range", "whitelist-source-range"));
         var deny = ReadRanges(reader, "denylist-source-range");
+        var bodySize = ReadBodySize(reader);
         var policy = settings.Policy with
         {
             SourceRanges = allow is null && deny is null ? null : new SourceRangeRule(allow, deny),
-            MaxBodyBytes = ReadBodySize(reader),
+            MaxBodyBytes = bodySize > 0 ? bodySize : null,
         };
-        return settings with { Policy = AddLimits(reader, policy) };
+        return settings with { Policy = AddLimits(reader, policy), SetsBodySize = bodySize is not null };
     }
 
     private static ProxyPolicy AddLimits(AnnotationReader reader, ProxyPolicy policy)
@@ -70,14 +71,14 @@ internal static class LimitAnnotations
         return IpAddress.TryParse(text, out var address) ? Prefix.Create(address, address.BitCount) : null;
     }
 
-    /// <returns>The limit in bytes, or null if there is none. nginx disables the limit with 0.</returns>
+    /// <returns>The limit in bytes, 0 for no limit, or null if the annotation is missing or invalid.</returns>
     private static long? ReadBodySize(AnnotationReader reader)
     {
         var text = reader.ReadText(
             "proxy-body-size",
             value => ParseSize(value) is not null,
             "Use a whole number with an optional suffix k, m or g, such as 50m.");
-        return text is not null && ParseSize(text) is long size and > 0 ? size : null;
+        return text is null ? null : ParseSize(text);
     }
 
     private static long? ParseSize(string text)

@@ -25,6 +25,9 @@ public sealed record NginxSettings
     /// </summary>
     public ProxyPolicy Policy { get; init; } = new();
 
+    /// <summary>Whether <c>proxy-body-size</c> has a valid value, which can be 0 for no limit.</summary>
+    public bool SetsBodySize { get; init; }
+
     public NginxRedirects Redirects { get; init; } = new();
 
     public NginxRewrite? Rewrite { get; init; }

@@ -83,7 +83,8 @@ internal static class RoutingAnnotations
     }
 
     private static HttpHeaderFilter? ReadForwardedPrefix(AnnotationReader reader) =>
-        reader.ReadText("x-forwarded-prefix", IsFixedPath, "Use a path without variables, such as /app.") is { } path
+        reader.HasValue("x-forwarded-prefix")
+        && reader.ReadText("x-forwarded-prefix", IsFixedPath, "Use a path without variables, such as /app.") is { } path
             ? new HttpHeaderFilter(Set: [new HttpHeader("X-Forwarded-Prefix", path)])
             : null;
 

@@ -41,6 +41,19 @@ internal static class PolicyReader
             ErrorPages = spec.ErrorPages?.Select(content.ReadErrorPage).ToList(),
             ResponseHeaders = content.ReadHeaders(spec.Headers?.Response, spec.Headers?.Hsts, "spec.headers.response"),
             Compression = spec.Compression is { } compression ? content.Read(compression) : null,
+            Overridable = ReadOverridable(spec),
         };
+    }
+
+    private static OverridableControls ReadOverridable(TrafficPolicySpec spec)
+    {
+        var controls = OverridableControls.None;
+        if (spec is { IngressOverrides.AllowList: true, SourceRanges.Allow: not null })
+            controls |= OverridableControls.AllowList;
+        if (spec is { IngressOverrides.BodySize: true, Limits.BodySize: not null })
+            controls |= OverridableControls.BodySize;
+        if (spec is { IngressOverrides.AcmeChallenges: true, ExternalAuth: not null })
+            controls |= OverridableControls.ExternalAuth;
+        return controls;
     }
 }

@@ -12,7 +12,7 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 public sealed class MigrateIngressTests
 {
     [Theory]
-    [InlineData("nginx", "N/ssl-redirect: 'false', N/proxy-buffering: 'off'", "ingress.nginx.enabled=true")]
+    [InlineData("nginx", "N/ssl-redirect: 'false'", "ingress.nginx.enabled=true")]
     [InlineData("nginx", "N/auth-url: 'http://auth.login.svc.cluster.local:4180/auth'", "ingress.authServices")]
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: users", "global access controls were not checked")]
     [InlineData("nginx", "N/auth-url: 'https://login.example/auth'", "gateway.allowExternalNames")]
@@ -110,7 +110,7 @@ public sealed class MigrateIngressTests
     [InlineData("use-forwarded-headers: true, proxy-real-ip-cidr: '10.0.0.1, 10.1.0.0/16', forwarded-for-header: CF",
         "clientIP: {trustedProxies: [10.0.0.1/32, 10.1.0.0/16], proxyProtocol: Disabled, header: CF}", "")]
     [InlineData("use-proxy-protocol: 'true', forwarded-for-header: CF",
-        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "")]
+        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "tuning")]
     [InlineData("use-proxy-protocol: true, enable-real-ip: true, proxy-real-ip-cidr: 10.0.0.0/8",
         "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "")]
     [InlineData("use-proxy-protocol: true, use-forwarded-headers: true",
@@ -119,42 +119,30 @@ public sealed class MigrateIngressTests
         "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "accessControl")]
     [InlineData("hsts-max-age: 60, hide-headers: Server",
         "headers: {response: {remove: [Server]}, hsts: {maxAgeSeconds: 60, includeSubdomains: true}}", "")]
-    [InlineData("hsts: 'false', hsts-max-age: 60, enable-brotli: 'true', brotli-level: 6", "compression: {}", "")]
+    [InlineData("hsts: 'false', hsts-max-age: 60, enable-brotli: 'true', brotli-level: 6", "compression: {}", "tuning")]
     [InlineData("use-gzip: true, gzip-types: text/css", "compression: {contentTypes: [text/html, text/css]}", "")]
     [InlineData("enable-underscores-in-headers: true", "headers: {allowUnderscores: true}", "")]
     [InlineData("ssl-protocols: TLSv1.3", "tls: {minVersion: '1.3'}", "")]
     [InlineData("ssl-ciphers: 'ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES128-SHA'",
         "tls: {cipherSuites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]}", "setting")]
     [InlineData("proxy-body-size: 8m, proxy-read-timeout: 600",
-        "limits: {bodySize: 8Mi}, upstream: {readTimeout: 600s}", "")]
+        "limits: {bodySize: 8Mi}, upstream: {readTimeout: 600s}, ingressOverrides: {bodySize: true}", "")]
     [InlineData("whitelist-source-range: 10.0.0.0/8, block-cidrs: 10.0.0.1",
-        "sourceRanges: {allow: [10.0.0.0/8], deny: [10.0.0.1/32]}", "")]
+        "sourceRanges: {allow: [10.0.0.0/8], deny: [10.0.0.1/32]}, ingressOverrides: {allowList: true}", "")]
     [InlineData("global-auth-url: 'http://auth.login.svc/check', global-auth-signin: 'https://login.example/'",
         "externalAuth: {backendRef: {name: auth, namespace: login, port: 80}, path: /check, "
-            + "signInURL: 'https://login.example/'}", "")]
+            + "signInURL: 'https://login.example/'}, ingressOverrides: {acmeChallenges: true}", "")]
     [InlineData("use-gzip: true, global-auth-url: 'https://login.example/'", "compression: {}", "accessControl")]
     [InlineData("use-gzip: true, global-auth-url: 'http://auth.login.svc/$uri'", "compression: {}", "accessControl")]
     [InlineData("use-gzip: true, whitelist-source-range: 10.0.0/8", "compression: {}", "accessControl")]
     [InlineData("use-gzip: true, http-snippet: x, block-user-agents: bot, enable-modsecurity: true, "
         + "no-auth-locations: /a, log-format-upstream: x", "compression: {}",
-        "accessControl accessControl accessControl accessControl setting")]
+        "accessControl accessControl accessControl setting tuning")]
     public async Task Nginx_configuration_is_converted_to_a_policy(string config, string spec, string impacts)
     {
         var (_, reports) = await MigrateAsync($"controller: {{config: {{{config}}}}}");
         Assert.Equal(impacts, GetImpacts(reports[0]));
         AssertPolicy(spec, reports[0]);
-    }
-
-    [Theory]
-    [InlineData("1m", "")]
-    [InlineData("0", "accessControl")]
-    [InlineData("1g", "accessControl")]
-    public async Task Body_limit_is_not_converted_if_an_Ingress_raises_it(string size, string impacts)
-    {
-        var (_, reports) = await MigrateAsync(
-            "controller: {config: {proxy-body-size: 8m}}", CreateIngress($"N/proxy-body-size: '{size}'"));
-        Assert.Equal(impacts, GetImpacts(reports[0]));
-        Assert.Equal(impacts.Length == 0, reports[0]!["output"]!.AsArray().Count == 1);
     }
 
     [Fact]

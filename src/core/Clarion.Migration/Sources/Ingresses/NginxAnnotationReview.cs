@@ -1,0 +1,57 @@
+using Clarion.Api.Networking;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Reasons;
+
+namespace Clarion.Migration.Sources.Ingresses;
+
+/// <summary>Reports the annotations that Clarion accepts, but that behave differently or only tune nginx.</summary>
+/// <param name="ingresses">The Ingresses of one class.</param>
+internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxSettings Settings)> ingresses)
+{
+    /// <summary>The unsupported annotations whose loss clients do not notice.</summary>
+    private static readonly string[] UnsupportedTuning =
+    [
+        "enable-access-log", "enable-opentelemetry", "opentelemetry-operation-name",
+        "opentelemetry-trust-incoming-span", "load-balance",
+    ];
+
+    private readonly ILookup<string?, (Ingress Ingress, NginxSettings Settings)> byHost = ingresses
+        .SelectMany(entry => entry.Ingress.Spec.Rules, (entry, rule) => (rule.Host, Entry: entry))
+        .ToLookup(use => use.Host, use => use.Entry);
+
+    /// <summary>Returns the impact of an annotation that is ignored and does not fail closed.</summary>
+    public static LossImpact GetImpact(AnnotationProblem problem) =>
+        UnsupportedTuning.Any(name => problem.Annotation == NginxAnnotations.Prefix + name)
+            ? LossImpact.Tuning
+            : LossImpact.Setting;
+
+    public void Report(Ingress ingress, NginxSettings settings, ObjectReport report)
+    {
+        string GetValue(string name) =>
+            ingress.Metadata.Annotations?.GetValueOrDefault(NginxAnnotations.Prefix + name)?.Trim() ?? "";
+        var neighbors = ingress.Spec.Rules.SelectMany(rule => byHost[rule.Host])
+            .Where(other => !ReferenceEquals(other.Ingress, ingress)).Select(other => other.Settings);
+        var reported = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var difference in NginxDifferences.Annotations)
+        {
+            var name = difference.Names.Split(' ').FirstOrDefault(candidate => GetValue(candidate).Length > 0);
+            if (name is null || !difference.Affects(new AnnotationUse(GetValue(name), ingress, settings, neighbors)))
+                continue;
+            reported.Add(name);
+            if (difference.IsMinor)
+                report.Notes.Add($"{difference.Detail} {difference.Fix}");
+            else
+                report.Lose(GetField(name), $"Annotation {name} differs. {difference.Detail}", difference.Fix);
+        }
+
+        foreach (var info in NginxAnnotationCatalog.All.Where(info => info.Support == AnnotationSupport.NotNeeded))
+        {
+            if (GetValue(info.Name).Length > 0 && !reported.Contains(info.Name))
+                report.Lose(GetField(info.Name), info.Description, "No action is needed.", LossImpact.Tuning);
+        }
+
+        report.InputNotes.AddRange(NginxDifferences.General);
+    }
+
+    private static string GetField(string name) => RoutingDiagnostics.GetAnnotationField(NginxAnnotations.Prefix + name);
+}

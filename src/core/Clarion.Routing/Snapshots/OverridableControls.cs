@@ -1,0 +1,17 @@
+namespace Clarion.Routing.Snapshots;
+
+/// <summary>The access controls that can be defaults. The values are part of the wire format.</summary>
+[Flags]
+public enum OverridableControls
+{
+    None = 0,
+
+    /// <summary>The allowed source ranges. The denied ranges always apply.</summary>
+    AllowList = 1,
+
+    BodySize = 2,
+
+    ExternalAuth = 4,
+
+    All = AllowList | BodySize | ExternalAuth,
+}
