@@ -96,14 +96,15 @@ internal sealed class MigrationReader
 
     private void ReadText(string file, string text)
     {
-        var documents = YamlText.ParseFile(text, out var error);
+        var documents = YamlText.ParseFile(text, out var errors);
         foreach (var (root, lines) in documents)
             Collect(root, "", path => $"{file}:{lines.GetLine(path)}");
-        if (error is not null)
+        foreach (var error in errors)
         {
-            Gaps.Add(InputGap.Create(
-                $"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), ExitCode.Inconclusive,
-                "Fix the YAML, or render the file if it is a template."));
+            var (exitCode, fix) = error.IsWarning
+                ? (ExitCode.Success, "Remove the duplicate.")
+                : (ExitCode.Inconclusive, "Fix the YAML, or render the file if it is a template.");
+            Gaps.Add(InputGap.Create($"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), exitCode, fix));
         }
     }
 

@@ -15,7 +15,7 @@ internal static class ManifestReader
     public static IReadOnlyList<ManifestObject> Read(string file, string text, List<ManifestDiagnostic> findings)
     {
         var objects = new List<ManifestObject>();
-        var documents = YamlText.ParseFile(text, out var error);
+        var documents = YamlText.ParseFile(text, out var errors);
         foreach (var (root, lines) in documents)
         {
             if (root is JsonObject json)
@@ -30,8 +30,7 @@ internal static class ManifestReader
             }
         }
 
-        if (error is not null)
-            findings.Add(ManifestDiagnostic.CreateFileError(file, error.Line, error.Message, "Fix the YAML."));
+        findings.AddRange(errors.Select(error => Locate(file, error)));
         return objects;
     }
 
@@ -40,6 +39,18 @@ internal static class ManifestReader
     /// </summary>
     public static bool IsBareLegacyConfiguration(JsonObject root) =>
         root["kind"] is null && LegacyDocument.IsLegacy(root);
+
+    private static ManifestDiagnostic Locate(string file, YamlError error)
+    {
+        if (!error.IsWarning)
+            return ManifestDiagnostic.CreateFileError(file, error.Line, error.Message, "Fix the YAML.");
+        var warning = new Diagnostic(ValidationReasons.Catalog[ValidationReason.Duplicate], error.Message)
+        {
+            Severity = DiagnosticSeverity.Warning,
+            Effect = DiagnosticEffect.Ignored,
+        };
+        return new ManifestDiagnostic(file, error.Line, warning);
+    }
 
     private static void Collect(
         ManifestObject manifest, List<ManifestObject> objects, List<ManifestDiagnostic> findings)

@@ -1,10 +1,11 @@
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
+using SharpYaml;
+using SharpYaml.Events;
 
 namespace Clarion.Kubernetes.Yaml;
 
 /// <summary>Maps the paths of a YAML document's values to their line numbers.</summary>
-public sealed class YamlLineMap
+/// <param name="firstLine">The one-based line of the file on which the parsed text begins.</param>
+public sealed class YamlLineMap(long firstLine = 1)
 {
     private readonly Dictionary<string, long> lines = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> literalBlockLines = new(StringComparer.Ordinal);
@@ -20,7 +21,7 @@ public sealed class YamlLineMap
             if (lines.TryGetValue(path, out var line))
                 return line;
             if (path.Length == 0)
-                return 1;
+                return firstLine;
             path = path[..Math.Max(0, path.LastIndexOfAny(['.', '[']))];
         }
     }
@@ -33,18 +34,18 @@ public sealed class YamlLineMap
         literalBlockLines.TryGetValue(path, out var line) ? line : GetLine(path) - 1;
 
     /// <summary>Records the line of a mapping key and returns the member's path.</summary>
-    internal string AddMember(string path, string name, Scalar key)
+    internal string AddMember(string path, string name, ParsingEvent key)
     {
         var separator = path.Length == 0 ? "" : ".";
         var memberPath = name.Contains('.') ? $"{path}[{name}]" : $"{path}{separator}{name}";
-        lines.TryAdd(memberPath, key.Start.Line);
+        lines.TryAdd(memberPath, firstLine + key.Start.Line);
         return memberPath;
     }
 
     internal void AddValue(string path, ParsingEvent parsingEvent)
     {
-        lines.TryAdd(path, parsingEvent.Start.Line);
+        lines.TryAdd(path, firstLine + parsingEvent.Start.Line);
         if (parsingEvent is Scalar { Style: ScalarStyle.Literal } block)
-            literalBlockLines.TryAdd(path, block.Start.Line);
+            literalBlockLines.TryAdd(path, firstLine + block.Start.Line);
     }
 }

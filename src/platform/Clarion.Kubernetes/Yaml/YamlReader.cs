@@ -1,19 +1,25 @@
 using System.Text.Json.Nodes;
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
+using SharpYaml;
+using SharpYaml.Events;
 
 namespace Clarion.Kubernetes.Yaml;
 
-/// <summary>Builds JSON nodes from YamlDotNet parser events. Errors are thrown with their position.</summary>
+/// <summary>Builds JSON nodes from SharpYaml parser events. Errors are thrown with their position.</summary>
 /// <param name="maxNodes">The maximum number of nodes in a document after alias expansion.</param>
-internal sealed class YamlReader(IParser parser, int maxNodes)
+/// <param name="warn">
+/// Receives each key whose value a later one replaces, as in kubectl. If it is null, a duplicate key is an error.
+/// </param>
+internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>? warn)
 {
     /// <summary>The maximum nesting depth. Kubernetes objects are about ten levels deep.</summary>
     private const int MaxDepth = 100;
 
-    private const string MergeKey = "<<";
+    /// <summary>YAML's limit for an implicit key. An alias could otherwise repeat a very long key at no cost.</summary>
+    private const int MaxAliasKeyChars = 1024;
 
-    private readonly Dictionary<AnchorName, JsonNode?> anchors = [];
+    // The parser reads ahead, so its own depth limit is higher.
+    private readonly EventReader events = new(Parser.CreateParser(new StringReader(text), 2 * MaxDepth));
+    private readonly Dictionary<string, (int Position, JsonNode? Value)> anchors = new(StringComparer.Ordinal);
     private YamlLineMap? lines;
     private int nodeCount;
 
@@ -21,7 +27,7 @@ internal sealed class YamlReader(IParser parser, int maxNodes)
     public JsonNode? ReadSingleDocument()
     {
         TryReadNext(null, out var root);
-        return parser.Current is DocumentStart nextDocument
+        return events.Peek<DocumentStart>() is { } nextDocument
             ? throw CreateException(nextDocument, "more than one document")
             : root;
     }
@@ -33,14 +39,14 @@ internal sealed class YamlReader(IParser parser, int maxNodes)
     public bool TryReadNext(YamlLineMap? lineMap, out JsonNode? root)
     {
         root = null;
-        parser.TryConsume<StreamStart>(out _);
-        if (!parser.TryConsume<DocumentStart>(out _))
+        events.Allow<StreamStart>();
+        if (events.Allow<DocumentStart>() is null)
             return false;
         lines = lineMap;
         nodeCount = 0;
         anchors.Clear();
         root = ReadNode(0, "");
-        parser.Consume<DocumentEnd>();
+        events.Expect<DocumentEnd>();
         return true;
     }
 
@@ -49,24 +55,25 @@ internal sealed class YamlReader(IParser parser, int maxNodes)
 
     private JsonNode? ReadNode(int depth, string path)
     {
-        var parsingEvent = parser.Current ?? throw new YamlException("unexpected end of text");
+        var parsingEvent = events.Expect<ParsingEvent>();
         if (depth > MaxDepth)
             throw CreateException(parsingEvent, $"nested deeper than {MaxDepth}");
         AddNodeCount(parsingEvent, 1);
         lines?.AddValue(path, parsingEvent);
-        if (parser.TryConsume<AnchorAlias>(out var alias))
-            return Expand(alias);
-        if (parser.TryConsume<Scalar>(out var scalar))
-            return RegisterAnchor(scalar, YamlScalar.Resolve(scalar));
-        if (parser.TryConsume<SequenceStart>(out var sequence))
-            return RegisterAnchor(sequence, ReadSequence(depth, path));
-        return RegisterAnchor(parser.Consume<MappingStart>(), ReadMapping(depth, path));
+        return parsingEvent switch
+        {
+            AnchorAlias alias => Expand(alias),
+            Scalar scalar => RegisterAnchor(scalar, YamlScalar.Resolve(scalar)),
+            SequenceStart sequence => RegisterAnchor(sequence, ReadSequence(depth, path)),
+            MappingStart mapping => RegisterAnchor(mapping, ReadMapping(depth, path)),
+            _ => throw CreateException(parsingEvent, "expected a value"),
+        };
     }
 
     private JsonArray ReadSequence(int depth, string path)
     {
         var array = new JsonArray();
-        while (!parser.TryConsume<SequenceEnd>(out _))
+        while (events.Allow<SequenceEnd>() is null)
             array.Add(ReadNode(depth + 1, lines is null ? "" : $"{path}[{array.Count}]"));
         return array;
     }
@@ -74,28 +81,51 @@ internal sealed class YamlReader(IParser parser, int maxNodes)
     private JsonObject ReadMapping(int depth, string path)
     {
         var mapping = new JsonObject();
-        var mergeSources = new List<JsonObject>();
-        while (!parser.TryConsume<MappingEnd>(out _))
+        var explicitKeys = new HashSet<string>(StringComparer.Ordinal);
+        while (events.Allow<MappingEnd>() is null)
         {
-            var key = parser.TryConsume<Scalar>(out var scalar)
-                ? scalar
-                : throw CreateException(parser.Current!, "a key must be a scalar");
-            if (key is { Style: ScalarStyle.Plain, Value: MergeKey, Tag.IsEmpty: true })
+            var key = events.Expect<ParsingEvent>();
+            if (key is Scalar scalar && YamlScalar.IsMergeKey(scalar))
             {
-                mergeSources.AddRange(GetMergeSources(key, ReadNode(depth + 1, path)));
+                Merge(mapping, scalar, ReadNode(depth + 1, path));
                 continue;
             }
 
-            var name = YamlScalar.ResolveKey(key);
-            if (mapping.ContainsKey(name))
-                throw CreateException(key, $"duplicate key \"{name}\"");
-            mapping.Add(name, ReadNode(depth + 1, lines?.AddMember(path, name, key) ?? ""));
+            var name = ResolveKey(key);
+            if (!explicitKeys.Add(name))
+            {
+                if (warn is null)
+                    throw CreateException(key, $"duplicate key \"{name}\"");
+                warn(key.Start, $"duplicate key \"{name}\" replaces the earlier value");
+            }
+
+            mapping[name] = ReadNode(depth + 1, lines?.AddMember(path, name, key) ?? "");
         }
 
-        foreach (var (name, value) in mergeSources.SelectMany(source => source))
-            mapping.TryAdd(name, value?.DeepClone());
-
         return mapping;
+    }
+
+    private string ResolveKey(ParsingEvent key)
+    {
+        if (key is Scalar scalar)
+            return YamlScalar.FormatKey(RegisterAnchor(scalar, YamlScalar.Resolve(scalar)));
+        if (key is not AnchorAlias alias || Expand(alias) is not JsonValue value)
+            throw CreateException(key, "a key must be a scalar");
+        return YamlScalar.FormatKey(value) is { Length: <= MaxAliasKeyChars } name
+            ? name
+            : throw CreateException(key, $"the key *{alias.Value} is longer than {MaxAliasKeyChars} characters");
+    }
+
+    /// <summary>Applies a merge key. As in kubectl and Helm, it replaces the keys that precede it.</summary>
+    private void Merge(JsonObject mapping, Scalar key, JsonNode? source)
+    {
+        var members = GetMergeSources(key, source).SelectMany(part => part).DistinctBy(member => member.Key);
+        foreach (var (name, value) in members)
+        {
+            if (mapping.TryGetPropertyValue(name, out var earlier) && !JsonNode.DeepEquals(earlier, value))
+                warn?.Invoke(key.Start, $"<< replaces the earlier value of \"{name}\" in kubectl and Helm");
+            mapping[name] = value?.DeepClone();
+        }
     }
 
     /// <summary>
@@ -110,17 +140,18 @@ internal sealed class YamlReader(IParser parser, int maxNodes)
 
     private JsonNode? RegisterAnchor(NodeEvent node, JsonNode? value)
     {
-        if (!node.Anchor.IsEmpty)
-            anchors[node.Anchor] = value;
+        // A node is complete after its children, but a child's anchor of the same name is the later one.
+        if (node.Anchor is { } name && anchors.GetValueOrDefault(name).Position <= node.Start.Index)
+            anchors[name] = (node.Start.Index, value);
         return value;
     }
 
     private JsonNode? Expand(AnchorAlias alias)
     {
-        if (!anchors.TryGetValue(alias.Value, out var value))
+        if (!anchors.TryGetValue(alias.Value, out var anchor))
             throw CreateException(alias, $"alias *{alias.Value} has no anchor before it");
-        AddNodeCount(alias, CountNodes(value));
-        return value?.DeepClone();
+        AddNodeCount(alias, CountNodes(anchor.Value));
+        return anchor.Value?.DeepClone();
     }
 
     private void AddNodeCount(ParsingEvent parsingEvent, int count)
@@ -144,5 +175,8 @@ public sealed record YamlDocument(JsonNode? Root, YamlLineMap Lines);
 /// <summary>A YAML parse error with its one-based line and column.</summary>
 public sealed record YamlError(long Line, long Column, string Message)
 {
+    /// <summary>Whether the document was read, but one of its values replaced another.</summary>
+    public bool IsWarning { get; init; }
+
     public override string ToString() => $"line {Line}, column {Column}: {Message}";
 }

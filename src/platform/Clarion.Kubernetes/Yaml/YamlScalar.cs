@@ -1,38 +1,46 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
+using SharpYaml;
+using SharpYaml.Events;
 
 namespace Clarion.Kubernetes.Yaml;
 
 /// <summary>
 /// Resolves YAML scalars to JSON values by the rules of sigs.k8s.io/yaml. Booleans (<c>yes</c>, <c>on</c>, <c>y</c>)
-/// and octal numbers (<c>0777</c>, also <c>0o777</c>) follow YAML 1.1. Quoted scalars and dates are strings.
+/// and octal numbers (<c>0777</c>, also <c>0o777</c>) follow YAML 1.1. Quoted scalars, dates and scalars with an
+/// unknown tag are strings.
 /// </summary>
 internal static partial class YamlScalar
 {
     private const string TagPrefix = "tag:yaml.org,2002:";
 
-    public static JsonValue? Resolve(Scalar scalar)
+    public static JsonValue? Resolve(Scalar scalar) => scalar.Tag switch
     {
-        var tag = scalar.Tag.IsEmpty || scalar.Tag.IsNonSpecific ? "" : scalar.Tag.Value;
-        return tag switch
-        {
-            "" when scalar.Style == ScalarStyle.Plain => ResolvePlain(scalar),
-            "" or TagPrefix + "str" or TagPrefix + "timestamp" => JsonValue.Create(scalar.Value),
-            TagPrefix + "bool" or TagPrefix + "int" or TagPrefix + "float" or TagPrefix + "null" =>
-                ResolvePlain(scalar),
-            _ => throw CreateException(scalar, $"tag {tag} is not supported"),
-        };
-    }
+        null when scalar.Style == ScalarStyle.Plain => ResolvePlain(scalar),
+        TagPrefix + "bool" or TagPrefix + "int" or TagPrefix + "float" or TagPrefix + "null" => ResolvePlain(scalar),
+        TagPrefix + "binary" => JsonValue.Create(DecodeBase64(scalar)),
+        _ => JsonValue.Create(scalar.Value),
+    };
 
-    public static string ResolveKey(Scalar scalar) => Resolve(scalar) switch
+    public static bool IsMergeKey(Scalar scalar) =>
+        scalar.Value == "<<" && scalar is { Tag: null, Style: ScalarStyle.Plain } or { Tag: TagPrefix + "merge" };
+
+    public static string FormatKey(JsonNode? key) => key switch
     {
         JsonValue value when value.TryGetValue<string>(out var text) => text,
         JsonValue value => value.ToJsonString(),
         _ => "null",
     };
+
+    private static string DecodeBase64(Scalar scalar)
+    {
+        var bytes = new byte[scalar.Value.Length];
+        return Convert.TryFromBase64String(scalar.Value, bytes, out var length)
+            ? Encoding.UTF8.GetString(bytes, 0, length)
+            : throw CreateException(scalar, "the !!binary value is not valid base64");
+    }
 
     private static JsonValue? ResolvePlain(Scalar scalar) => scalar.Value switch
     {

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Nodes;
-using YamlDotNet.Core;
+using SharpYaml;
 
 namespace Clarion.Kubernetes.Yaml;
 
@@ -19,57 +19,94 @@ public static class YamlText
     /// <summary>Writes a value as YAML, ending with a line break.</summary>
     public static string Write(JsonNode? node) => YamlWriter.Write(node);
 
-    /// <summary>Parses a single document. An empty document yields null and is not an error.</summary>
+    /// <summary>Parses a single document. An empty document yields null, and a duplicate key is an error.</summary>
     public static bool TryParse(string text, out JsonNode? node, [NotNullWhen(false)] out YamlError? error)
     {
         JsonNode? result = null;
-        error = RunParser(text, MaxLengthChars, reader => result = reader.ReadSingleDocument());
+        error = CheckLength(text, MaxLengthChars)
+            ?? RunParser(text, firstLine: 1, warn: null, reader => result = reader.ReadSingleDocument());
         node = result;
         return error is null;
     }
 
     /// <summary>Parses all documents of a stream and records the line of each value.</summary>
-    /// <param name="error">The first error, or null. The documents before the error are still returned.</param>
-    public static IReadOnlyList<YamlDocument> ParseAll(string text, out YamlError? error) =>
-        ParseAll(text, MaxLengthChars, out error);
-
-    /// <summary>Parses all documents of a file that a user passed to the CLI, which may be very large.</summary>
-    /// <param name="error">The first error, or null. The documents before the error are still returned.</param>
-    public static IReadOnlyList<YamlDocument> ParseFile(string text, out YamlError? error) =>
-        ParseAll(text, MaxFileLengthChars, out error);
-
-    private static List<YamlDocument> ParseAll(string text, int maxLength, out YamlError? error)
+    /// <param name="error">The first error or warning, or null. The valid documents are still returned.</param>
+    public static IReadOnlyList<YamlDocument> ParseAll(string text, out YamlError? error)
     {
-        var documents = new List<YamlDocument>();
-        error = RunParser(text, maxLength, reader =>
-        {
-            for (var lines = new YamlLineMap(); reader.TryReadNext(lines, out var root); lines = new YamlLineMap())
-                documents.Add(new YamlDocument(root, lines));
-        });
+        var documents = ParseAll(text, MaxLengthChars, out var errors);
+        error = errors.Count > 0 ? errors[0] : null;
         return documents;
     }
 
-    private static YamlError? RunParser(string text, int maxLength, Action<YamlReader> read)
+    /// <summary>Parses all documents of a file that a user passed to the CLI, which may be very large.</summary>
+    /// <param name="errors">An error for each document that is not returned, and any warnings.</param>
+    public static IReadOnlyList<YamlDocument> ParseFile(string text, out IReadOnlyList<YamlError> errors) =>
+        ParseAll(text, MaxFileLengthChars, out errors);
+
+    private static List<YamlDocument> ParseAll(string text, int maxLength, out IReadOnlyList<YamlError> errors)
     {
-        if (text.Length > maxLength)
-            return new YamlError(1, 1, $"the text is longer than {maxLength} characters");
+        if (CheckLength(text, maxLength) is { } lengthError)
+        {
+            errors = [lengthError];
+            return [];
+        }
+
+        var documents = new List<YamlDocument>();
+        var problems = new List<YamlError>();
+        var firstLine = 1;
+        foreach (var part in YamlSplitter.Split(text))
+        {
+            if (RunParser(part, firstLine, Warn, ReadDocuments) is { } error)
+                problems.Add(error);
+            firstLine += part.AsSpan().Count('\n');
+        }
+
+        errors = problems;
+        return documents;
+
+        void Warn(Mark position, string message) =>
+            problems.Add(CreateError(firstLine, position, message) with { IsWarning = true });
+
+        void ReadDocuments(YamlReader reader)
+        {
+            var lines = new YamlLineMap(firstLine);
+            while (reader.TryReadNext(lines, out var root))
+            {
+                documents.Add(new YamlDocument(root, lines));
+                lines = new YamlLineMap(firstLine);
+            }
+        }
+    }
+
+    private static YamlError? CheckLength(string text, int maxLength) =>
+        text.Length > maxLength ? new YamlError(1, 1, $"the text is longer than {maxLength} characters") : null;
+
+    private static YamlError CreateError(int firstLine, Mark position, string message) =>
+        new(firstLine + position.Line, position.Column + 1, message);
+
+    private static YamlError? RunParser(string text, int firstLine, Action<Mark, string>? warn, Action<YamlReader> read)
+    {
+        // The parser treats NUL as the end of the text, which would hide everything after it.
+        if (text.Contains('\0'))
+            return new YamlError(firstLine, 1, "the text contains a NUL character");
         try
         {
-            // A large file can be a single List, so its node limit grows with its length.
+            // A large document can be a List, so its node limit grows with its length.
             var maxNodes = text.Length > MaxLengthChars ? text.Length : MaxNodes;
-            read(new YamlReader(new Parser(new StringReader(text)), maxNodes));
+            read(new YamlReader(text.TrimStart(YamlSplitter.ByteOrderMark), maxNodes, warn));
             return null;
         }
         catch (YamlException exception)
         {
-            return new YamlError(
-                exception.Start.Line, exception.Start.Column, exception.InnerException?.Message ?? exception.Message);
+            var positions = $"({exception.Start}) - ({exception.End}): ";
+            var message = exception.Message.Replace(positions, "", StringComparison.Ordinal);
+            return CreateError(firstLine, exception.Start, message);
         }
         catch (Exception exception)
         {
             // The text is user input. Any parser failure must become an error message instead of crashing the caller's
             // loop.
-            return new YamlError(1, 1, $"cannot read the text: {exception.Message}");
+            return new YamlError(firstLine, 1, $"cannot read the text: {exception.Message}");
         }
     }
 }

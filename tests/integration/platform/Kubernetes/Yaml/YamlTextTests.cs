@@ -67,7 +67,7 @@ public sealed class YamlTextTests
 
     [Theory]
     [InlineData("a: &x {b: 1}\nc: *x", """{"a":{"b":1},"c":{"b":1}}""")]
-    [InlineData("base: &x {b: 1, c: 2}\nd:\n  <<: *x\n  c: 3", """{"base":{"b":1,"c":2},"d":{"c":3,"b":1}}""")]
+    [InlineData("base: &x {b: 1, c: 2}\nd:\n  <<: *x\n  c: 3", """{"base":{"b":1,"c":2},"d":{"b":1,"c":3}}""")]
     [InlineData("d:\n  <<: [{b: 1}, {b: 2, c: 3}]", """{"d":{"b":1,"c":3}}""")]
     [InlineData("1: a\ntrue: b", """{"1":"a","true":"b"}""")]
     public void Parser_resolves_aliases_merge_keys_and_non_string_keys(string yaml, string json) =>
@@ -80,7 +80,9 @@ public sealed class YamlTextTests
     [InlineData("a: *nowhere", 1, 4, "alias *nowhere has no anchor before it")]
     [InlineData("a: 1\n---\nb: 2", 2, 1, "more than one document")]
     [InlineData("a: .inf", 1, 4, ".inf cannot be represented in JSON")]
-    [InlineData("a: !secret x", 1, 4, "tag !secret is not supported")]
+    [InlineData("a: !!binary x", 1, 4, "not valid base64")]
+    [InlineData("a: 1\n\0b: 2", 1, 1, "NUL")]
+    [InlineData("a: &x [1]\n*x : 2", 2, 1, "a key must be a scalar")]
     [InlineData("? [a]\n: b", 1, 3, "a key must be a scalar")]
     [InlineData("a:\n  <<: 5", 2, 3, "<< takes a mapping or a list of mappings")]
     public void Parser_reports_errors_with_line_and_column(string yaml, long line, long column, string message)
