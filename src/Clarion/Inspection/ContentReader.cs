@@ -56,10 +56,19 @@ internal sealed class ContentReader(ClusterSession session, CancellationToken ca
         foreach (var (key, map) in await ReadAllAsync(Kinds.ConfigMap, configMapContents.Keys.Order()))
             configMapContents[key] = map is null ? ObjectContent.NotFound : ObjectContent.FromConfigMap(map);
         var certificates = tlsKeys.Where(secrets.ContainsKey).ToDictionary(
-            key => key, key => IsTlsSecret(secrets[key]) ? CertificateReader.Read(secrets[key]!) : null);
-        objects = objects with
+            key => key, key => secrets[key] is { } secret ? CertificateReader.Read(secret) : null);
+        var references = objects with
         {
             FindCertificate = key => certificates.GetValueOrDefault(key, PlaceholderCertificate),
+            TlsSecretExists = key => secrets.GetValueOrDefault(key) is not null,
+        };
+
+        // Only Ingresses accept Secrets of other types.
+        objects = objects with
+        {
+            Ingress = objects.Ingress with { References = references },
+            FindCertificate = key =>
+                certificates.ContainsKey(key) && !IsTlsSecret(secrets[key]) ? null : references.FindCertificate(key),
             TlsSecretExists = key => IsTlsSecret(secrets.GetValueOrDefault(key)),
         };
         return GatewayView.Create(objects, pods, readErrors);

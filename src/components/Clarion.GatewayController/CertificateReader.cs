@@ -81,10 +81,10 @@ public static class CertificateReader
                 string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), RemoveOtherText(keyPem))
             {
                 Validity = (leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime()),
-                Wildcards = leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+                Names = leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>()
                     .SelectMany(extension => extension.EnumerateDnsNames())
                     .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
-                    .Where(name => name.StartsWith('*')).Select(name => name.ToLowerInvariant())
+                    .Select(name => name.ToLowerInvariant())
                     .Order(StringComparer.Ordinal).ToImmutableArray(),
             };
         }

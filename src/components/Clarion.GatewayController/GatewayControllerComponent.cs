@@ -54,6 +54,7 @@ public sealed class GatewayControllerComponent : IDisposable
                 LastIteration = () => informer.LastIteration,
             }),
             new HostedLoop("named Secrets", informers.NamedSecrets.RunAsync),
+            new HostedLoop("Opaque TLS Secrets", informers.OpaqueTlsSecrets.RunAsync),
             new HostedLoop("named ConfigMaps", informers.NamedConfigMaps.RunAsync),
             new HostedLoop("translation", translation.RunAsync) { LastIteration = () => translation.LastIteration },
             new HostedLoop("leader election", token => elector.RunAsync(

@@ -49,6 +49,10 @@ internal sealed class GatewayInformers
         TrafficPolicies = new Informer<TrafficPolicy>(
             client, Kinds.TrafficPolicy, InformerScope.All, time, logger) { IsOptional = true };
         ForeignPolicies = new ForeignPolicyInformers(client, time, logger);
+        OpaqueTlsSecrets = new NamedObjectCache<Secret>(client, Kinds.Secret, OpaqueTlsInput.GetContent, time, logger)
+        {
+            OnlyPolls = true,
+        };
         NamedSecrets = new NamedObjectCache<Secret>(client, Kinds.Secret, ObjectContent.FromSecret, time, logger);
         NamedConfigMaps =
             new NamedObjectCache<ConfigMap>(client, Kinds.ConfigMap, ObjectContent.FromConfigMap, time, logger);
@@ -113,6 +117,12 @@ internal sealed class GatewayInformers
     public Informer<Service> Services { get; }
 
     public Informer<EndpointSlice> EndpointSlices { get; }
+
+    /// <summary>
+    /// The Secrets that Ingresses name for TLS and that are not in <see cref="TlsSecrets"/>. They have a separate
+    /// cache, so that missing certificates cannot displace or delay the Secrets of access controls.
+    /// </summary>
+    public NamedObjectCache<Secret> OpaqueTlsSecrets { get; }
 
     /// <summary>Secrets of type kubernetes.io/tls.</summary>
     public Informer<Secret> TlsSecrets { get; }

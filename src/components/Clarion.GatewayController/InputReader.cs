@@ -44,8 +44,8 @@ internal sealed class InputReader(GatewayInformers informers)
         new(informers.TrustBundles, (first, second) => first.Spec?.TrustBundle == second.Spec?.TrustBundle);
 
     /// <summary>Whether certificates are waiting to be parsed, or too many lookups have accumulated.</summary>
-    public bool NeedsFullTranslation =>
-        certificates.HasDeferred || caBundles.HasDeferred || LookupCount - baseLookupCount > MaxAddedLookups;
+    public bool NeedsFullTranslation => Ingress.OpaqueSecrets.NeedsFullTranslation
+        || certificates.HasDeferred || caBundles.HasDeferred || LookupCount - baseLookupCount > MaxAddedLookups;
 
     /// <summary>The lookups that routes can add.</summary>
     private int LookupCount => Services.LookupCount + Namespaces.LookupCount + Ingress.LookupCount;

@@ -27,6 +27,7 @@ internal sealed class InputWatcher : IDisposable
         this.informers = informers;
         this.reader = reader;
         informers.NamedSecrets.OnChange = notify;
+        informers.OpaqueTlsSecrets.OnChange = notify;
         informers.NamedConfigMaps.OnChange = notify;
         otherInputs = informers.WatchGatewaysAndPolicies(notify);
         otherInputs.Watch(informers.Namespaces, reader.Namespaces.IsAffectedBy);
@@ -52,7 +53,8 @@ internal sealed class InputWatcher : IDisposable
         hasOtherChanges |= informers.NamedConfigMaps.ConsumeChanges();
         needsFullTranslation |= hasOtherChanges;
         changes.Ingress.Secrets.UnionWith(reader.Ingress.DeferredSecrets);
-        return hasRouteOrEndpointChanges || hasOtherChanges || reader.Ingress.DeferredSecrets.Count > 0;
+        changes.Ingress.Secrets.UnionWith(reader.Ingress.OpaqueSecrets.ConsumeChanges());
+        return hasRouteOrEndpointChanges || hasOtherChanges || changes.Ingress.Secrets.Count > 0;
     }
 
     public void RequestFullTranslation() => needsFullTranslation = true;

@@ -48,6 +48,9 @@ internal sealed class NamedObjectCache<T>(
     private bool hasChanged;
     private bool isFirstTranslation = true;
 
+    /// <summary>Whether all objects are polled, which leaves the connection's streams to other watches.</summary>
+    public bool OnlyPolls { get; init; }
+
     /// <summary>Called when <see cref="ConsumeChanges"/> would return true. The callback must not block.</summary>
     public Action? OnChange { get; set; }
 
@@ -93,14 +96,21 @@ internal sealed class NamedObjectCache<T>(
             foreach (var entry in entries.Values.ToList())
             {
                 if (!entry.IsUsed)
-                {
-                    entries.Remove(entry.Key);
-                    ChangeSize(entry.Key.Namespace, -entry.Content.Size);
-                    entryChanges.Writer.TryWrite(true);
-                }
-
+                    Remove(entry.Key);
                 entry.IsUsed = false;
             }
+        }
+    }
+
+    /// <summary>Stops tracking an object.</summary>
+    public void Remove(ObjectKey key)
+    {
+        lock (gate)
+        {
+            if (!entries.Remove(key, out var entry))
+                return;
+            ChangeSize(key.Namespace, -entry.Content.Size);
+            entryChanges.Writer.TryWrite(true);
         }
     }
 
@@ -171,7 +181,7 @@ internal sealed class NamedObjectCache<T>(
                 requests.Release();
             }
 
-            if (entry.Content != ObjectContent.Pending)
+            if (entry.Content != ObjectContent.Pending && !OnlyPolls)
                 await WatchIfPossibleAsync(entry, cancellationToken);
             TimeSpan interval;
             lock (gate)

@@ -167,12 +167,14 @@ internal sealed class TranslationLoop(
         if (changes is null)
         {
             informers.NamedSecrets.RemoveUnused();
+            informers.OpaqueTlsSecrets.RemoveUnused();
             informers.NamedConfigMaps.RemoveUnused();
         }
 
         // A policy fails closed while its objects are loading. After a restart, that must not replace the working
         // configuration of the proxies. Each loaded object causes another translation.
-        if (current is null && (informers.NamedSecrets.IsLoading || informers.NamedConfigMaps.IsLoading))
+        if (current is null && (informers.NamedSecrets.IsLoading || informers.NamedConfigMaps.IsLoading
+            || informers.OpaqueTlsSecrets.IsLoading))
             return;
         source.Publish(result.Parts);
         reader.Ingress.Published = result.Ingresses;

@@ -102,6 +102,7 @@ internal sealed class TranslationState
     /// <summary>Returns whether <see cref="Apply"/> gives the same result as a full translation.</summary>
     public bool CanApply(TranslationChanges changes) =>
         !changes.Routes.Any(change => trafficPolicies.AffectsNamedObjects(change.Key, change.Value))
+        && !changes.Ingress.Secrets.Any(ingresses.IsDefaultSecret)
         && !changes.Ingress.Ingresses.Any(change => ingresses.NeedsFullTranslation(change.Key, change.Value));
 
     /// <summary>Returns whether the changed endpoints can move a TrafficPolicy into or out of its budget.</summary>

@@ -27,6 +27,8 @@ internal sealed class IngressInputs(GatewayInformers informers)
     /// <summary>The result that the proxies have, whose owners keep their hosts until they are recorded.</summary>
     public IngressResults Published { get; set; } = IngressResults.Empty;
 
+    public OpaqueTlsInput OpaqueSecrets { get; } = new(informers.OpaqueTlsSecrets);
+
     public int LookupCount => services.LookupCount + secrets.LookupCount;
 
     /// <summary>The Secrets that the next translation must read again, because they have not been parsed yet.</summary>
@@ -42,6 +44,8 @@ internal sealed class IngressInputs(GatewayInformers informers)
         {
             if (change.After is null)
                 certificates.Remove(change.Key);
+            else if (secrets.IsAffectedBy(change))
+                OpaqueSecrets.Remove(change.Key);
             return OnChange(change, secrets, getChanges().Secrets);
         });
         detector.Watch(informers.Ingress.Ownerships, change =>
@@ -71,6 +75,7 @@ internal sealed class IngressInputs(GatewayInformers informers)
 
     public IngressObjects Read(bool isFullTranslation)
     {
+        OpaqueSecrets.BeginTranslation(isFullTranslation);
         if (isFullTranslation)
         {
             services.Reset();
@@ -95,13 +100,16 @@ internal sealed class IngressInputs(GatewayInformers informers)
             References = GatewayObjects.Empty with
             {
                 FindService = services.Find,
-                FindCertificate = key => secrets.Find(key) is { } secret ? certificates.Get(key, secret) : null,
-                TlsSecretExists = key => secrets.Find(key) is not null,
-                IsTlsSecretPending = certificates.IsDeferred,
-                GetTlsSecretSize = key => secrets.Find(key) is { } secret ? CertificateReader.GetSize(secret) : 0,
+                FindCertificate = key => FindSecret(key) is { } secret ? certificates.Get(key, secret) : null,
+                TlsSecretExists = key => FindSecret(key) is not null,
+                IsTlsSecretPending = key => certificates.IsDeferred(key) || OpaqueSecrets.IsPending(key),
+                FindTlsSecretError = OpaqueSecrets.FindError,
+                GetTlsSecretSize = key => FindSecret(key) is { } secret ? CertificateReader.GetSize(secret) : 0,
             },
         };
     }
+
+    private Secret? FindSecret(ObjectKey key) => secrets.Find(key) ?? OpaqueSecrets.Find(key);
 
     private static bool OnChange<T>(ObjectChange<T> change, TrackedInput<T> input, HashSet<ObjectKey> changedKeys)
         where T : class, IObject

@@ -32,6 +32,7 @@ internal sealed partial class ProxyCapacity : IDisposable
         Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
         Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");
         Pages = CreateQuota(limits.RequestBytes / 8, "too_many_page_requests");
+        Bodies = CreateQuota(limits.RequestBytes / 2, "too_many_buffered_bodies");
         var udpSessionBytes = limits.RequestBytes / 4;
         UdpSessions = new Quota(udpSessionBytes);
         Connections = new ClientConnections(limits, time, OnConnectionClosed);
@@ -49,6 +50,9 @@ internal sealed partial class ProxyCapacity : IDisposable
 
     /// <summary>The memory for requests and relayed connections in flight to backends.</summary>
     public Quota Requests { get; }
+
+    /// <summary>The memory for buffered request bodies. Slow uploads therefore use up no request capacity.</summary>
+    public Quota Bodies { get; }
 
     /// <summary>The memory for mirrored requests.</summary>
     public Quota Mirrors { get; }

@@ -48,7 +48,10 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public List<RequestHeader>? UnderscoreHeaders { get; set; }
 
     /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>
-    public RequestFraming Framing { get; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
+    public RequestFraming Framing { get; set; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
+
+    /// <summary>The start of the body, which has already been read from the client, or null.</summary>
+    public BufferedBody? BufferedBody { get; set; }
 
     /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
     public ITlsHandshakeFeature? TlsHandshake => channel.TlsHandshake;

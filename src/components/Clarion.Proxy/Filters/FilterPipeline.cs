@@ -33,6 +33,7 @@ internal sealed class FilterPipeline : IDisposable
     private readonly NamespaceQueue matchQueue;
     private readonly ContentSender content;
     private readonly Quota encoders;
+    private readonly Quota bodies;
     private readonly RequestAdmission admission;
     private readonly RetryingForwarder forwarder;
     private readonly ForwardFilter forward;
@@ -46,6 +47,7 @@ internal sealed class FilterPipeline : IDisposable
         this.matchQueue = matchQueue;
         content = new ContentSender(capacity.Pages);
         encoders = capacity.Encoders;
+        bodies = capacity.Bodies;
         this.admission = admission;
         forwarder = new RetryingForwarder(mirrors, capacity.Limits.IdleUpstreamBytes, time);
         forward = new ForwardFilter(forwarder, getSnapshot);
@@ -73,6 +75,7 @@ internal sealed class FilterPipeline : IDisposable
         return FilterChain.Create(
         [
             .. CreateResponseFilters(scope, policy),
+            NginxHeaderFilter.Create(scope.Rule),
             .. CreateAccessFilters(scope, policy),
             RegexRedirectFilter.Create(policy, scope, matchQueue),
             .. scope.Rule is null ? CreateNoRouteFilters(scope, policy) : CreateRuleFilters(scope, scope.Rule, policy),
@@ -129,6 +132,7 @@ internal sealed class FilterPipeline : IDisposable
             RegexRewriteFilter.Create(policy, scope, matchQueue),
             RouteResponseHeaderFilter.Create(rule),
             UpstreamFilter.Create(policy, scope),
+            BodyBufferFilter.Create(rule, bodies),
             forward,
         ];
     }

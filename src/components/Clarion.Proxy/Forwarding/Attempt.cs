@@ -71,7 +71,11 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     /// <param name="timer">The timer that measures the writes, or null.</param>
     public RequestBody? OpenBody(TransferTimer? timer) => Framing.HasBody
-        ? new RequestBody(Context.Request, Framing.Length, Replay, exchange.MaxBodyLength) { Timer = timer }
+        ? new RequestBody(Context.Request, Framing.Length, Replay, exchange.MaxBodyLength)
+        {
+            Timer = timer,
+            Buffered = exchange.BufferedBody,
+        }
         : null;
 
     /// <summary>Starts the read and send timeouts, which close a connection. Returns null if there are none.</summary>

@@ -27,6 +27,9 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
     /// <summary>The timer that measures the writes to the endpoint, or null.</summary>
     public TransferTimer? Timer { get; init; }
 
+    /// <inheritdoc cref="Exchange.BufferedBody"/>
+    public BufferedBody? Buffered { get; init; }
+
     /// <summary>Whether the body can be sent again, because it has not been read yet or has been recorded.</summary>
     public bool IsReplayable =>
         Fault is null && (Volatile.Read(ref hasStarted) == 0 || replay is { IsDiscarded: false });
@@ -88,7 +91,16 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
     {
         if (replay is { Bytes.Length: > 0 })
             await WriteAsync(stream, new ReadOnlySequence<byte>(replay.Bytes), cancellationToken);
-        if (replay?.IsComplete == true)
+        long length = replay?.Bytes.Length ?? 0;
+        while (Buffered is { Length: > 0 })
+        {
+            var segment = Buffered.Take();
+            length += segment.Length;
+            replay?.Add(segment, isLast: Buffered is { Length: 0, IsComplete: true });
+            await WriteAsync(stream, segment, cancellationToken);
+        }
+
+        if (replay?.IsComplete == true || Buffered?.IsComplete == true)
             return;
         var reader = request.BodyReader;
         if (!reader.TryRead(out var readResult))
@@ -97,7 +109,7 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
             readResult = await reader.ReadMoreAsync(cancellationToken);
         }
 
-        for (long length = replay?.Bytes.Length ?? 0; ;)
+        while (true)
         {
             try
             {

@@ -26,6 +26,9 @@ public sealed record HttpRule(
     IReadOnlyList<HttpRouteFilter> Filters,
     IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
+    /// <summary>The limit for <see cref="BuffersBody"/>, which is ingress-nginx's default body limit.</summary>
+    public const int MaxBufferedBytes = 1024 * 1024;
+
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 
@@ -37,6 +40,17 @@ public sealed record HttpRule(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WinsTies { get; init; }
+
+    /// <summary>Whether the proxy adds and hides the same headers as ingress-nginx.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UsesNginxHeaders { get; init; }
+
+    /// <summary>
+    /// Whether a request body of unknown length is sent with <c>Content-Length</c> if it has at most
+    /// <see cref="MaxBufferedBytes"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool BuffersBody { get; init; }
 
     /// <summary>The backend that replaces a selected backend which is invalid or has no endpoints, or null.</summary>
     public WeightedBackend? FallbackBackend { get; init; }

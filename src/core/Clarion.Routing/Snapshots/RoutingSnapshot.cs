@@ -229,9 +229,9 @@ public sealed record TlsCertificate(
     [JsonIgnore]
     public (DateTimeOffset NotBefore, DateTimeOffset NotAfter)? Validity { get; init; }
 
-    /// <summary>The leaf certificate's wildcard names, sorted and in lowercase, or null if unknown.</summary>
+    /// <summary>The leaf certificate's DNS names, sorted and in lowercase, or null if unknown.</summary>
     [JsonIgnore]
-    public ValueArray<string>? Wildcards { get; init; }
+    public ValueArray<string>? Names { get; init; }
 
     public override string ToString() => "***";
 }

@@ -105,7 +105,9 @@ internal sealed class AliasedHost
             where entry.Ingress.Certificates.ContainsKey(secret)
             select IngressNames.GetName(secret);
         List<string> certificates =
-            [.. ownCertificates.Union(source.Listener.Certificates ?? []).Take(IngressHost.MaxCertificates)];
+            [.. ownCertificates.Union(source.Listener.Certificates ?? []).Take(HostCertificates.MaxCertificates)];
+        if (ingress.IsNginxClass && !ownCertificates.Any() && !sourceHost.Certificates.Covers(name))
+            certificates = [.. (ingress.Class.DefaultCertificates ?? []).Union(certificates)];
         if (!alias.IsRedirect)
         {
             return new HostPart(source.Gateway, Rename(source.Listener))

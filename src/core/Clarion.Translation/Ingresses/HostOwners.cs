@@ -118,6 +118,9 @@ internal sealed class HostOwners
     public IEnumerable<IngressState> GetRejected(HostKey key) => FindRejected(verdicts.GetValueOrDefault(key))
         .Where(request => !request.IsAlias).Select(request => request.Ingress);
 
+    /// <inheritdoc cref="HostVerdict.HasConsent"/>
+    public bool HasConsent(HostKey key, string ns) => verdicts.GetValueOrDefault(key)?.HasConsent(ns) == true;
+
     /// <inheritdoc cref="HostVerdict.ClearOwner"/>
     public string? FindClearOwner(HostKey key) => verdicts.GetValueOrDefault(key)?.ClearOwner;
 

@@ -19,11 +19,11 @@ internal sealed class HostRules
     private readonly Dictionary<IngressState, string> hostPolicies = [];
 
     /// <param name="findHost">Returns a host of the class with all its Ingresses.</param>
-    public HostRules(SharedHost shared, Func<string, SharedHost> findHost)
+    public HostRules(SharedHost shared, Func<string, SharedHost> findHost, bool redirectsToHttps)
     {
         this.shared = shared;
         Canaries = new CanaryRouting(shared);
-        RedirectsToHttps = shared.All.Exists(entry => entry.Spec.RequiresTls && shared.ControlsTls(entry.Ingress));
+        RedirectsToHttps = redirectsToHttps;
         selection = new PathSelection(shared, findHost);
         var paths = selection.SelectPaths();
         var defaultBackend = selection.SelectDefaultBackend(paths);
@@ -49,7 +49,7 @@ internal sealed class HostRules
 
     public List<HttpRule> Rules { get; }
 
-    /// <summary>Whether the owner of the host has a TLS section for it.</summary>
+    /// <inheritdoc cref="HostCertificates.RequiresTls"/>
     public bool RedirectsToHttps { get; }
 
     public CanaryRouting Canaries { get; }

@@ -21,6 +21,9 @@ internal sealed record HostSpec(string Host)
     /// <summary>The TLS Secrets for the host or, if it is a wildcard or empty, for some of its names.</summary>
     public List<ObjectKey> Secrets { get; } = [];
 
+    /// <summary>The Secrets to search for the host's name, because no entry of <c>spec.tls</c> lists it.</summary>
+    public IReadOnlyList<ObjectKey> CandidateSecrets { get; set; } = [];
+
     /// <summary>Whether <c>spec.tls</c> covers the whole host, even if the Secret is missing.</summary>
     public bool RequiresTls { get; set; }
 }

@@ -160,8 +160,8 @@ internal sealed class HostVerdict
             where request.Namespace == Owner
             from secret in request.Secrets
             select request.Ingress.Certificates.GetValueOrDefault(secret)?.Value;
-        return certificates.Any(certificate => certificate?.Wildcards is { } wildcards
-            ? names.Exists(name => wildcards.AsSpan().BinarySearch(name, StringComparer.Ordinal) >= 0)
+        return certificates.Any(certificate => certificate?.Names is { } covered
+            ? names.Exists(name => covered.AsSpan().BinarySearch(name, StringComparer.Ordinal) >= 0)
             : reservesNames);
     }
 

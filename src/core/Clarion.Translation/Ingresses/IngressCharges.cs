@@ -104,7 +104,8 @@ internal static class IngressCharges
     /// <summary>Charges the listener for a host or an alias.</summary>
     public static void AddListener(WorkMeter meter, string host, HostSpec spec)
     {
-        List<string> certificates = [.. meter.Visit(spec.Secrets).Select(IngressNames.GetName)];
+        List<string> certificates =
+            [.. meter.Visit(spec.Secrets.Union(spec.CandidateSecrets)).Select(IngressNames.GetName)];
         meter.Add(Budget.Hosts, 1);
         meter.AddConfig(new GatewayListener(host, host, [], certificates), SnapshotJson.Default.GatewayListener);
     }

@@ -79,6 +79,9 @@ internal sealed class IngressClassState
     /// <summary>Whether the class replaces ingress-nginx for some or all of its Ingresses.</summary>
     public bool ServesNginx { get; }
 
+    /// <summary>The Secret that the annotation for the default certificate names, or null.</summary>
+    public ObjectKey? DefaultSecret { get; private set; }
+
     /// <summary>The default certificate, or null. Its key in the snapshot is <see cref="Gateway"/>.</summary>
     public ListenerCertificate? DefaultCertificate { get; }
 
@@ -190,9 +193,10 @@ internal sealed class IngressClassState
         }
 
         // Only the cluster operator can edit an IngressClass, so the Secret needs no ReferenceGrant.
+        DefaultSecret = new ObjectKey(ns, name);
         var (certificate, error) = ListenerCertificate.Resolve(
             ("IngressClass", ns), new SecretObjectReference(name), $"annotation {Annotation}",
-            RoutingReason.InvalidCertificateRef, objects);
+            RoutingReason.InvalidCertificateRef, objects.Ingress.References ?? objects);
         if ((error ?? certificate?.FindValidityWarning(objects.Now)) is { } problem)
             errors.Add(problem.AtAnnotation(Annotation));
         return certificate;

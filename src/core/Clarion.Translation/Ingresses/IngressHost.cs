@@ -13,9 +13,6 @@ namespace Clarion.Translation.Ingresses;
 /// </summary>
 internal sealed class IngressHost
 {
-    /// <summary>The limit for the certificates of one host, because each TLS handshake compares all of them.</summary>
-    public const int MaxCertificates = 32;
-
     private const string Passthrough = $"Annotation {NginxAnnotations.Prefix}ssl-passthrough";
 
     private readonly IngressClassState ingressClass;
@@ -26,8 +23,8 @@ internal sealed class IngressHost
         this.ingressClass = ingressClass;
         Shared = shared;
         var stream = SelectPassthrough();
-        var certificates = SelectCertificates(needsCertificate: stream is null);
-        var rules = new HostRules(shared, findHost);
+        Certificates = new HostCertificates(ingressClass, shared, findHost, needsCertificate: stream is null);
+        var rules = new HostRules(shared, findHost, Certificates.RequiresTls);
         ShadowedPaths.Report(shared, rules.Rules);
         Backends = rules.Canaries.Backends;
         Policies = rules.Parts;
@@ -35,7 +32,7 @@ internal sealed class IngressHost
         // A TLS entry alone creates no listener, because the listener would take the host away from a wildcard.
         if (shared.Owner is null && Host.Length > 0 && rules.Rules.Count == 0)
             return;
-        var listener = new GatewayListener(Host, Host, rules.Rules, certificates)
+        var listener = new GatewayListener(Host, Host, rules.Rules, Certificates.Names)
         {
             Policies = rules.RedirectsToHttps ? [IngressNames.HttpsRedirectPolicy] : null,
             Tls = ingressClass.Tls,
@@ -65,6 +62,8 @@ internal sealed class IngressHost
     }
 
     public SharedHost Shared { get; }
+
+    public HostCertificates Certificates { get; }
 
     /// <summary>The listeners, or null if the host has neither an owner nor the guard of a canary.</summary>
     public HostPart? Part { get; }
@@ -194,66 +193,5 @@ internal sealed class IngressHost
             where entry.IsAuthentication
             select $"spec.{entry.Name} of the default policy of IngressClass {ingressClass.Name}";
         return ownControls.Concat(classControls).FirstOrDefault();
-    }
-
-    private IReadOnlyList<string>? SelectCertificates(bool needsCertificate)
-    {
-        var names = new List<string>();
-        var tlsSpecs = Shared.All.Where(entry =>
-            entry.Ingress.Mode == IngressMode.Served && (entry.Spec.RequiresTls || entry.Spec.Secrets.Count > 0));
-        var ownerHasSecret =
-            Shared.All.Exists(entry => Shared.ControlsTls(entry.Ingress) && entry.Spec.Secrets.Count > 0);
-        foreach (var (ingress, spec) in tlsSpecs)
-        {
-            if (Shared.Owner is null)
-            {
-                Shared.Report(ingress, RoutingReason.SettingIgnored.ToDiagnostic(
-                    $"spec.tls lists {Shared.Description}, for which there is no rule.",
-                    "Add a rule for the host, or remove the host from spec.tls.")
-                    .NeedsOtherIngress().AtField("spec.tls"));
-            }
-            else if (Shared.ControlsTls(ingress))
-            {
-                AddCertificates(ingress, spec, names);
-            }
-            else if (spec.Secrets.Count > 0 || !ownerHasSecret)
-            {
-                Shared.ReportOtherOwner(ingress, "spec.tls");
-            }
-
-            var lacksCertificate = needsCertificate && !ownerHasSecret && ingressClass.DefaultCertificate is null;
-            if (Shared.ControlsTls(ingress) && lacksCertificate)
-            {
-                Shared.Report(
-                    ingress, RoutingReason.InvalidCertificateRef,
-                    $"spec.tls names no Secret for {Shared.Description}, and IngressClass {ingressClass.Name} has no "
-                        + "default certificate.",
-                    "Set secretName.");
-            }
-        }
-
-        // For unknown hosts, the default certificate comes first, so that it wins unless another one matches the SNI.
-        if (Host.Length == 0)
-            names.InsertRange(0, ingressClass.DefaultCertificates ?? []);
-        return names.Count > 0 ? names : ingressClass.DefaultCertificates;
-    }
-
-    private void AddCertificates(IngressState ingress, HostSpec spec, List<string> names)
-    {
-        foreach (var name in spec.Secrets.Where(ingress.Certificates.ContainsKey).Select(IngressNames.GetName))
-        {
-            if (names.Contains(name))
-                continue;
-            if (names.Count == MaxCertificates)
-            {
-                Shared.Report(
-                    ingress, RoutingReason.SettingIgnored,
-                    $"Only the first {MaxCertificates} certificates in spec.tls are used for {Shared.Description}.",
-                    "Use fewer Secrets, or add a separate rule for each host.");
-                return;
-            }
-
-            names.Add(name);
-        }
     }
 }

@@ -95,6 +95,7 @@ internal sealed class IngressHosts(
         {
             ClearOwner = owners.FindClearOwner(id),
             AbsentOwner = owners.FindAbsentOwner(id),
+            HasConsent = ns => owners.HasConsent(id, ns),
             WithAliases = [.. withAliases],
             Rejected = rejected.Count > 0 ? new SharedHost(id.Host, rejected) : null,
         });
@@ -137,7 +138,8 @@ internal sealed class IngressHosts(
         var defaultBackendHosts = state.DefaultBackend is null
             ? []
             : state.Hosts.Select(spec => spec.Host).Where(host => host.Length > 0);
-        update(ruleDependents, ToIds(state, AuthPathFinder.GetHosts(state).Concat(defaultBackendHosts)));
+        var otherHosts = AuthPathFinder.GetHosts(state).Concat(HostCertificates.GetWildcards(state));
+        update(ruleDependents, ToIds(state, otherHosts.Concat(defaultBackendHosts)));
         update(aliasDependents, ToIds(state, state.Aliases.Select(alias => alias.Source)));
     }
 

@@ -42,6 +42,8 @@ internal sealed class IngressReader
         }
 
         IngressTlsReader.AddTo(Hosts, ingress);
+        if (isNginxClass)
+            IngressTlsReader.AddToUnlistedHosts(Hosts.Values, ingress);
     }
 
     public Dictionary<string, HostSpec> Hosts { get; } = new(StringComparer.Ordinal);

@@ -22,7 +22,7 @@ internal static class IngressTlsReader
 
             // One Secret more than the limit is enough to report the limit.
             var secrets = entries.Where(name => !string.IsNullOrEmpty(name)).Distinct()
-                .Take(IngressHost.MaxCertificates + 1)
+                .Take(HostCertificates.MaxCertificates + 1)
                 .Select(name => new ObjectKey(ingress.Metadata.Key.Namespace, name!)).ToList();
             List<HostSpec> covered = host switch
             {
@@ -53,5 +53,22 @@ internal static class IngressTlsReader
 
         HostSpec? FindRuleSpec(string host) =>
             hosts.GetValueOrDefault(host) is { HasRule: true } found ? found : null;
+    }
+
+    /// <summary>Applies <c>spec.tls</c> also to the hosts that it does not list, as ingress-nginx does.</summary>
+    public static void AddToUnlistedHosts(IEnumerable<HostSpec> hosts, Ingress ingress)
+    {
+        if (ingress.Spec.Tls.Count == 0)
+            return;
+        var listed = ingress.Spec.Tls.SelectMany(entry => entry.Hosts ?? [])
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var secrets = ingress.Spec.Tls.Select(entry => entry.SecretName).Where(name => !string.IsNullOrEmpty(name))
+            .Distinct().Take(HostCertificates.MaxCertificates)
+            .Select(name => new ObjectKey(ingress.Metadata.Key.Namespace, name!)).ToList();
+        foreach (var spec in hosts.Where(spec => spec.Host.Length > 0 && !listed.Contains(spec.Host)))
+        {
+            spec.RequiresTls = true;
+            spec.CandidateSecrets = secrets;
+        }
     }
 }

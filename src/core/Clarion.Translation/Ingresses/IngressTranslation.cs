@@ -97,6 +97,9 @@ internal sealed class IngressTranslation
             || binder.AffectsNamedObjects(IngressNames.Kind, key, isServed);
     }
 
+    /// <summary>Returns whether a Secret holds the default certificate of a class, which affects all hosts.</summary>
+    public bool IsDefaultSecret(ObjectKey secret) => classes.Values.Any(state => state.DefaultSecret == secret);
+
     /// <summary>Adds all Ingresses to a new instance.</summary>
     /// <param name="previous">The previous translation, or null. Its Ingresses are not parsed again.</param>
     public void ReadAll(IngressTranslation? previous)

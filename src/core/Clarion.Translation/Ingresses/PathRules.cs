@@ -22,6 +22,8 @@ internal static class PathRules
         {
             Filters = CreateFilters(ingress.Settings),
             Backends = [ingress.CreateBackend(path)],
+            UsesNginxHeaders = ingress.IsNginxClass,
+            BuffersBody = ingress.Settings.BuffersBody ?? ingress.IsNginxClass,
             FallbackBackend = ingress.Fallback is { Name: { } name } fallback
                 ? new WeightedBackend(name, 1, [], fallback.UsesH2c)
                 : null,

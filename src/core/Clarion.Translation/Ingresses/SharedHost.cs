@@ -57,6 +57,13 @@ internal sealed class SharedHost
     /// <inheritdoc cref="HostOwners.FindAbsentOwner"/>
     public string? AbsentOwner { get; init; }
 
+    /// <inheritdoc cref="HostVerdict.HasConsent"/>
+    public Func<string, bool> HasConsent { get; init; } = _ => false;
+
+    /// <summary>The specs with which the owner requires TLS for the whole host.</summary>
+    public List<(IngressState Ingress, HostSpec Spec)> TlsSpecs =>
+        field ??= All.FindAll(entry => entry.Spec.RequiresTls && ControlsTls(entry.Ingress));
+
     public IngressState? Owner => WithRules.FirstOrDefault();
 
     public Dictionary<ObjectKey, List<Diagnostic>> Errors { get; } = [];

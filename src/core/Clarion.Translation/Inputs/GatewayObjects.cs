@@ -95,6 +95,9 @@ public sealed record GatewayObjects
     /// </summary>
     public required Func<ObjectKey, string?> FindCaCertificates { get; init; }
 
+    /// <summary>Returns the reason why a TLS Secret cannot be read, or null.</summary>
+    public Func<ObjectKey, string?> FindTlsSecretError { get; init; } = _ => null;
+
     /// <summary>Returns whether a TLS Secret is waiting to be parsed in a later translation.</summary>
     public Func<ObjectKey, bool> IsTlsSecretPending { get; init; } = _ => false;
 

@@ -58,6 +58,12 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
         if (objects.IsTlsSecretPending(secretKey))
             return (null, CreatePendingError(invalidReason, $"Secret {secretKey}"));
 
+        if (objects.FindTlsSecretError(secretKey) is { } cause)
+        {
+            return (null, invalidReason.ToDiagnostic(
+                $"Cannot read Secret {secretKey}: {cause.TrimEnd('.')}.", "Use a Secret of type kubernetes.io/tls."));
+        }
+
         if (objects.TlsSecretExists(secretKey))
         {
             return (null, invalidReason.ToDiagnostic(
@@ -75,6 +81,11 @@ internal sealed record ListenerCertificate(string Name, TlsCertificate Value)
     public static Diagnostic CreatePendingError(RoutingReason reason, string source) => reason.ToDiagnostic(
         $"{source} is waiting to be loaded because many certificates changed at the same time.",
         "Wait a few seconds.");
+
+    /// <summary>Returns whether the certificate names a host or its wildcard. Unknown names match any host.</summary>
+    public bool Covers(string host) => Value.Names is not { } names
+        || names.AsSpan().BinarySearch(host, StringComparer.Ordinal) >= 0
+        || names.AsSpan().BinarySearch(HostKey.GetWildcard(host), StringComparer.Ordinal) >= 0;
 
     /// <summary>Returns a warning if the certificate is outside its validity period (RFC 5280, 4.1.2.5).</summary>
     public Diagnostic? FindValidityWarning(DateTimeOffset now)

@@ -40,7 +40,7 @@ internal sealed class IngressCluster : IAsyncDisposable
     public IngressCluster()
     {
         Informers = new GatewayInformers(client, "edge", TimeProvider.System, NullLogger.Instance, servesIngress: true);
-        reader = new InputReader(Informers);
+        reader = CreateReader();
         watcher = new InputWatcher(Informers, reader, () => { });
         PutClass("clarion", "ingressclass.kubernetes.io/is-default-class: 'true'");
     }
@@ -184,7 +184,8 @@ internal sealed class IngressCluster : IAsyncDisposable
     /// <summary>Translates all objects without a cache. The hosts that have no record keep their owners.</summary>
     public TranslationResult TranslateFromScratch()
     {
-        var newReader = new InputReader(Informers) { Ingress = { Published = reader.Ingress.Published } };
+        var newReader = CreateReader();
+        newReader.Ingress.Published = reader.Ingress.Published;
         return Translator.Translate(Complete(newReader.Read(isFullTranslation: true)));
     }
 
@@ -224,6 +225,11 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     private static ObjectMeta CreateMetadata(string name) =>
         new() { Namespace = name.Split('/')[0], Name = name.Split('/')[1] };
+
+    private InputReader CreateReader() => new(Informers)
+    {
+        Ingress = { OpaqueSecrets = { Fetch = key => namedSecrets.GetValueOrDefault(key, ObjectContent.NotFound) } },
+    };
 
     private GatewayObjects Complete(GatewayObjects objects) => objects with
     {

@@ -43,6 +43,34 @@ public sealed class IngressControllerTests : IAsyncLifetime
     public async ValueTask DisposeAsync() => await server.DisposeAsync();
 
     [Fact]
+    public async Task Controller_reads_the_Opaque_Secret_that_an_Ingress_names()
+    {
+        using var authority = new TestCertificateAuthority();
+        var (chain, key) = authority.Issue("other.example");
+        await RunKubectlAsync("apply -f -", ClassManifest);
+        await RunKubectlAsync(
+            "create -f -",
+            $$"""
+            {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "cert"}, "stringData": {
+              "tls.crt": "{{chain.ReplaceLineEndings("\\n")}}", "tls.key": "{{key.ReplaceLineEndings("\\n")}}"} }
+            """);
+
+        await WithControllerAsync(async () =>
+        {
+            await WaitForOutputAsync("20000 20001", GetSlicePorts);
+            await RunKubectlAsync("create ingress shop --class nginx --rule 'shop.example/*=web:80,tls=cert'");
+
+            // Only a controller that has parsed the certificate can report its names.
+            var message = await Eventually.WaitUntilAsync(
+                "the certificate has an Event", TimeSpan.FromMinutes(1),
+                _ => RunKubectlAsync(
+                    "get events --field-selector reason=InvalidCertificateRef -o jsonpath={..message}"),
+                output => output.Trim().Length > 0, Cancellation);
+            Assert.Contains("does not cover host shop.example", message, StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
     public async Task Controller_manages_the_Service_statuses_and_Events_of_a_class()
     {
         await RunKubectlAsync("apply -f -", ClassManifest);

@@ -195,6 +195,8 @@ internal sealed class IngressSource : IMigrationSource
 
         foreach (var problem in served.Problems.Except(served.AnnotationProblems))
             report.Lose(problem, GetImpact(problem, served.ControlsAccess, losesHost));
+        if (isNginx)
+            NginxRequestSettings.CheckIngress(candidate.Ingress, candidate.Settings, report);
         if (failsClosed && !report.LosesAccessControl)
             report.Lose("", Rejection, "Resolve the other problems of the Ingress.", LossImpact.AccessControl);
     }

@@ -32,6 +32,9 @@ internal sealed class NginxConfigConverter(
         Add("headers", ConvertHeaders());
         Add("errorPages", ConvertErrorPages());
         AddOverrides();
+        if (NginxRequestSettings.ConvertHeaderSize(reader) is { } headerSize)
+            spec.GetOrAddObject("limits")["headerSize"] = headerSize;
+        NginxRequestSettings.CheckKeys(reader);
         reader.ReportUnreadKeys();
         ReportDefaults();
         if (spec.Count == 0)

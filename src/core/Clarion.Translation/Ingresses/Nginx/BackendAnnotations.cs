@@ -32,6 +32,7 @@ internal static class BackendAnnotations
         return settings with
         {
             Backend = ReadBackend(reader),
+            BuffersBody = reader.ReadChoice("proxy-request-buffering", "on", "off") is { } mode ? mode == "on" : null,
             Affinity = ReadAffinity(reader),
             ErrorCodes = [.. (errorCodes ?? []).Select(code => int.Parse(code, CultureInfo.InvariantCulture))],
             DefaultBackend = defaultBackend is null ? null : new ObjectKey(reader.Namespace, defaultBackend),

@@ -53,6 +53,9 @@ public static class NginxAnnotationCatalog
         Support("proxy-body-size", "Limits request bodies, in bytes or with the suffix k, m or g. 0 sets no limit."),
         Support("proxy-connect-timeout", "Limits the time to connect to an endpoint, in seconds."),
         Support("proxy-read-timeout", "Limits the time between two reads from an endpoint, in seconds."),
+        Support(
+            "proxy-request-buffering",
+            "With on, a chunked body of up to 1 MiB is sent with its length. The default is on in the class nginx."),
         Support("proxy-send-timeout", "Limits the time between two writes to an endpoint, in seconds."),
         Support(
             "allowlist-source-range", "Allows only the listed CIDRs and IP addresses.",
@@ -182,7 +185,7 @@ public static class NginxAnnotationCatalog
         .. Skip(
            
             "client-body-buffer-size proxy-buffer-size proxy-buffering proxy-buffers-number "
-                + "proxy-busy-buffers-size proxy-max-temp-file-size proxy-request-buffering",
+                + "proxy-busy-buffers-size proxy-max-temp-file-size",
             "The proxy streams bodies and sizes its buffers itself."),
         .. Skip(
             "proxy-http-version connection-proxy-header", "The proxy manages backend connections and upgrades itself."),

@@ -54,6 +54,9 @@ public sealed record NginxSettings
 
     public NginxBackend Backend { get; init; } = new();
 
+    /// <summary>The value of <c>proxy-request-buffering</c>, or null for the default of the class.</summary>
+    public bool? BuffersBody { get; init; }
+
     public NginxAffinity? Affinity { get; init; }
 
     /// <summary>The status codes whose responses the default backend replaces.</summary>

@@ -108,15 +108,15 @@ public sealed class MigrateIngressTests
 
     [Theory]
     [InlineData("use-forwarded-headers: true, proxy-real-ip-cidr: '10.0.0.1, 10.1.0.0/16', forwarded-for-header: CF",
-        "clientIP: {trustedProxies: [10.0.0.1/32, 10.1.0.0/16], proxyProtocol: Disabled, header: CF}", "")]
+        "clientIP: {trustedProxies: [10.0.0.1/32, 10.1.0.0/16], proxyProtocol: Disabled, header: CF}", "setting")]
     [InlineData("use-proxy-protocol: 'true', forwarded-for-header: CF",
-        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "tuning")]
+        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "setting")]
     [InlineData("use-proxy-protocol: true, enable-real-ip: true, proxy-real-ip-cidr: 10.0.0.0/8",
         "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "")]
     [InlineData("use-proxy-protocol: true, use-forwarded-headers: true",
-        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "setting")]
+        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "setting setting")]
     [InlineData("use-proxy-protocol: true, use-forwarded-headers: true, proxy-real-ip-cidr: 10.0.0.0/8",
-        "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "accessControl")]
+        "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "accessControl setting")]
     [InlineData("hsts-max-age: 60, hide-headers: Server",
         "headers: {response: {remove: [Server]}, hsts: {maxAgeSeconds: 60, includeSubdomains: true}}", "")]
     [InlineData("hsts: 'false', hsts-max-age: 60, enable-brotli: 'true', brotli-level: 6", "compression: {}", "tuning")]
@@ -126,7 +126,7 @@ public sealed class MigrateIngressTests
     [InlineData("ssl-ciphers: 'ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES128-SHA'",
         "tls: {cipherSuites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]}", "setting")]
     [InlineData("proxy-body-size: 8m, proxy-read-timeout: 600",
-        "limits: {bodySize: 8Mi}, upstream: {readTimeout: 600s}, ingressOverrides: {bodySize: true}", "")]
+        "limits: {bodySize: 8Mi}, upstream: {readTimeout: 600s}, ingressOverrides: {bodySize: true}", "setting")]
     [InlineData("whitelist-source-range: 10.0.0.0/8, block-cidrs: 10.0.0.1",
         "sourceRanges: {allow: [10.0.0.0/8], deny: [10.0.0.1/32]}, ingressOverrides: {allowList: true}", "")]
     [InlineData("global-auth-url: 'http://auth.login.svc/check', global-auth-signin: 'https://login.example/'",

@@ -123,7 +123,7 @@ internal sealed class ProbeClient(int httpPort, int httpsPort, EchoBackends back
             foreach (var (name, values) in headers)
                 result[name.ToLowerInvariant()] = values.ToString();
             var body = await response.Content.ReadAsStringAsync(Cancellation);
-            if (body.Contains("backend", StringComparison.Ordinal) && result.ContainsKey("server"))
+            if (body.Contains("backend", StringComparison.Ordinal))
                 result["body"] = body;
             else
                 result.Remove("content-type");

@@ -10,6 +10,13 @@
     - '(backend|auth|errors)\.accept-encoding: absent \| gzip'
     - '(backend|auth|errors)\.x-forwarded-server: absent \| .+'
 
+- name: nginx-headers
+  nginx: The template sets these request headers, and nginx hides the Server header of a backend.
+  explanation: Traefik does neither.
+  anywhere:
+    - '(backend|auth|errors)\.x-(request-id|scheme|forwarded-scheme|original-forwarded-(for|host)): .+ \| absent'
+    - 'server: absent \| Kestrel'
+
 - name: ignored-annotation
   nginx: Each of these annotations has a parser in internal/ingress/annotations and an effect in the template.
   explanation: >-
@@ -113,7 +120,6 @@
   explanation: Traefik relays all headers of the authorization server.
   anywhere:
     - '(x-user|x-unlisted): absent \| .+'
-    - 'server: absent \| Kestrel'
 
 - name: rejected-origin
   nginx: The template CORS adds headers only for an allowed origin.

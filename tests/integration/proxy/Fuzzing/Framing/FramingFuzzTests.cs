@@ -26,16 +26,18 @@ public sealed class FramingFuzzTests : ApplicationTest
     private readonly FramingOracle oracle = new();
     private readonly Lock oracleGate = new();
 
-    [Fact]
-    public async Task Servers_parse_only_allowed_requests_and_clients_receive_only_their_own_responses()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Servers_parse_only_allowed_requests_and_clients_receive_only_their_own_responses(bool buffers)
     {
-        await StartServersAsync();
+        await StartServersAsync(buffers);
 
         foreach (var seed in FuzzSeeds.Enumerate("The framing fuzzer", SeedCount))
         {
             var random = new Random(seed);
-            await Task.WhenAll(
-                Enumerable.Range(1, ClientCount).Select(client => RunClientAsync(seed, client, random.Next())));
+            await Task.WhenAll(Enumerable.Range(1, ClientCount)
+                .Select(client => RunClientAsync(seed, client, random.Next(), buffers)));
             foreach (var server in servers)
             {
                 foreach (var request in server.TakeRequests())
@@ -60,10 +62,13 @@ public sealed class FramingFuzzTests : ApplicationTest
         await base.DisposeAsync();
     }
 
-    private async Task RunClientAsync(int seed, int client, int clientSeed)
+    private async Task RunClientAsync(int seed, int client, int clientSeed, bool buffers)
     {
         var random = new Random(clientSeed);
-        var generator = new RequestGenerator(seed, client, servers[seed % servers.Count].Kind, random);
+        var generator = new RequestGenerator(seed, client, servers[seed % servers.Count].Kind, random)
+        {
+            IsBuffered = buffers,
+        };
         for (var i = 0; i < ConnectionsPerClient; i++)
             await RunConnectionAsync(generator.GenerateConnection(), new Random(random.Next()));
     }
@@ -90,7 +95,7 @@ public sealed class FramingFuzzTests : ApplicationTest
         }
     }
 
-    private async Task StartServersAsync()
+    private async Task StartServersAsync(bool buffers)
     {
         foreach (var kind in Enum.GetValues<ServerKind>())
             servers.Add(new RealServer(kind, Folder));
@@ -100,7 +105,7 @@ public sealed class FramingFuzzTests : ApplicationTest
         [
             .. from server in servers
             from route in Enum.GetValues<RouteKind>()
-            select CreateRule(server.Kind, route),
+            select CreateRule(server.Kind, route) with { BuffersBody = buffers },
         ];
         using var authority = new TestCertificateAuthority();
         var tlsListener = new GatewayListener("https", "", rules, ["site"]);

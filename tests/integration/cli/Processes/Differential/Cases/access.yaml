@@ -221,7 +221,7 @@
     - {host: exempt-white.example, annotations: {limit-rpm: 1, limit-whitelist: 192.0.2.100/32}}
     - {host: connections.example, annotations: {limit-connections: 1}}
     - {host: body.example, annotations: {proxy-body-size: 1k}}
-    - {host: no-limit.example, annotations: {proxy-body-size: 0}}
+    - {host: no-limit.example, annotations: {proxy-body-size: 0, proxy-request-buffering: "off"}}
   requests:
     - send: GET http://rps.example/
       times: 30

@@ -27,6 +27,12 @@ def report(connection, line, body, is_complete):
 def application(environ, start_response):
     """Serves gunicorn's requests. Like many WSGI applications, it returns a body for every method and status."""
     target = environ["RAW_URI"]
+    if target == "/echo":
+        # Django reads only as many bytes as this variable declares.
+        start_response("200 OK", [("x-declared-length", environ.get("CONTENT_LENGTH", "none"))])
+        yield environ["wsgi.input"].read()
+        return
+
     reply = get_reply(target)
     received = b""
     is_complete = False

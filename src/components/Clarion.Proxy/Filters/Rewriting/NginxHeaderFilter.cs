@@ -1,0 +1,55 @@
+using System.Security.Cryptography;
+using Clarion.Api.Policies;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Proxy.Filters.Rewriting;
+
+/// <summary>
+/// Adds and hides the same headers as ingress-nginx. It precedes the access controls, so that authorization servers
+/// get the same description of the client as backends.
+/// </summary>
+internal sealed class NginxHeaderFilter : IFilter
+{
+    private const int RequestIdLength = 32;
+
+    private static readonly HeaderName Scheme = HeaderName.Get("X-Scheme");
+    private static readonly HeaderName ForwardedScheme = HeaderName.Get("X-Forwarded-Scheme");
+    private static readonly HeaderName OriginalFor = HeaderName.Get("X-Original-Forwarded-For");
+    private static readonly HeaderName OriginalHost = HeaderName.Get("X-Original-Forwarded-Host");
+    private static readonly HeaderName RequestId = HeaderName.Get("X-Request-ID");
+
+    public static NginxHeaderFilter? Create(HttpRule? rule) =>
+        rule is { UsesNginxHeaders: true } ? new NginxHeaderFilter() : null;
+
+    public Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        var headers = exchange.Headers;
+        // Applications behind ingress-nginx can trust the first entry, which a client could forge in a longer chain.
+        headers[ForwardedHeaders.For] = exchange.Client.Text;
+        headers[OriginalFor] = exchange.ReceivedHeaders[GetClientIPHeader(exchange.Port)];
+        headers[OriginalHost] = exchange.ReceivedHeaders["X-Forwarded-Host"];
+        headers[Scheme] = headers[ForwardedHeaders.Proto];
+        headers[ForwardedScheme] = headers[ForwardedHeaders.Proto];
+        if (headers[RequestId] is [] or [""])
+            headers[RequestId] = RandomNumberGenerator.GetHexString(RequestIdLength, lowercase: true);
+        var response = exchange.Context.Response;
+        response.OnStarting(static state => HideHeadersAsync((HttpResponse)state), response);
+        return next.RunAsync(exchange);
+    }
+
+    private static string GetClientIPHeader(GatewayPort port) =>
+        port.ClientIPHeader is { } name && !name.Equals(ClientIPPolicy.NoHeader, StringComparison.OrdinalIgnoreCase)
+            ? name
+            : ForwardedHeaders.For.Text;
+
+    private static Task HideHeadersAsync(HttpResponse response)
+    {
+        response.Headers.Remove("Server");
+        // The header names an internal path. Following it would let a backend reach the paths of other Ingresses.
+        response.Headers.Remove("X-Accel-Redirect");
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,117 @@
+using System.Globalization;
+using System.Numerics;
+using Clarion.Api.Meta;
+using Clarion.Api.Networking;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
+
+namespace Clarion.Migration.Sources.Ingresses;
+
+/// <summary>Converts the settings for the headers and bodies of requests, and reports where Clarion differs.</summary>
+internal static class NginxRequestSettings
+{
+    private const string BodySize = "proxy-body-size";
+    private const string Buffering = "proxy-request-buffering";
+    private const int DefaultHeaderBytes = 64 * 1024;
+    private const int MaxHeaderBytes = 256 * 1024;
+
+    private const string StreamingDetail = "A chunked upload over 1 MiB reaches the backend without Content-Length, "
+        + "so WSGI applications such as Django read an empty body.";
+
+    private const string StreamingFix = "Make such clients send Content-Length. If the backend accepts chunked bodies, "
+        + $"set the annotation {NginxAnnotations.Prefix}{Buffering} to \"off\".";
+
+    /// <summary>Reports the differences for an Ingress of ingress-nginx.</summary>
+    public static void CheckIngress(Ingress ingress, NginxSettings settings, ObjectReport report)
+    {
+        const string Annotation = NginxAnnotations.Prefix + BodySize;
+        var isBuffered = settings is { BuffersBody: not false, Backend.UsesHttp2: false, IsPassthrough: false };
+        if (isBuffered && ExceedsBuffer(ingress.Metadata.Annotations?.GetValueOrDefault(Annotation)))
+            report.Lose($"metadata.annotations[{Annotation}]", StreamingDetail, StreamingFix);
+
+        // No object shows whether an application depends on these headers.
+        report.InputNotes.Add("Unlike ingress-nginx, Clarion removes Forwarded and all X-Forwarded-* headers, such as "
+            + "X-Forwarded-Prefix, from incoming requests before it adds its own.");
+    }
+
+    /// <summary>Reports the differences that result from the keys of the ConfigMap.</summary>
+    public static void CheckKeys(NginxConfigReader reader)
+    {
+        if (reader.Take(Buffering) == "off")
+        {
+            reader.Lose(Buffering, "Clarion delays a chunked upload until it ends or exceeds 1 MiB.",
+                $"Set the annotation {NginxAnnotations.Prefix}{Buffering} to \"off\" on each Ingress that streams.");
+        }
+        else if (ExceedsBuffer(reader.Take(BodySize)))
+        {
+            reader.Lose(BodySize, StreamingDetail, StreamingFix);
+        }
+
+        CheckForwardedHeaders(reader);
+    }
+
+    /// <summary>Returns the value for <c>limits.headerSize</c>, or null if the default is large enough.</summary>
+    public static string? ConvertHeaderSize(NginxConfigReader reader)
+    {
+        const string Key = "large-client-header-buffers";
+        if (reader.Take(Key) is not { } text)
+            return null;
+        if (reader.TakeList(Key, ' ') is not [var countText, var sizeText]
+            || !ushort.TryParse(countText, CultureInfo.InvariantCulture, out var count)
+            || ParseSize(sizeText) is not (> 0 and <= int.MaxValue and long size))
+        {
+            reader.Lose(Key, $"Invalid value \"{text}\".", "Use a number and a size, such as \"4 16k\".");
+            return null;
+        }
+
+        var total = count * size;
+        if (total > MaxHeaderBytes)
+        {
+            reader.Lose(Key, $"Clarion accepts 256 KiB of request headers instead of {total / 1024} KiB.",
+                "Keep the headers of each request below that size.");
+        }
+
+        var limit = BitOperations.RoundUpToPowerOf2((uint)Math.Min(total, MaxHeaderBytes));
+        return limit > DefaultHeaderBytes ? $"{limit / 1024}Ki" : null;
+    }
+
+    private static void CheckForwardedHeaders(NginxConfigReader reader)
+    {
+        var usesForwardedHeaders = reader.TakeBoolean("use-forwarded-headers") == true;
+        if (usesForwardedHeaders)
+        {
+            reader.Lose("use-forwarded-headers",
+                "Clarion ignores an incoming X-Forwarded-Host and X-Forwarded-Port, because a client could use them "
+                    + "to reach another site of the backend without that site's access controls.",
+                "Make the proxy in front of Clarion keep the public host and port in the Host header, or set the "
+                    + $"annotation {NginxAnnotations.Prefix}upstream-vhost.");
+        }
+
+        if (reader.TakeBoolean("compute-full-forwarded-for") == true && usesForwardedHeaders)
+        {
+            reader.Lose("compute-full-forwarded-for", "X-Forwarded-For contains only the client's IP, and no proxies.",
+                "Make the backends expect one entry, or read the received chain from X-Original-Forwarded-For.");
+        }
+
+        var readsHeader = (usesForwardedHeaders || reader.TakeBoolean("enable-real-ip") == true)
+            && reader.TakeBoolean("use-proxy-protocol") != true;
+        if (reader.Take("forwarded-for-header") is { } header && !readsHeader
+            && !header.Equals("X-Forwarded-For", StringComparison.OrdinalIgnoreCase))
+        {
+            reader.Lose("forwarded-for-header", $"X-Original-Forwarded-For repeats X-Forwarded-For and not {header}.",
+                "Set clientIP.header and clientIP.trustedProxies in the TrafficPolicy of the class.");
+        }
+    }
+
+    private static bool ExceedsBuffer(string? limit) =>
+        limit is not null && ParseSize(limit) is 0 or > HttpRule.MaxBufferedBytes;
+
+    /// <summary>Returns a size of nginx in bytes, or null if it is invalid.</summary>
+    private static long? ParseSize(string text)
+    {
+        var settings = NginxAnnotations.Read(
+            new ObjectKey("default", "default"),
+            new Dictionary<string, string> { [NginxAnnotations.Prefix + BodySize] = text });
+        return settings.Problems.Count > 0 ? null : settings.Policy.MaxBodyBytes ?? 0;
+    }
+}
