@@ -24,7 +24,7 @@ internal sealed class RegexPrecedences(
     /// <summary>
     /// Sorts paths as ingress-nginx does: longer expressions first, and those of the same length in descending order.
     /// In addition, a protected prefix such as <c>/api</c> competes as <c>/api/</c> with open paths such as
-    /// <c>/(.*)</c>. It never passes a path with an access control.
+    /// <c>/(.*)</c>. It never passes a path with an access control that it lacks.
     /// </summary>
     public List<(IngressState Ingress, PathSpec Path)> Sort(List<(IngressState Ingress, PathSpec Path)> paths)
     {
@@ -34,14 +34,15 @@ internal sealed class RegexPrecedences(
             .ThenByDescending(entry => shared.UsesRegex(entry.Ingress) ? entry.Path.Pattern : "", PatternOrder);
         foreach (var (ingress, path) in nginxOrder)
         {
-            if (!ingress.ControlsAccess)
+            if (!ingress.ControlsAccessItself)
             {
                 open.Enqueue((ingress, path));
                 continue;
             }
 
             var canPass = shared.IsOfOwner(ingress) && shared.UsesRegex(ingress) && path.Expression.IsSimple
-                && ShadowedPaths.RestrictsClients(ingress) && NginxLocations.AppendsSlash(ingress.Settings, path);
+                && ShadowedPaths.RestrictsClients(ingress) && NginxLocations.AppendsSlash(ingress.Settings, path)
+                && !ingress.Defaults.OverridesAllowList;
             var withSlash = $"{path.Pattern}/";
             while (open.TryPeek(out var next) && (!canPass || PatternOrder.Compare(next.Path.Pattern, withSlash) >= 0))
                 sorted.Add(open.Dequeue());

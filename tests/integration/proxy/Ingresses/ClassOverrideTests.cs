@@ -53,6 +53,19 @@ public sealed class ClassOverrideTests : AnnotationTest
             $"{Shop}admin -> 403", $"{Shop}ADMIN -> 400", $"{Shop}/admin -> 400", "http://alias.example/admin -> 403");
     }
 
+    [Theory]
+    [InlineData("127.0.0.0/8", "ssl-redirect=false", "401")]
+    [InlineData("192.0.2.0/24", Public, "403")]
+    public async Task Protected_prefix_outranks_an_expression_only_if_it_keeps_the_default(
+        string range, string annotation, string outcome)
+    {
+        PutClassPolicy($"sourceRanges: {{allow: [{range}]}}, ingressOverrides: {{allowList: true}}");
+        Put("a/api", "Prefix /api api", "auth-type=basic", "auth-secret=users", annotation);
+        Put("a/site", "ImplementationSpecific /(.*) web", "use-regex=true");
+
+        await AssertOutcomesAsync($"{Shop}api/users -> {outcome}");
+    }
+
     [Fact]
     public async Task Rejected_Ingress_does_not_lose_its_path_to_an_override()
     {
