@@ -1,3 +1,5 @@
+using Clarion.Api.Meta;
+
 namespace Clarion.Migration;
 
 /// <summary>
@@ -8,6 +10,9 @@ internal interface IMigrationSource
 {
     /// <summary>The resources to read from a cluster. Files can contain any objects.</summary>
     IReadOnlyList<SourceResource> Resources { get; }
+
+    /// <summary>Returns the single objects to read from a cluster because the input references them.</summary>
+    IEnumerable<SourceResource> GetReferences(MigrationContext context) => [];
 
     /// <summary>Returns one report for each input object that belongs to the product.</summary>
     IEnumerable<ObjectReport> Analyze(MigrationContext context);
@@ -29,4 +34,10 @@ public sealed record SourceResource(string Group, string Kind, string Plural, pa
 
     /// <summary>The label selector of the objects to read, or null for all objects.</summary>
     public string? Labels { get; init; }
+
+    /// <summary>The namespace of a single object, or null.</summary>
+    public string? Namespace { get; private init; }
+
+    /// <summary>Returns the resource that selects a single object.</summary>
+    public SourceResource WithKey(ObjectKey key) => this with { Namespace = key.Namespace, Name = key.Name };
 }

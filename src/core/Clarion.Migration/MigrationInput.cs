@@ -19,4 +19,7 @@ public sealed record MigrationInput(
 {
     /// <summary>Whether the objects come from a cluster, so that a missing object is known not to exist.</summary>
     public bool IsCluster { get; init; }
+
+    /// <summary>The entries of <see cref="Migrator.GetReferences"/> that do not exist in the cluster.</summary>
+    public IReadOnlySet<SourceResource> AbsentReferences { get; init; } = ImmutableHashSet<SourceResource>.Empty;
 }

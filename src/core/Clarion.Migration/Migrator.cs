@@ -18,7 +18,6 @@ public static class Migrator
         new FrrSource(),
         new PodPolicySource(),
         new ServiceSource(),
-        new NginxConfigSource(),
         new IngressSource(),
         new EnvoyGatewaySource(),
         new TraefikSource(),
@@ -29,6 +28,10 @@ public static class Migrator
 
     /// <summary>The resources to read from a cluster.</summary>
     public static IEnumerable<SourceResource> Resources => Sources.SelectMany(source => source.Resources);
+
+    /// <summary>Returns the single objects that the input references. Those can reference further objects.</summary>
+    public static IEnumerable<SourceResource> GetReferences(MigrationInput input) =>
+        Sources.SelectMany(source => source.GetReferences(new MigrationContext(input)));
 
     public static MigrationReport Run(MigrationInput input)
     {

@@ -71,7 +71,8 @@ internal sealed class MigrateCommand : DocumentedCommand
         if (await reader.ReadPathsAsync(names, files, invocation.Terminal, cancellationToken) is { } error)
             return invocation.Fail(error, ExitCode.UsageError);
         var ns = parsed.GetRequiredValue(cluster.Namespace);
-        var report = Migrate(reader, ns, isCluster: false);
+        var report = Migrator.Run(CreateInput(reader, ns));
+        NewServiceCheck.RunOnFiles(report, reader.Objects, ns);
         return Print(new MigrationPlan(report, reader.Gaps, ns), format, files);
     }
 
@@ -82,20 +83,15 @@ internal sealed class MigrateCommand : DocumentedCommand
             return invocation.Print(CommandOutcome.Failed(error), format);
         var reader = new MigrationReader();
         await reader.ReadClusterAsync(session, cancellationToken);
-        var report = Migrate(reader, session.Namespace, isCluster: true);
+        var input = CreateInput(reader, session.Namespace) with { IsCluster = true };
+        var report = Migrator.Run(await reader.ReadReferencesAsync(session, input, cancellationToken));
         reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, report, cancellationToken));
         session.Progress.Dispose();
         return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), format, files);
     }
 
-    private static MigrationReport Migrate(MigrationReader reader, string ns, bool isCluster)
-    {
-        var input = new MigrationInput(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate);
-        var report = Migrator.Run(input with { IsCluster = isCluster });
-        if (!isCluster)
-            NewServiceCheck.RunOnFiles(report, reader.Objects, ns);
-        return report;
-    }
+    private static MigrationInput CreateInput(MigrationReader reader, string ns) =>
+        new(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate);
 
     private int Print(MigrationPlan plan, OutputFormat format, MigrationFiles? files)
     {

@@ -13,6 +13,8 @@ internal sealed class MigrationReader
     /// <summary>The maximum directory depth, which ends the search in a cycle of symbolic links.</summary>
     private const int MaxDirectoryDepth = 32;
 
+    private const int MaxConcurrentReads = 16;
+
     public List<InputObject> Objects { get; } = [];
 
     /// <summary>The input that could not be read.</summary>
@@ -79,6 +81,38 @@ internal sealed class MigrationReader
         Gaps.AddRange(results.Select(result => result.Gap).OfType<InputGap>().Distinct());
     }
 
+    /// <summary>Reads the ConfigMaps and Secrets that the input references, with one request for each.</summary>
+    /// <returns>The input with those objects.</returns>
+    public async Task<MigrationInput> ReadReferencesAsync(
+        ClusterSession session, MigrationInput input, CancellationToken cancellationToken)
+    {
+        var requested = new HashSet<SourceResource>();
+        var absent = new HashSet<SourceResource>();
+        var known = Objects.Select(item => (item.Group, item.Title)).ToHashSet();
+        input = input with { Objects = Objects, AbsentReferences = absent };
+        while (Migrator.GetReferences(input).Where(requested.Add).ToList() is { Count: > 0 } references)
+        {
+            // A tenant chooses the names, and selector syntax in a name would change the request.
+            var valid = references.Where(entry => IsValidName(entry.Namespace) && IsValidName(entry.Name));
+            foreach (var batch in valid.Chunk(MaxConcurrentReads))
+            {
+                var results = await Task.WhenAll(batch.Select(entry => ListAsync(session, entry, cancellationToken)));
+                foreach (var (reference, (items, gap)) in batch.Zip(results))
+                {
+                    Objects.AddRange(items.Where(item => known.Add((item.Group, item.Title))));
+                    if (gap is null && items.Count == 0)
+                        absent.Add(reference);
+                    if (gap is not null && !Gaps.Exists(other => other.Subject == gap.Subject))
+                        Gaps.Add(gap with { ExitCode = ExitCode.Inconclusive });
+                }
+            }
+        }
+
+        return input;
+
+        static bool IsValidName(string? name) => !StringFormats.Validate("dns1123Subdomain", name ?? "").Any();
+    }
+
     private static IEnumerable<string> FindFiles(string path)
     {
         if (!Directory.Exists(path))
@@ -133,7 +167,7 @@ internal sealed class MigrationReader
     private static async Task<(List<InputObject> Objects, InputGap? Gap)> ListAsync(
         ClusterSession session, SourceResource resource, CancellationToken cancellationToken)
     {
-        var ns = resource.IsInClarionNamespace ? session.Namespace : null;
+        var ns = resource.IsInClarionNamespace ? session.Namespace : resource.Namespace;
         var selector = resource.Name is null ? null : $"metadata.name={resource.Name}";
         foreach (var version in resource.Versions)
         {

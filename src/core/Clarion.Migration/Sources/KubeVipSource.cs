@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Meta;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources;
@@ -18,12 +19,42 @@ internal sealed class KubeVipSource : IMigrationSource
         new SourceResource("", "ConfigMap", "configmaps", "v1") { Name = "kube-vip-cloud-provider" },
     ];
 
-    public IEnumerable<ObjectReport> Analyze(MigrationContext context) =>
-        from item in context.Find(Resources[0])
-        let data = item.Json.GetObject("data") ?? []
-        where Resources.Any(resource => resource.Name == item.Name)
-            || data.ContainsKey(CidrPrefix + Global) || data.ContainsKey(RangePrefix + Global)
-        select Convert(context, item, data);
+    public IEnumerable<SourceResource> GetReferences(MigrationContext context) =>
+        FindUsedKeys(context).Select(Resources[0].WithKey);
+
+    public IEnumerable<ObjectReport> Analyze(MigrationContext context)
+    {
+        var usedKeys = FindUsedKeys(context).ToHashSet();
+        foreach (var item in context.Find(Resources[0]))
+        {
+            var data = item.Json.GetObject("data") ?? [];
+            var resemblesSettings = Resources.Any(resource => resource.Name == item.Name)
+                || data.ContainsKey(CidrPrefix + Global) || data.ContainsKey(RangePrefix + Global);
+            var isFromOperator = !context.Input.IsCluster || item.Namespace == Workload.SystemNamespace;
+            if (usedKeys.Contains(new ObjectKey(item.Namespace, item.Name)) || (resemblesSettings && isFromOperator))
+            {
+                yield return Convert(context, item, data);
+            }
+            else if (resemblesSettings)
+            {
+                var report = new ObjectReport(item);
+                report.Lose("", "The ConfigMap is not converted, because no cloud provider of kube-vip references it.",
+                    "If you trust it, pass it as a file.", LossImpact.NotChecked);
+                yield return report;
+            }
+        }
+    }
+
+    /// <summary>Returns the ConfigMaps of the cloud providers that the cluster operator has installed.</summary>
+    private static IEnumerable<ObjectKey> FindUsedKeys(MigrationContext context) =>
+        from workload in Workload.FindAll(context)
+        from container in workload.Containers
+        where $"{container["image"]}".Contains("kube-vip-cloud-provider", StringComparison.Ordinal)
+            && workload.IsTrusted(context, "services")
+        let variables = workload.GetEnvironment(container)
+        select new ObjectKey(
+            variables.GetValueOrDefault("KUBEVIP_NAMESPACE", Workload.SystemNamespace),
+            variables.GetValueOrDefault("KUBEVIP_CONFIG_MAP", "kubevip"));
 
     private static ObjectReport Convert(MigrationContext context, InputObject item, JsonObject data)
     {

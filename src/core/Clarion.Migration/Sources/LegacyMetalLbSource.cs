@@ -27,6 +27,9 @@ internal sealed class LegacyMetalLbSource : IMigrationSource
 
     private static ObjectReport? ConvertConfiguration(MigrationContext context, InputObject item)
     {
+        // In any other namespace of a cluster, a tenant could have created the object.
+        if (context.Input.IsCluster && item.Namespace != context.Input.Namespace)
+            return null;
         if (FindConfiguration(item) is not { } root)
             return null;
         var document = new LegacyDocument("config", "", root, null);

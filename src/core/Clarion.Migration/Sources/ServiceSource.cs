@@ -114,8 +114,6 @@ internal sealed class ServiceSource : IMigrationSource
         var addresses = ReadRequests(report)
             .Concat(assigned.Select(address => (Field: "status.loadBalancer.ingress", Address: address)))
             .DistinctBy(entry => entry.Address).ToList();
-        if (NginxInstallation.BelongsToNginx(service))
-            NginxConfigSource.ReportService(report, service.Spec, "spec", addresses.Select(ip => $"{ip.Address}"));
         var families = new HashSet<IpFamily>();
         foreach (var (field, address) in addresses)
         {

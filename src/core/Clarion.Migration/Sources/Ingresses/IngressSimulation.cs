@@ -7,8 +7,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
-using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation;
 using Clarion.Translation.Ingresses.Nginx;
@@ -19,8 +17,8 @@ using Clarion.Translation.Results;
 namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>
-/// Runs the gateway controller's <see cref="Translator"/> on the input. Secrets are assumed to be valid, and so are the
-/// Services that a set of files does not contain.
+/// Runs the gateway controller's <see cref="Translator"/> on the input. The Services that a set of files does not
+/// contain are assumed to be valid.
 /// </summary>
 internal sealed class IngressSimulation(MigrationContext context)
 {
@@ -37,6 +35,15 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     private readonly ILookup<string, HostOwnership> ownershipsByClass =
         ReadAll(context, Kinds.HostOwnership).ToLookup(record => record.Spec.IngressClassName);
+
+    /// <summary>The class that Clarion's chart creates by default.</summary>
+    public static IngressClass ChartClass { get; } = new()
+    {
+        Metadata = new ObjectMeta { Name = DefaultClass },
+        Spec = new IngressClassSpec(ControllerNames.Ingress),
+    };
+
+    public IngressSecrets Secrets { get; } = new(context);
 
     /// <summary>Deserializes an object. An object without a namespace is assumed to be in <c>default</c>.</summary>
     /// <returns>The object, or the path of the field that has the wrong type.</returns>
@@ -65,50 +72,21 @@ internal sealed class IngressSimulation(MigrationContext context)
             .Select(item => Read(item.Json, kind).Value).OfType<T>(),
     ];
 
-    /// <summary>Translates Ingresses that have distinct names and the same class.</summary>
-    /// <param name="className">The class that the Ingresses request, or null if they request none.</param>
-    /// <param name="isPermissive">
-    /// Whether to assume the Helm values for DNS names, authorization servers and a default certificate.
-    /// </param>
-    public TranslationResult Translate(IReadOnlyList<Ingress> ingresses, string? className, bool isPermissive)
+    /// <summary>Translates Ingresses that have distinct names, as if they all requested a class.</summary>
+    public TranslationResult Translate(
+        IReadOnlyList<Ingress> ingresses, IngressClass ingressClass, bool allowsExternalNames)
     {
         var ports = ingresses.SelectMany(GetReferencedPorts).ToLookup(entry => entry.Service, entry => entry.Port);
-        var annotations = new Dictionary<string, string>
-        {
-            [IngressClassAnnotations.IsDefault] = "true",
-            [IngressClassAnnotations.ServeNginxClass] = "true",
-        };
-        var existing = new IngressClassSelector(
-            ReadAll(context, Kinds.IngressClass).DistinctBy(entry => entry.Metadata.Name)).Find(className);
-        foreach (var name in new[] { IngressClassAnnotations.ShareHosts, IngressClassAnnotations.HostOwners })
-        {
-            if (existing?.Metadata.Annotations?.GetValueOrDefault(name) is { } value)
-                annotations[name] = value;
-        }
-
-        if (isPermissive)
-        {
-            annotations[IngressClassAnnotations.DefaultCertificate] = $"{ComponentNamespace}/default";
-
-            // One invalid name would make the class ignore the whole list.
-            annotations[IngressClassAnnotations.AuthServices] = string.Join(',', ports.Select(entry => entry.Key)
-                .Where(key => IsValidName(key.Namespace) && IsValidName(key.Name)));
-        }
-
-        var ingressClass = new IngressClass
-        {
-            Metadata = new ObjectMeta
-            {
-                Name = existing?.Metadata.Name ?? (className is null or "nginx" ? DefaultClass : className),
-                Annotations = annotations,
-            },
-            Spec = new IngressClassSpec(ControllerNames.Ingress),
-        };
-        return Translator.Translate(
-            CreateObjects(ingressClass, ingresses, key => ports[key]) with { AllowsExternalNames = isPermissive });
-
-        static bool IsValidName(string name) => !StringFormats.Validate("dns1123Subdomain", name).Any();
+        var members = ingresses.Select(
+            ingress => ingress with { Spec = ingress.Spec with { IngressClassName = ingressClass.Metadata.Name } });
+        var objects = CreateObjects(ingressClass, [.. members], key => ports[key]);
+        return Translator.Translate(objects with { AllowsExternalNames = allowsExternalNames });
     }
+
+    /// <summary>Returns the problems that the gateway controller would report for a class's annotations.</summary>
+    public IEnumerable<Diagnostic> ValidateClass(IngressClass ingressClass) =>
+        Translator.Translate(CreateObjects(ingressClass, [], _ => []) with { FindService = _ => null })
+            .Ingresses.Classes[ingressClass.Metadata.Name].Problems;
 
     /// <summary>Returns whether the input has a Service that is usable only with the operator's consent.</summary>
     public bool IsExternalName(ObjectKey key) => services[key].Any(service => service.Spec.Type == "ExternalName");
@@ -192,8 +170,9 @@ internal sealed class IngressSimulation(MigrationContext context)
             },
             ReferenceGrants = grants,
             FindService = key => services[key].FirstOrDefault() ?? AssumeService(key, getReferencedPorts(key)),
-            FindCertificate = _ => new TlsCertificate("", ""),
-            FindSecretContent = _ => ObjectContent.Unknown,
+            FindCertificate = Secrets.FindCertificate,
+            TlsSecretExists = Secrets.Exists,
+            FindSecretContent = Secrets.FindContent,
             FindConfigMapContent = _ => ObjectContent.Unknown,
             FindProxyPort = (_, port) => port,
         };

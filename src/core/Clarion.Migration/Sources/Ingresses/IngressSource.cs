@@ -17,9 +17,9 @@ internal sealed class IngressSource : IMigrationSource
 {
     private const string Group = "networking.k8s.io";
 
-    /// <summary>The usual classes of controllers that publish sites through a VPN, a tunnel or a cloud.</summary>
-    private static readonly string[] HostedClasses =
-        ["tailscale", "cloudflare-tunnel", "ngrok", "alb", "gce", "gce-internal", "azure-application-gateway"];
+    /// <summary>The annotations that Clarion reads, apart from those of other ingress controllers.</summary>
+    private static readonly string[] OwnAnnotations =
+        [IngressClassSelector.LegacyAnnotation, Annotations.AcknowledgeUnsupported, Annotations.ShareHostsWith];
 
     public IReadOnlyList<SourceResource> Resources { get; } =
     [
@@ -27,42 +27,52 @@ internal sealed class IngressSource : IMigrationSource
         new SourceResource(Group, "IngressClass", "ingressclasses", "v1"),
         new SourceResource(Kinds.HostOwnership.Group, "HostOwnership", "hostownerships", "v1alpha1"),
         new SourceResource(Kinds.ReferenceGrant.Group, "ReferenceGrant", "referencegrants", "v1", "v1beta1"),
+        .. NginxManifests.Resources,
     ];
+
+    public IEnumerable<SourceResource> GetReferences(MigrationContext context)
+    {
+        var manifests = new NginxManifests(context);
+        var secrets = manifests.Installations.Select(entry => entry.Arguments.FindKey("default-ssl-certificate"))
+            .OfType<ObjectKey>()
+            .Concat(CreateReports(context).Select(Read).SelectMany(candidate => candidate?.Secrets ?? []));
+        return manifests.References.Concat(secrets.Select(IngressSecrets.Resource.WithKey));
+    }
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)
     {
-        var reports = context.Input.Objects.Where(item => item is { Kind: "Ingress", Group: Group or "extensions" })
-            .Select(item => new ObjectReport(item)).ToList();
-        var classes = IngressSimulation.ReadAll(context, Kinds.IngressClass)
-            .DistinctBy(entry => entry.Metadata.Name).ToList();
-        var selector = new IngressClassSelector(classes);
+        var reports = CreateReports(context);
         var simulation = new IngressSimulation(context);
-        var hasNginxSettings = NginxInstallation.FindAll(context).Any();
-        var candidates = reports.Select(Read).OfType<Candidate>();
-        foreach (var sameClass in candidates.GroupBy(candidate => selector.GetRequestedName(candidate.Ingress)))
+        var manifests = new NginxManifests(context);
+        var plans = new ClassPlanner(context, simulation).Plan(
+            manifests.Installations, [.. reports.Select(Read).OfType<IngressCandidate>()]);
+        foreach (var plan in plans)
         {
-            var name = sameClass.Key;
-            var controller = classes.Find(entry => entry.Metadata.Name == name)?.Spec.Controller;
-            var isNginx = (controller ?? name)?.Contains("nginx", StringComparison.Ordinal) == true;
-
             // Files can have several versions of an Ingress, for example in overlays. Each round has one of them.
-            var rounds = sameClass.GroupBy(candidate => candidate.Key).SelectMany(versions => versions.Index())
+            var rounds = plan.Ingresses.GroupBy(candidate => candidate.Key).SelectMany(versions => versions.Index())
                 .GroupBy(version => version.Index, version => version.Item);
             foreach (var round in rounds)
-                Translate(simulation, [.. round], name, isNginx);
-            foreach (var candidate in sameClass)
+                Translate(simulation, [.. round], plan);
+            foreach (var candidate in plan.Ingresses)
             {
-                CheckClass(candidate, name, isServed: selector.Find(name) is not null);
-                CheckCertificates(candidate);
-                if (isNginx && !hasNginxSettings)
-                    candidate.Report.InputNotes.Add(NginxConfigSource.MissingNote);
+                CheckAnnotations(candidate);
+                CheckSecrets(candidate, simulation.Secrets, context.Input.IsCluster);
+                CheckCertificates(candidate, plan);
             }
+
+            plan.Complete();
         }
 
-        return reports;
+        return [.. plans.SelectMany(plan => plan.Reports), .. manifests.Ignored, .. reports];
     }
 
-    private static Candidate? Read(ObjectReport report)
+    private static List<ObjectReport> CreateReports(MigrationContext context) =>
+    [
+        .. context.Input.Objects.Where(item => item is { Kind: "Ingress", Group: Group or "extensions" })
+            .Select(item => new ObjectReport(item)),
+    ];
+
+    private static IngressCandidate? Read(ObjectReport report)
     {
         var item = report.Input;
         var (ingress, invalidField) = IngressSimulation.Read(item.Json, Kinds.Ingress);
@@ -83,7 +93,7 @@ internal sealed class IngressSource : IMigrationSource
         else
         {
             var settings = NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations);
-            return new Candidate(report, ingress, settings);
+            return new IngressCandidate(report, ingress, settings);
         }
 
         return null;
@@ -96,12 +106,13 @@ internal sealed class IngressSource : IMigrationSource
         _ => false,
     };
 
-    private static void Translate(
-        IngressSimulation simulation, List<Candidate> candidates, string? className, bool isNginx)
+    private static void Translate(IngressSimulation simulation, List<IngressCandidate> candidates, ClassPlan plan)
     {
+        ClassPermissions.Grant(simulation, plan, candidates);
         var ingresses = candidates.ConvertAll(candidate => candidate.Ingress);
-        var result = simulation.Translate(ingresses, className, isPermissive: true);
-        var withDefaults = simulation.Translate(ingresses, className, isPermissive: false);
+        var result = simulation.Translate(ingresses, plan.CreateFinalClass(), allowsExternalNames: true);
+        var isNginx = plan.IsNginx;
+        var className = plan.OldNames.FirstOrDefault(name => name != IngressClassSelector.NoClassName);
         ListSharedHosts(candidates, result.Ingresses, className);
         if (isNginx)
             NginxPathDifferences.Report(candidates.Select(entry => (entry.Report, entry.Ingress, entry.Settings)));
@@ -118,21 +129,10 @@ internal sealed class IngressSource : IMigrationSource
             ReportProblems(candidate, served, denied.Contains(route), losesHost, isNginx);
             if (isNginx)
                 review.Report(candidate.Ingress, candidate.Settings, candidate.Report);
-
-            // Helm values resolve these problems. The message or CheckCertificates names the value.
-            var requirements = withDefaults.Ingresses.Served[candidate.Key].Problems.Except(served.Problems);
-            foreach (var problem in requirements)
-            {
-                // An Ingress that is not known to own the host serves the auth-url, and may have taken over its path.
-                if (problem is { Code: nameof(RoutingReason.RefNotPermitted), Related.Kind: IngressNames.Kind })
-                    candidate.Report.Lose(problem, LossImpact.AccessControl);
-                else
-                    candidate.Report.Notes.Add($"With default values: {DiagnosticText.Format(problem)}");
-            }
         }
     }
 
-    private static void ListSharedHosts(List<Candidate> candidates, IngressResults results, string? className)
+    private static void ListSharedHosts(List<IngressCandidate> candidates, IngressResults results, string? className)
     {
         var usersByHost = candidates
             .SelectMany(candidate => candidate.Ingress.Spec.Rules, (candidate, rule) => (rule.Host, User: candidate))
@@ -162,7 +162,7 @@ internal sealed class IngressSource : IMigrationSource
     ];
 
     private static void ReportProblems(
-        Candidate candidate, IngressResult served, bool failsClosed, bool losesHost, bool isNginx)
+        IngressCandidate candidate, IngressResult served, bool failsClosed, bool losesHost, bool isNginx)
     {
         const string Rejection = "Clarion would reject all requests.";
         var report = candidate.Report;
@@ -231,47 +231,38 @@ internal sealed class IngressSource : IMigrationSource
             && ingress.Spec.Rules.All(rule => ingress.Spec.Tls.Any(entry => (entry.Hosts ?? []).Contains(rule.Host)));
     }
 
-    private static void CheckClass(Candidate candidate, string? name, bool isServed)
+    private static void CheckAnnotations(IngressCandidate candidate)
     {
-        var report = candidate.Report;
-        if (isServed)
-            return;
-        if (HostedClasses.Contains(name))
+        foreach (var (name, _) in candidate.Report.Input.Annotations)
         {
-            report.Lose("spec.ingressClassName",
-                $"The controller of class \"{name}\" publishes the site on its own network, which Clarion cannot do.",
-                "Keep that controller for this Ingress.");
-            return;
-        }
-
-        report.Notes.Add(name switch
-        {
-            null => "Set the Helm values ingress.enabled=true and ingress.defaultClass=true.",
-            IngressSimulation.DefaultClass => "Set the Helm value ingress.enabled=true.",
-            IngressClassSelector.NginxClassName =>
-                "Set the Helm values ingress.enabled=true and ingress.nginx.enabled=true.",
-            _ => $"Delete the IngressClass \"{name}\", and set the Helm values ingress.enabled=true and "
-                + $"ingress.className={name}. Create further classes with the controller {ControllerNames.Ingress}, "
-                + "because sites that share a class also share an IP.",
-        });
-    }
-
-    private static void CheckCertificates(Candidate candidate)
-    {
-        var tls = candidate.Ingress.Spec.Tls;
-        if (candidate.Settings.IsPassthrough)
-            return;
-        if (tls.Any(entry => string.IsNullOrEmpty(entry.SecretName)))
-            candidate.Report.Notes.Add("A TLS entry has no Secret. Set the Helm value ingress.defaultCertificate.");
-        if (tls.Count == 0 && candidate.Settings.Redirects.ForcesSsl)
-        {
-            candidate.Report.Notes.Add("The Ingress redirects to HTTPS but has no certificate. Set the Helm value "
-                + "ingress.defaultCertificate. If another proxy terminates TLS, list it in clientIP.trustedProxies.");
+            if (IngressAnnotationPrefixes.IsKnown(name) || OwnAnnotations.Contains(name)
+                || ToolAnnotations.IsHarmless(name))
+                continue;
+            candidate.Report.Lose($"metadata.annotations[{name}]", $"Clarion ignores the unknown annotation {name}.",
+                "Check that the tool that reads it does not restrict access.", LossImpact.NotChecked);
         }
     }
 
-    private sealed record Candidate(ObjectReport Report, Ingress Ingress, NginxSettings Settings)
+    private static void CheckSecrets(IngressCandidate candidate, IngressSecrets secrets, bool isCluster)
     {
-        public ObjectKey Key => Ingress.Metadata.Key;
+        const string Detail = "The keys and password hash formats of the referenced Secrets were not checked.";
+        if (candidate.Secrets.All(secrets.IsChecked))
+            return;
+        if (isCluster)
+            candidate.Report.Lose("", Detail, "Grant the permission to list those Secrets.", LossImpact.NotChecked);
+        else
+            candidate.Report.InputNotes.Add($"{Detail} Run the command on the cluster to check them.");
+    }
+
+    private static void CheckCertificates(IngressCandidate candidate, ClassPlan plan)
+    {
+        const string Annotation = IngressClassAnnotations.DefaultCertificate;
+        var settings = candidate.Settings;
+        var hasDefault = plan.CreateFinalClass().Metadata.Annotations!.ContainsKey(Annotation);
+        if (hasDefault || settings.IsPassthrough || !settings.Redirects.ForcesSsl
+            || candidate.Ingress.Spec.Tls.Count > 0)
+            return;
+        candidate.Report.Lose("spec.tls", "The Ingress redirects to HTTPS but has no certificate.",
+            $"Set {Annotation} on the class. If another proxy terminates TLS, list it in clientIP.trustedProxies.");
     }
 }

@@ -51,12 +51,10 @@ internal sealed class NginxConfigConverter(
             report.Notes.Add("The ReferenceGrant in the output requires the Gateway API CRDs.");
             var service = new ObjectKey(backend.Namespace ?? "", backend.Name);
             if (simulation.IsExternalName(service))
-                report.Notes.Add($"ExternalName Service {service} needs the Helm value gateway.allowExternalNames.");
+                report.HelmValues[ClassPermissions.ExternalNamesValue] = true;
         }
 
         report.Output.Add(new MigratedObject(policy, []));
-        report.Notes.Add("The policy has no effect until you set the Helm value "
-            + $"ingress.defaultPolicy={IngressSimulation.ComponentNamespace}/{name}.");
     }
 
     private static JsonObject CreateBackend(ObjectKey service, long port) =>
@@ -295,9 +293,8 @@ internal sealed class NginxConfigConverter(
         const string Key = "custom-http-errors";
         if (reader.TakeList(Key) is not { Length: > 0 } codes)
             return null;
-        var service = context.Input.Objects.FirstOrDefault(item => item.Kind == "Service"
-            && item.Namespace.Length > 0 && item.Namespace == installation.Item.Namespace
-            && item.Name.Split('-') is [.., "defaultbackend"] or [.., "default", "backend"]);
+        var title = $"Service/{installation.Arguments.Find("default-backend-service")}";
+        var service = context.Input.Objects.FirstOrDefault(item => item.Title == title);
         if (service?.Spec.GetArray("ports").EnumerateObjects().FirstOrDefault().GetInt64("port") is not { } port)
         {
             reader.Lose(Key, "The input does not contain the Service of ingress-nginx's default backend.",

@@ -11,20 +11,17 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 /// <summary>Tests the reports on Ingresses and ingress-nginx. In annotations, N/ is ingress-nginx's prefix.</summary>
 public sealed class MigrateIngressTests
 {
+    private const string NginxValues = "controller: {config: {}}";
+
     [Theory]
-    [InlineData("nginx", "N/ssl-redirect: 'false'", "ingress.nginx.enabled=true")]
-    [InlineData("nginx", "N/auth-url: 'http://auth.login.svc.cluster.local:4180/auth'", "ingress.authServices")]
-    [InlineData("nginx", "N/auth-type: basic, N/auth-secret: users", "global access controls were not checked")]
-    [InlineData("nginx", "N/auth-url: 'https://login.example/auth'", "gateway.allowExternalNames")]
-    [InlineData("nginx", "N/auth-url: 'http://192.168.1.5:9091/auth'", "gateway.allowExternalNames")]
-    [InlineData("nginx", "N/websocket-services: web", "ingress-nginx ignores it too")]
-    [InlineData("nginx", "N/force-ssl-redirect: 'true'", "ingress.defaultCertificate")]
-    [InlineData("traefik", "", "ingress.className=traefik")]
-    [InlineData("null", "", "ingress.defaultClass=true")]
-    public async Task Supported_Ingress_works_unchanged_and_names_its_requirements(
-        string className, string annotations, string note)
+    [InlineData("N/auth-url: 'http://auth.login.svc.cluster.local:4180/auth'", "auth-services")]
+    [InlineData("N/auth-type: basic, N/auth-secret: users", "Secrets were not checked")]
+    [InlineData("N/auth-url: 'https://login.example/auth'", "gateway.allowExternalNames")]
+    [InlineData("N/auth-url: 'http://192.168.1.5:9091/auth'", "gateway.allowExternalNames")]
+    [InlineData("N/websocket-services: web", "ingress-nginx ignores it too")]
+    public async Task Supported_Ingress_works_unchanged_and_names_its_requirements(string annotations, string note)
     {
-        var (exitCode, reports) = await MigrateAsync(CreateIngress(annotations, className));
+        var (exitCode, reports) = await MigrateIngressesAsync(CreateIngress(annotations));
         Assert.Equal("[]", reports[0]!["lost"]!.ToJsonString());
         Assert.Equal("unchanged", (string?)reports[0]!["outcome"]);
         Assert.Contains(note, GetNotes(reports[0]), StringComparison.Ordinal);
@@ -37,13 +34,14 @@ public sealed class MigrateIngressTests
     [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "accessControl")]
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "setting accessControl")]
     [InlineData("nginx", "N/proxy-cookie-path: / /shop", "setting")]
-    [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "accessControl")]
+    [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "notChecked accessControl")]
     [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "accessControl")]
-    [InlineData("tailscale", "", "setting")]
+    [InlineData("tailscale", "", "notChecked")]
+    [InlineData("nginx", "N/force-ssl-redirect: 'true'", "setting")]
     public async Task Unsupported_Ingress_fails_the_command_only_if_it_would_reject_all_requests(
         string className, string annotations, string impacts)
     {
-        var (exitCode, reports) = await MigrateAsync(CreateIngress(annotations, className));
+        var (exitCode, reports) = await MigrateIngressesAsync(CreateIngress(annotations, className));
         Assert.Equal(impacts, GetImpacts(reports[0]));
         Assert.Equal(impacts.Contains("accessControl", StringComparison.Ordinal), exitCode == ExitCode.ProblemFound);
     }
@@ -55,24 +53,25 @@ public sealed class MigrateIngressTests
     public async Task Tls_section_without_a_Secret_replaces_only_the_HTTPS_entry_point_of_Traefik(
         string entryPoint, string tlsHost, string impacts)
     {
-        var ingress = CreateIngress($"traefik.ingress.kubernetes.io/router.entrypoints: {entryPoint}", "traefik");
-        var (_, reports) = await MigrateAsync($"{ingress}\n  tls: [{{hosts: [{tlsHost}]}}]");
+        var ingress = CreateIngress($"traefik.ingress.kubernetes.io/router.entrypoints: {entryPoint}", "clarion");
+        var (_, reports) = await MigrateIngressesAsync($"{ingress}\n  tls: [{{hosts: [{tlsHost}]}}]", """
+            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: clarion-lb.dev/ingress},
+             metadata: {name: clarion, annotations: {ingress.clarion-lb.dev/default-certificate: a/b}}}
+            """);
         Assert.Equal(impacts, GetImpacts(reports[0]));
-        Assert.Contains("ingress.defaultCertificate", GetNotes(reports[0]), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("2024-01-01T00:00:00Z", "")]
-    [InlineData("2026-01-01T00:00:00Z", "accessControl")]
-    [InlineData("null", "accessControl")]
-    public async Task Auth_path_of_another_namespace_works_unchanged_only_if_that_namespace_owns_the_host(
-        string created, string impacts)
+    [InlineData("2024-01-01T00:00:00Z")]
+    [InlineData("2026-01-01T00:00:00Z")]
+    [InlineData("null")]
+    public async Task Auth_path_that_several_namespaces_could_serve_is_not_trusted_automatically(string created)
     {
-        var (_, reports) = await MigrateAsync(
+        var (_, reports) = await MigrateIngressesAsync(
             CreateIngress("N/auth-url: 'http://login.example/oauth2/auth'"),
             CreateLogin("sso", "/", created == "null" ? created : "2025-01-01T00:00:00Z"),
             CreateLogin("other", "/oauth2/auth", created));
-        Assert.Equal(impacts, GetImpacts(reports[0]));
+        Assert.Contains("accessControl", GetImpacts(reports[0]), StringComparison.Ordinal);
         Assert.Contains("If you trust namespace other", reports[0]!.ToJsonString(), StringComparison.Ordinal);
 
         static string CreateLogin(string ns, string path, string time) => CreateIngress("")
@@ -85,14 +84,14 @@ public sealed class MigrateIngressTests
     public async Task Text_report_mentions_the_missing_ConfigMap_once()
     {
         var input = $"{CreateIngress("")}\n---\n{CreateIngress("", name: "b")}";
-        Assert.Single(Regex.Matches((await CliRun.RunAsync(["migrate", "-"], input)).Error, "has no ConfigMap"));
+        Assert.Single(Regex.Matches((await CliRun.RunAsync(["migrate", "-"], input)).Error, "installation-wide"));
     }
 
     [Fact]
     public async Task Ingresses_conflict_within_a_class_but_not_with_another_version_of_themselves()
     {
-        var (_, reports) = await MigrateAsync(
-            CreateIngress(""), CreateIngress(""), CreateIngress("", name: "b"), CreateIngress("", "internal", "c"));
+        var (_, reports) = await MigrateIngressesAsync(
+            CreateIngress(""), CreateIngress(""), CreateIngress("", name: "b"), CreateIngress("", "clarion", "c"));
         Assert.Equal(["", "", "setting", ""], reports.Select(GetImpacts));
     }
 
@@ -102,7 +101,7 @@ public sealed class MigrateIngressTests
     [InlineData("apiVersion: networking.k8s.io/v1, metadata: {name: a}, spec: {rules: text}")]
     public async Task Invalid_Ingress_does_not_affect_other_Ingresses(string fields)
     {
-        var (_, reports) = await MigrateAsync($"{{kind: Ingress, {fields}}}", CreateIngress(""));
+        var (_, reports) = await MigrateIngressesAsync($"{{kind: Ingress, {fields}}}", CreateIngress(""));
         Assert.Equal(["invalid", ""], reports.Select(GetImpacts));
     }
 
@@ -156,7 +155,7 @@ public sealed class MigrateIngressTests
         Assert.Equal(ExitCode.ProblemFound, exitCode);
         Assert.Equal("setting accessControl", GetImpacts(reports[0]));
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
-        Assert.Contains("loadBalancerIPs={192.0.2.7}", GetNotes(reports[0]), StringComparison.Ordinal);
+        Assert.Contains("192.0.2.7", reports[0]!["output"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
     }
 
@@ -167,7 +166,7 @@ public sealed class MigrateIngressTests
             "controller: {config: {global-auth-url: 'http://auth.login.svc/a'}}",
             "{apiVersion: v1, kind: Service, metadata: {name: auth, namespace: login}, "
                 + "spec: {type: ExternalName, externalName: sso.lan}}");
-        Assert.Contains("gateway.allowExternalNames", GetNotes(reports[1]), StringComparison.Ordinal);
+        Assert.Contains("allowExternalNames", reports.Root.ToJsonString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -194,8 +193,8 @@ public sealed class MigrateIngressTests
         var (exitCode, reports) = await MigrateAsync(
             $"{{apiVersion: example.com/v1, kind: {kind}, metadata: {{name: ingress-nginx}}, spec: {{{spec}}}}}");
         Assert.Equal(field, (string?)reports[0]!["lost"]!.AsArray().SingleOrDefault()?["field"]);
-        Assert.Equal(field is null ? "" : "accessControl", GetImpacts(reports[0]));
-        Assert.Equal(field is null ? ExitCode.Success : ExitCode.ProblemFound, exitCode);
+        Assert.Equal(field is null ? "" : "notChecked", GetImpacts(reports[0]));
+        Assert.Equal(field is null ? ExitCode.Success : ExitCode.Inconclusive, exitCode);
     }
 
     [Theory]
@@ -204,7 +203,6 @@ public sealed class MigrateIngressTests
     [InlineData("ingress-nginx-alerts", "rules.yaml: 'groups: []'", false)]
     [InlineData("ingress-nginx-errors", "'404': Not found", false)]
     [InlineData("ingress-nginx-leader", "", false)]
-    [InlineData("ingress-nginx-controller", "", true)]
     [InlineData("ingress-nginx-config", "whitelist-source-range: 10.0.0.0/8", true)]
     [InlineData("ingress-nginx-config", "hsts: 'false'", true)]
     [InlineData("ingress-nginx-values", "values.yaml: 'controller: {}'", true)]
@@ -213,7 +211,7 @@ public sealed class MigrateIngressTests
         var (_, reports) = await MigrateAsync(
             $"{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}, data: {{{data}}}}}", CreateIngress(""));
         Assert.Equal(isSettings ? 2 : 1, reports.Count);
-        Assert.Equal(!isSettings, GetNotes(reports[^1]).Contains("has no ConfigMap", StringComparison.Ordinal));
+        Assert.All(reports, report => Assert.Contains("notChecked", GetImpacts(report), StringComparison.Ordinal));
     }
 
     [Theory]
@@ -231,24 +229,6 @@ public sealed class MigrateIngressTests
         Assert.Equal(
             fields.Contains("10.0.0.7", StringComparison.Ordinal),
             reports[0]!.ToJsonString().Contains("10.0.0.7", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task Cluster_report_has_the_ConfigMap_once_and_the_IP_of_the_Service()
-    {
-        const string Metadata = "metadata: {name: ingress-nginx-controller, namespace: edge, "
-            + "labels: {app.kubernetes.io/component: controller}}";
-        await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Add($"{{apiVersion: v1, kind: ConfigMap, {Metadata}, data: {{custom-http-errors: '404,503'}}}}")
-            .Add($"{{apiVersion: v1, kind: Service, {Metadata}, "
-                + "spec: {type: LoadBalancer, loadBalancerIP: 10.0.0.7}}")
-            .Add("{apiVersion: v1, kind: Service, metadata: {name: ingress-nginx-defaultbackend, namespace: edge}, "
-                + "spec: {ports: [{port: 80}]}}");
-
-        var run = await RecordedCli.RunAsync(api, "migrate");
-
-        Assert.Single(Regex.Matches(run.Output, "errorPages:"));
-        Assert.Contains("loadBalancerIPs={10.0.0.7}", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -283,7 +263,7 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
-    [InlineData("nginx", "login adds paths", ExitCode.Success)]
+    [InlineData("nginx", "login adds paths", ExitCode.Inconclusive)]
     [InlineData("traefik", "login would be rejected", ExitCode.ProblemFound)]
     public async Task Shared_hosts_are_listed(string className, string effect, int exitCode)
     {
@@ -320,6 +300,9 @@ public sealed class MigrateIngressTests
             kind: HostOwnership
             metadata: {name: shop-example-5d378f66a0025e52dce4a167}
             spec: {ingressClassName: clarion, host: shop.example, owner: login}
+            ---
+            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: clarion-lb.dev/ingress},
+             metadata: {name: clarion, annotations: {ingress.clarion-lb.dev/serve-classes: nginx}}}
             """;
         var owner = CreateIngress("", name: "b\n  namespace: login");
 
@@ -346,6 +329,13 @@ public sealed class MigrateIngressTests
         var run = await CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents));
         Assert.Equal("", run.Error);
         return (run.ExitCode, JsonNode.Parse(run.Output)!["objects"]!.AsArray());
+    }
+
+    /// <summary>Adds a default installation of ingress-nginx, and returns only the reports on Ingresses.</summary>
+    private static async Task<(int ExitCode, List<JsonNode?> Reports)> MigrateIngressesAsync(params string[] documents)
+    {
+        var (exitCode, reports) = await MigrateAsync([NginxValues, .. documents]);
+        return (exitCode, [.. reports.Where(report => $"{report!["object"]}".Split('/')[0] == "Ingress")]);
     }
 
     private static void AssertPolicy(string expectedSpec, JsonNode? report)

@@ -1,0 +1,201 @@
+using Clarion.Api;
+using Clarion.Api.Networking;
+using Clarion.Api.Vocabulary;
+using Clarion.Model.Ingresses;
+
+namespace Clarion.Migration.Sources.Ingresses;
+
+/// <summary>Determines the controller that serves each Ingress, and plans one class for each controller.</summary>
+internal sealed class ClassPlanner
+{
+    private const string ClassField = "spec.ingressClassName";
+
+    /// <summary>The usual classes of controllers that publish sites through a VPN, a tunnel or a cloud.</summary>
+    private static readonly string[] HostedClasses =
+        ["tailscale", "cloudflare-tunnel", "ngrok", "alb", "gce", "gce-internal", "azure-application-gateway"];
+
+    private readonly MigrationContext context;
+    private readonly IngressSimulation simulation;
+    private readonly List<IngressClass> classes;
+    private readonly IngressClassSelector selector;
+    private readonly List<ClassPlan> plans = [];
+
+    public ClassPlanner(MigrationContext context, IngressSimulation simulation)
+    {
+        this.context = context;
+        this.simulation = simulation;
+        classes = [.. IngressSimulation.ReadAll(context, Kinds.IngressClass).DistinctBy(entry => entry.Metadata.Name)];
+        selector = new IngressClassSelector(classes);
+    }
+
+    /// <summary>Returns the plans. Each Ingress is in at most one of them.</summary>
+    public List<ClassPlan> Plan(IEnumerable<NginxInstallation> installations, List<IngressCandidate> ingresses)
+    {
+        foreach (var installation in installations)
+            AddPlan(installation.GetClassNames(classes, ingresses.Select(entry => entry.Ingress)), installation);
+        var nginxPlans = plans.ToList();
+        foreach (var sameClass in ingresses.GroupBy(GetClassName).ToList())
+        {
+            if (nginxPlans.Find(plan => plan.OldNames.Contains(sameClass.Key)) is { } owner)
+                owner.Ingresses.AddRange(sameClass);
+            else
+                PlanOtherClass(sameClass.Key, [.. sameClass]);
+        }
+
+        foreach (var plan in nginxPlans)
+        {
+            ConvertInstallation(plan, plan.Installation!);
+            ReportAmbiguity(plan, plan.Installation!);
+            ReportUncertainty(plan);
+            plan.Ingresses.ForEach(ingress => CheckArguments(ingress, plan.Installation!.Arguments));
+        }
+
+        return plans;
+    }
+
+    /// <summary>Ensures that no Ingress counts as unchanged while its controller's settings are in doubt.</summary>
+    private static void ReportUncertainty(ClassPlan plan)
+    {
+        if (!plan.MayLoseGlobalAccessControl)
+            return;
+        plan.Ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
+            $"The controller for {Describe(plan.OldNames[0])} has settings that are lost or were not checked.",
+            "Resolve the entries for that controller.", LossImpact.NotChecked));
+    }
+
+    private static string Describe(string className) =>
+        className == IngressClassSelector.NoClassName ? "the Ingresses without a class" : $"the class \"{className}\"";
+
+    private string GetClassName(IngressCandidate candidate)
+    {
+        const string NoClass = IngressClassSelector.NoClassName;
+        return !candidate.NamesClass && plans.Exists(plan => plan.OldNames.Contains(NoClass))
+            ? NoClass
+            : selector.GetRequestedName(candidate.Ingress) ?? NoClass;
+    }
+
+    private ClassPlan AddPlan(List<string> oldNames, NginxInstallation? installation)
+    {
+        // A tenant can put any text in the legacy annotation.
+        const int MaxLength = 40;
+        var text = string.Concat(oldNames[0].ToLowerInvariant().Take(MaxLength)
+            .Select(character => char.IsAsciiLetterOrDigit(character) ? character : '-')).Trim('-');
+        var baseName = $"{IngressSimulation.DefaultClass}-{(text.Length > 0 ? text : "default")}";
+        var existing = selector.Find(oldNames[0]);
+        var name = baseName;
+        for (var suffix = 2; IsTaken(name, existing); suffix++)
+            name = $"{baseName}-{suffix}";
+        if (existing is null && installation is null && oldNames[0] == IngressSimulation.DefaultClass)
+            existing = IngressSimulation.ChartClass;
+        var plan = new ClassPlan(name, oldNames) { Installation = installation, Existing = existing };
+        plans.Add(plan);
+        return plan;
+    }
+
+    /// <summary>Returns whether a name is in use. Earlier output that serves nothing yet can be replaced.</summary>
+    private bool IsTaken(string name, IngressClass? existing) => plans.Exists(plan => plan.Name == name)
+        || classes.Exists(entry => entry.Metadata.Name == name && entry != existing
+            && (entry.Metadata.Annotations?.ContainsKey(IngressClassAnnotations.SideBySide) != true
+                || IngressClassSelector.GetOtherClasses(entry).Any()));
+
+    private void PlanOtherClass(string name, List<IngressCandidate> ingresses)
+    {
+        if (HostedClasses.Contains(name) && selector.Find(name) is null)
+        {
+            ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
+                $"The controller of class \"{name}\" publishes the site on its own network, which Clarion cannot do.",
+                "Keep that controller for this Ingress.", LossImpact.NotChecked));
+            return;
+        }
+
+        var hasClassless = name != IngressClassSelector.NoClassName && ingresses.Exists(entry => !entry.NamesClass);
+        var plan = AddPlan(hasClassless ? [name, IngressClassSelector.NoClassName] : [name], installation: null);
+        plan.Ingresses.AddRange(ingresses);
+        var controller = classes.Find(entry => entry.Metadata.Name == name)?.Spec.Controller;
+        var isValidName = name == IngressClassSelector.NoClassName
+            || name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.');
+        plan.IsUnconfirmed = !isValidName || (context.Input.IsCluster && controller is null);
+        var isF5 = controller?.StartsWith("nginx.org/", StringComparison.Ordinal) == true;
+        if (!isF5 && (controller ?? name).Contains("nginx", StringComparison.Ordinal))
+            plan.Annotations[IngressClassAnnotations.NginxCompatible] = "true";
+
+        // A cluster in which Clarion serves a class that no longer exists has completed its migration.
+        var isClarion = plan.Existing is { } existing && controller is null or ControllerNames.Ingress
+            && (existing.Metadata.Name == name || context.Input.IsCluster);
+        if (isClarion)
+            return;
+        var subject = controller is null ? "the controller" : $"the controller {controller}";
+        var fix = plan.IsNginx || controller is null
+            ? "For ingress-nginx, run the command on the cluster, or add its Helm values or rendered manifests. For "
+                + "another controller, review its settings, and run \"clarion migrate verify\"."
+            : "Review its settings and its IP, and run \"clarion migrate verify\".";
+        ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
+            $"The installation-wide settings of {subject} for {Describe(name)} were not checked. They could include a "
+                + "login, for example on an entry point.",
+            fix, LossImpact.NotChecked));
+    }
+
+    private void ConvertInstallation(ClassPlan plan, NginxInstallation installation)
+    {
+        var report = installation.Report;
+        plan.Reports.Add(report);
+        if (installation.Item != report.Input)
+            plan.Reports.Add(new ObjectReport(installation.Item));
+        plan.Annotations[IngressClassAnnotations.NginxCompatible] = "true";
+
+        var ownIngresses = plan.Ingresses.Select(ingress => ingress.Report.Input).ToHashSet();
+        var objects = context.Input.Objects.Where(item => item.Kind != "Ingress" || ownIngresses.Contains(item));
+        var ownContext = new MigrationContext(context.Input with { Objects = [.. objects] });
+        new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1]).Convert(plan.Name);
+        if (installation.Services is { } services)
+            new NginxServiceConverter(context, plan, report).Convert(services);
+        installation.Arguments.ReportDifferences(report);
+        if (installation.Arguments.Find("default-ssl-certificate") is { } certificate)
+        {
+            plan.Annotations[IngressClassAnnotations.DefaultCertificate] = certificate;
+            report.Notes.Add($"Keep the default certificate {certificate} when you uninstall ingress-nginx. A "
+                + "converted class references it, but the chart's class needs ingress.defaultCertificate.");
+        }
+
+        foreach (var problem in simulation.ValidateClass(plan.CreateFinalClass()))
+            report.Lose(problem, LossImpact.Invalid);
+    }
+
+    private void ReportAmbiguity(ClassPlan plan, NginxInstallation installation)
+    {
+        foreach (var name in plan.OldNames)
+        {
+            var hasOtherController = classes.Exists(entry => entry.Metadata.Name == name
+                && entry.Spec.Controller != ControllerNames.Ingress && !installation.Arguments.Selects(entry));
+            if (!hasOtherController && !plans.Exists(other => other != plan && other.OldNames.Contains(name)))
+                continue;
+            installation.Report.Lose("",
+                $"Several controllers serve {Describe(name)}, so it is unclear which settings apply.",
+                "Give each controller a separate class, or check the files of one controller at a time.",
+                LossImpact.NotChecked);
+        }
+    }
+
+    /// <summary>Reports what ingress-nginx ignores because of its arguments, and Clarion would apply.</summary>
+    private void CheckArguments(IngressCandidate candidate, NginxArguments arguments)
+    {
+        if (candidate.Settings.IsPassthrough && !arguments.IsTrue("enable-ssl-passthrough"))
+        {
+            candidate.Report.Lose($"metadata.annotations[{IngressAnnotationPrefixes.Nginx}ssl-passthrough]",
+                "ingress-nginx ignores this annotation without --enable-ssl-passthrough. Clarion applies it, so "
+                    + "clients would reach all paths of the backend directly.",
+                "Remove the annotation.", LossImpact.AccessControl);
+        }
+
+        // The API server adds the default class only to new Ingresses, and the Ingresses in files may be new.
+        var isIgnored = candidate.Ingress.Spec.IngressClassName is null && (candidate.NamesClass
+            ? GetClassName(candidate) != arguments.LegacyClass
+            : context.Input.IsCluster && !arguments.WatchesIngressesWithoutClass);
+        if (isIgnored)
+        {
+            candidate.Report.Lose(ClassField,
+                "ingress-nginx ignores this Ingress because it has no ingressClassName, but Clarion would publish it.",
+                "Set the field, or delete the Ingress.", LossImpact.AccessControl);
+        }
+    }
+}

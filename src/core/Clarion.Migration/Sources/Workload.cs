@@ -1,0 +1,82 @@
+using System.Text.Json.Nodes;
+using Clarion.Schemas;
+
+namespace Clarion.Migration.Sources;
+
+/// <summary>A Deployment, DaemonSet or StatefulSet that may run another product's controller.</summary>
+internal sealed record Workload(InputObject Item)
+{
+    /// <summary>The namespace in which only the cluster operator can create objects.</summary>
+    public const string SystemNamespace = "kube-system";
+
+    private const string RbacGroup = "rbac.authorization.k8s.io";
+
+    private static readonly SourceResource Roles = new(RbacGroup, "ClusterRole", "clusterroles", "v1");
+
+    private static readonly SourceResource Bindings =
+        new(RbacGroup, "ClusterRoleBinding", "clusterrolebindings", "v1");
+
+    private static readonly SourceResource[] Workloads =
+    [
+        new SourceResource("apps", "Deployment", "deployments", "v1"),
+        new SourceResource("apps", "DaemonSet", "daemonsets", "v1"),
+        new SourceResource("apps", "StatefulSet", "statefulsets", "v1"),
+    ];
+
+    public static IReadOnlyList<SourceResource> Resources { get; } = [.. Workloads, Roles, Bindings];
+
+    public JsonObject? PodMetadata => Item.Spec.GetObject("template").GetObject("metadata");
+
+    public JsonObject? PodSpec => Item.Spec.GetObject("template").GetObject("spec");
+
+    public IEnumerable<JsonObject> Containers => PodSpec.GetArray("containers").EnumerateObjects();
+
+    public static IEnumerable<Workload> FindAll(MigrationContext context) =>
+        Workloads.SelectMany(context.Find).Select(item => new Workload(item));
+
+    /// <summary>
+    /// Returns whether the cluster operator has installed the workload. A tenant can copy any image, name and label,
+    /// but cannot grant permissions for the whole cluster.
+    /// </summary>
+    /// <param name="resource">A resource that the real controller updates in all namespaces.</param>
+    public bool IsTrusted(MigrationContext context, string resource)
+    {
+        if (!context.Input.IsCluster || Item.Namespace == SystemNamespace)
+            return true;
+        var roleNames = context.Find(Bindings)
+            .Where(binding => binding.Json.GetArray("subjects").EnumerateObjects().Any(IsServiceAccount))
+            .Select(binding => binding.Json.GetObject("roleRef").GetString("name")).ToHashSet();
+        return context.Find(Roles).Where(role => roleNames.Contains(role.Name))
+            .SelectMany(role => role.Json.GetArray("rules").EnumerateObjects())
+            .Any(rule => Includes(rule, "resources", resource) && Includes(rule, "verbs", "update")
+                && rule.GetArray("apiGroups").EnumerateStrings().Any(name => name is "*" or "" or "networking.k8s.io")
+                && rule.GetArray("resourceNames") is not { Count: > 0 });
+
+        static bool Includes(JsonObject rule, string field, string value) =>
+            rule.GetArray(field).EnumerateStrings().Any(entry => entry == value || entry == "*");
+    }
+
+    /// <summary>Returns the environment variables of a container whose values the manifest determines.</summary>
+    public Dictionary<string, string> GetEnvironment(JsonObject container)
+    {
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var entry in container.GetArray("env").EnumerateObjects())
+        {
+            var field = entry.GetObject("valueFrom").GetObject("fieldRef").GetString("fieldPath");
+            var value = field == "metadata.namespace" ? Item.Namespace : entry.GetString("value");
+            if (entry.GetString("name") is { } name && value is not null)
+                variables[name] = value;
+        }
+
+        return variables;
+    }
+
+    public bool IsSelectedBy(InputObject service) =>
+        service is { Kind: "Service", Group: "" } && service.Namespace == Item.Namespace
+        && service.Spec.GetObject("selector") is { Count: > 0 } selector
+        && selector.All(label => JsonNode.DeepEquals(label.Value, PodMetadata.GetObject("labels")?[label.Key]));
+
+    private bool IsServiceAccount(JsonObject subject) =>
+        subject.GetString("kind") == "ServiceAccount" && subject.GetString("namespace") == Item.Namespace
+        && subject.GetString("name") == (PodSpec.GetString("serviceAccountName") ?? "default");
+}
