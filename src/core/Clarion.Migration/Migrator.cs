@@ -26,8 +26,9 @@ public static class Migrator
         new UnrecognizedSource(),
     ];
 
-    /// <summary>The resources to read from a cluster.</summary>
-    public static IEnumerable<SourceResource> Resources => Sources.SelectMany(source => source.Resources);
+    /// <summary>The resources to read from a cluster. The report is incomplete without any one of them.</summary>
+    public static IEnumerable<SourceResource> Resources =>
+        Sources.SelectMany(source => source.Resources, (_, resource) => resource with { IsCritical = true });
 
     /// <summary>Returns the single objects that the input references. Those can reference further objects.</summary>
     public static IEnumerable<SourceResource> GetReferences(MigrationInput input) =>

@@ -6,7 +6,7 @@ namespace Clarion.Migration.Sources;
 /// <summary>Names the equivalent of each field of Envoy Gateway's resources. Nothing is converted.</summary>
 internal sealed class EnvoyGatewaySource : IMigrationSource
 {
-    private static readonly SourceResource Proxies = Create("EnvoyProxy", "envoyproxies", isCritical: true);
+    private static readonly SourceResource Proxies = Create("EnvoyProxy", "envoyproxies");
 
     private static readonly (SourceResource Resource, Func<string, Equivalent?> Find)[] Kinds =
     [
@@ -14,9 +14,9 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
         Classify(ForeignPolicyKind.EnvoyClientTraffic, FindClientField),
         Classify(ForeignPolicyKind.EnvoyBackendTraffic, FindBackendField),
         Classify(ForeignPolicyKind.EnvoyExtension, FindExtensionField),
-        (Create("EnvoyPatchPolicy", "envoypatchpolicies", isCritical: true), FindExtensionField),
-        (Create("HTTPRouteFilter", "httproutefilters", isCritical: true), FindFilterField),
-        (Create("Backend", "backends", isCritical: false),
+        (Create("EnvoyPatchPolicy", "envoypatchpolicies"), FindExtensionField),
+        (Create("HTTPRouteFilter", "httproutefilters"), FindFilterField),
+        (Create("Backend", "backends"),
             _ => new Equivalent("Use an ExternalName Service, or a Service with an EndpointSlice.")),
     ];
 
@@ -50,14 +50,14 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
         select FieldEquivalents.Report(
             item, "Envoy Gateway", kind.Find, "targetRef", "targetRefs", "targetSelectors", "mergeType", "type");
 
-    private static SourceResource Create(string kind, string plural, bool isCritical) =>
-        new SourceResource("gateway.envoyproxy.io", kind, plural, "v1alpha1") { IsCritical = isCritical };
+    private static SourceResource Create(string kind, string plural) =>
+        new SourceResource("gateway.envoyproxy.io", kind, plural, "v1alpha1");
 
     /// <summary>Combines the equivalents of a policy's fields with the gateway controller's classification.</summary>
     private static (SourceResource Resource, Func<string, Equivalent?> Find) Classify(
         ForeignPolicyKind kind, Func<string, Equivalent?> find)
     {
-        return (Create(kind.Resource.Kind, kind.Resource.Plural, isCritical: true), FindClassified);
+        return (Create(kind.Resource.Kind, kind.Resource.Plural), FindClassified);
 
         Equivalent? FindClassified(string path)
         {

@@ -20,7 +20,7 @@ internal sealed class ServiceSource : IMigrationSource
     private const string KubeVipHost = "kube-vip.io/vipHost";
 
     public IReadOnlyList<SourceResource> Resources { get; } =
-        [new SourceResource("", "Service", "services", "v1") { IsCritical = true }];
+        [new SourceResource("", "Service", "services", "v1")];
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)
     {

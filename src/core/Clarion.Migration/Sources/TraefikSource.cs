@@ -19,7 +19,7 @@ internal sealed class TraefikSource : IMigrationSource
     [
         .. from apiGroup in Groups
            from kind in Kinds
-           select new SourceResource(apiGroup, kind.Kind, kind.Plural, "v1alpha1") { IsCritical = true },
+           select new SourceResource(apiGroup, kind.Kind, kind.Plural, "v1alpha1"),
     ];
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context) =>

@@ -83,5 +83,5 @@ internal sealed class UnrecognizedSource : IMigrationSource
     }
 
     private static SourceResource Create(string group, string kind, string plural, params string[] versions) =>
-        new SourceResource(group, kind, plural, versions) { IsCritical = true };
+        new SourceResource(group, kind, plural, versions);
 }

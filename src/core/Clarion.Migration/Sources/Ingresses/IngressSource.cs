@@ -23,7 +23,7 @@ internal sealed class IngressSource : IMigrationSource
 
     public IReadOnlyList<SourceResource> Resources { get; } =
     [
-        new SourceResource(Group, "Ingress", "ingresses", "v1") { IsCritical = true },
+        new SourceResource(Group, "Ingress", "ingresses", "v1"),
         new SourceResource(Group, "IngressClass", "ingressclasses", "v1"),
         new SourceResource(Kinds.HostOwnership.Group, "HostOwnership", "hostownerships", "v1alpha1"),
         new SourceResource(Kinds.ReferenceGrant.Group, "ReferenceGrant", "referencegrants", "v1", "v1beta1"),

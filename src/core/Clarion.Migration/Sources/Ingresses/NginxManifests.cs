@@ -14,7 +14,7 @@ internal sealed class NginxManifests
     private static readonly string[] LegacyNames =
         ["nginx-configuration", "nginx-load-balancer-microk8s-conf", "tcp-services", "udp-services"];
 
-    private static readonly SourceResource ConfigMaps = new("", "ConfigMap", "configmaps", "v1") { IsCritical = true };
+    private static readonly SourceResource ConfigMaps = new("", "ConfigMap", "configmaps", "v1");
 
     private readonly MigrationContext context;
     private readonly HashSet<ObjectKey> referencedKeys = [];

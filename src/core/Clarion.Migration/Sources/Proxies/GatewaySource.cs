@@ -65,10 +65,7 @@ internal sealed class GatewaySource : IMigrationSource
 
     private static SourceResource Create<T>(ObjectKind<T> kind)
         where T : class, IObject =>
-        new SourceResource(kind.Group, kind.Kind, kind.Plural, [.. kind.Versions.Union(["v1beta1"])])
-        {
-            IsCritical = true,
-        };
+        new SourceResource(kind.Group, kind.Kind, kind.Plural, [.. kind.Versions.Union(["v1beta1"])]);
 
     private static void Translate(MigrationContext context, List<ObjectReport> reports)
     {

@@ -112,5 +112,5 @@ internal sealed class PodPolicySource : IMigrationSource
     }
 
     private static SourceResource Create(string group, string kind, string plural, params string[] versions) =>
-        new SourceResource(group, kind, plural, versions) { IsCritical = true };
+        new SourceResource(group, kind, plural, versions);
 }

@@ -14,9 +14,9 @@ internal sealed class ProxySource : IMigrationSource
 {
     public IReadOnlyList<SourceResource> Resources { get; } =
     [
-        new SourceResource("apps", "Deployment", "deployments", "v1") { IsCritical = true },
-        new SourceResource("apps", "DaemonSet", "daemonsets", "v1") { IsCritical = true },
-        new SourceResource("apps", "StatefulSet", "statefulsets", "v1") { IsCritical = true },
+        new SourceResource("apps", "Deployment", "deployments", "v1"),
+        new SourceResource("apps", "DaemonSet", "daemonsets", "v1"),
+        new SourceResource("apps", "StatefulSet", "statefulsets", "v1"),
     ];
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)

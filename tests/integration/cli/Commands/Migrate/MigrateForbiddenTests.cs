@@ -6,19 +6,20 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 public sealed class MigrateForbiddenTests
 {
     [Theory]
-    [InlineData("securitypolicies", "SecurityPolicy", ExitCode.Inconclusive)]
-    [InlineData("configmaps", "ConfigMap", ExitCode.Inconclusive)]
-    [InlineData("ingresses", "Ingress", ExitCode.Inconclusive)]
-    [InlineData("ingressclasses", "IngressClass", ExitCode.Success)]
-    public async Task Forbidden_list_fails_the_command_only_if_it_could_hide_an_access_control(
-        string resource, string kind, int exitCode)
+    [InlineData("securitypolicies", "SecurityPolicy")]
+    [InlineData("configmaps", "ConfigMap")]
+    [InlineData("ingresses", "Ingress")]
+    [InlineData("ingressclasses", "IngressClass")]
+    [InlineData("bfdprofiles", "BFDProfile")]
+    public async Task Forbidden_list_makes_the_result_incomplete(string resource, string kind)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Forbid(resource);
 
         var run = await RecordedCli.RunAsync(api, "migrate");
 
-        Assert.Contains($"  {kind}: Cannot list {resource}", run.Error, StringComparison.Ordinal);
-        Assert.Equal(exitCode, run.ExitCode);
+        Assert.Contains($"  {kind}", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"Cannot list {resource}", run.Error, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
     }
 }

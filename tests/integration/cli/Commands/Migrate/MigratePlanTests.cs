@@ -130,7 +130,7 @@ public sealed class MigratePlanTests : IDisposable
         var chart = Path.Combine(SourceTree.Root, "deploy/chart");
         var rendered = await new Command(helm!, "template", chart, "-f", GetPath("values.yaml"))
             .RunOrThrowAsync(TestContext.Current.CancellationToken);
-        Assert.Contains("kind: Deployment", rendered, StringComparison.Ordinal);
+        Assert.Contains("kind: IngressClass", rendered, StringComparison.Ordinal);
         Assert.Contains("kind: TrafficPolicy", Read("resources.yaml"), StringComparison.Ordinal);
         Assert.Equal(ExitCode.Success, (await CliRun.RunAsync(["validate", GetPath("resources.yaml")])).ExitCode);
     }
