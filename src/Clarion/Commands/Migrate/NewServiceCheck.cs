@@ -53,7 +53,7 @@ internal static class NewServiceCheck
         foreach (var item in candidates)
         {
             var isForProxy = item.IsProxyService || item.Input.Kind != "Service";
-            var prefix = isForProxy ? "Clarion creates its own Service, without the old proxy's labels. " : "";
+            var prefix = isForProxy ? "Clarion creates a new Service for the sites. " : "";
             foreach (var problem in problems[item.NewService!.Metadata.Key])
                 item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, GetImpact(item, problem));
         }

@@ -150,6 +150,12 @@ internal sealed class ClassPlanner
         if (installation.Services is { } services)
             new NginxServiceConverter(context, plan, report).Convert(services);
         installation.Arguments.ReportDifferences(report);
+        if (context.Reports.Exists(policy => policy.AppliesToProxy && policy.Input.MayShareNamespace(report.Input)))
+        {
+            report.Lose("", "A policy for the controller's pods may protect all of its sites.",
+                "Resolve what the report lists for that policy.", LossImpact.NotChecked);
+        }
+
         if (installation.Arguments.Find("default-ssl-certificate") is { } certificate)
         {
             plan.Annotations[IngressClassAnnotations.DefaultCertificate] = certificate;

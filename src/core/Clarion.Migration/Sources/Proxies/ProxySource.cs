@@ -133,15 +133,15 @@ internal sealed class ProxySource : IMigrationSource
         var addresses = IpAddress.ParseDistinct(requests
             .SelectMany(text => text.Split(',', StringSplitOptions.TrimEntries)).Concat(service.GetStatusAddresses()));
         report.IsProxyService = true;
-        if (!addresses.IsEmpty && !users.Contains("Gateway") && !HasGatewayLabel(service))
-            report.NewService = CreateClassService(string.Join(',', addresses));
-        if (product == ProxyNames.IngressNginx)
+        if (product == ProxyNames.IngressNginx && workload is not null)
             return;
 
+        if (!addresses.IsEmpty && !users.Contains("Gateway") && !HasGatewayLabel(service))
+            report.NewService = CreateClassService(string.Join(',', addresses));
         ProxyServiceSettings.Report(report, settings);
         if (!addresses.IsEmpty)
             ProxyServiceSettings.ReportMove(report, "", string.Join(',', addresses));
-        if (workload is null && !HasOwnSource(product))
+        if (workload is null && product is not (ProxyNames.EnvoyGateway or ProxyNames.Cilium))
             ReportUnknownSettings(report, product);
     }
 

@@ -28,6 +28,8 @@ internal sealed record ProxyWorkload(InputObject Item, string Product, JsonObjec
     {
         if (TraefikSettings.IsTraefik(container))
             return ProxyNames.Traefik;
+        if ($"{container["command"]}{container["args"]}".Contains("nginx-ingress-controller", StringComparison.Ordinal))
+            return ProxyNames.IngressNginx;
         var product = ProxyNames.Find($"{container["image"]}") ?? ProxyNames.Find($"{labels}");
 
         // Applications such as traefik/whoami and traefik-forward-auth are not the proxy.

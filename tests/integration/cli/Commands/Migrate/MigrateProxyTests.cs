@@ -108,6 +108,25 @@ public sealed class MigrateProxyTests
         Assert.All(runs, run => AssertLoss(run, "HTTPRoute", "notChecked", "parent Gateway"));
     }
 
+    [Fact]
+    public async Task Service_of_ingress_nginx_without_its_workload_loses_its_source_ranges()
+    {
+        var run = await MigrateFilesAsync(Create("v1", "Service",
+            "type: LoadBalancer, selector: {app: ingress-nginx}, loadBalancerSourceRanges: [10.0.0.0/8]"));
+        AssertLoss(run, "Service/", "accessControl", "10.0.0.0/8");
+    }
+
+    [Fact]
+    public async Task Policy_for_the_pods_of_ingress_nginx_keeps_the_new_class_from_serving()
+    {
+        const string Values = "controller: {config: {}}";
+        const string Annotation = "\"ingress.clarion-lb.dev/serve-classes\":";
+        var policy = Create(
+            "networking.k8s.io/v1", "NetworkPolicy", $"podSelector: {{}}, {FromOffice}", "ingress-nginx");
+        Assert.Contains(Annotation, (await MigrateFilesAsync(Values)).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(Annotation, (await MigrateFilesAsync(Values, policy)).Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("cilium", ExitCode.Success)]
     [InlineData("other", ExitCode.Inconclusive)]
