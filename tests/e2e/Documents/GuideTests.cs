@@ -13,7 +13,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
     /// </summary>
     private const string DryRunPrelude = """
         kubectl() {
-            case $1 in apply | patch | delete) set -- "$@" --dry-run=server ;; esac
+            case $1 in annotate | apply | patch | delete) set -- "$@" --dry-run=server ;; esac
             command kubectl "$@"
         }
         """;
@@ -54,6 +54,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
             ["NAMESPACE/SERVICE"] = "web/page",
             ["explain web"] = "explain page",
             ["NODE"] = Cluster.Nodes.First(node => node != announcer).Name,
+            ["POOL"] = "lan",
             ["TEAM"] = "web",
             ["-n monitoring"] = "-n web",
             ["fault.tar.gz"] = $"{folder}/fault.tar.gz",
@@ -113,8 +114,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
     protected override async Task CleanUpAsync()
     {
         await base.CleanUpAsync();
-        await RunShell(
-            "kubectl delete --ignore-not-found -n metallb-system ipaddresspool/public ipaddresspool/payments");
+        await RunShell("kubectl delete --ignore-not-found -n metallb-system ipaddresspool public floating payments");
         if (!ExternalCluster.IsOffTestNetwork)
         {
             await RunShell("kubectl delete --ignore-not-found -n web quota/load-balancers configmap/clarion-dashboard");
