@@ -31,7 +31,9 @@ public sealed partial class OptionDocumentTests
         Flatten(CommandLineApp.CreateDefaultRoot()).Concat(
             Flatten(LabCommandLine.CreateRoot(Invocation.CreateForCurrentProcess())));
 
-    private static IEnumerable<Command> Flatten(Command root) => root.Subcommands.SelectMany(Flatten).Prepend(root);
+    /// <summary>Omits the commands for which the page refers to the generated CLI reference.</summary>
+    private static IEnumerable<Command> Flatten(Command root) =>
+        root.Subcommands.Where(command => command.Name is not "migrate").SelectMany(Flatten).Prepend(root);
 
     private static IEnumerable<string> FindInPage(Regex pattern) =>
         pattern.Matches(File.ReadAllText(Repository.GetPath("docs/reference/configuration.md")))

@@ -10,6 +10,9 @@ public sealed class MessageTextTests
         "ReasonText.ToSentence",
         "ClusterSnapshot.WithNamespace",
 
+        // The YAML parser starts its messages with a position, which Clarion reports in separate fields.
+        "YamlText.RunParser",
+
         // A condition has no field for the health state, so the state is a documented prefix of its message.
         "HealthConditions.IsDown",
 

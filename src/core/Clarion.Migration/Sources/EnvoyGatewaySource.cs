@@ -28,7 +28,7 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     private static ObjectReport ReportProxy(MigrationContext context, InputObject item)
     {
         var report = new ObjectReport(item);
-        var settings = Setting.FindAll(context, item);
+        var settings = FlatField.FindAll(context, item);
         ProxyServiceSettings.Report(report, settings);
         foreach (var request in settings.Where(ProxyServiceSettings.IsRequestedIP))
         {

@@ -1,5 +1,4 @@
 using Clarion.Migration.Sources.Proxies;
-using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources;
 

@@ -5,10 +5,10 @@ namespace Clarion.Migration.Verification;
 /// <summary>A response in a form that can be compared: without random values and insignificant formatting.</summary>
 internal sealed partial class Observation
 {
-    private readonly ProbeRequest request;
+    private readonly SiteRequest request;
     private readonly Uri? location;
 
-    public Observation(ProbeRequest request, ProbeResponse response)
+    public Observation(SiteRequest request, SiteResponse response)
     {
         this.request = request;
         Response = response;
@@ -20,7 +20,7 @@ internal sealed partial class Observation
             : header;
     }
 
-    public ProbeResponse Response { get; }
+    public SiteResponse Response { get; }
 
     public int Status => Response.Status;
 
@@ -50,16 +50,17 @@ internal sealed partial class Observation
         || (location is not null && !IsSelfRedirect && LoginMarks.IsMatch(location.OriginalString));
 
     /// <summary>Whether the result is typical of an access control. nginx uses 400 for client certificates.</summary>
-    public bool IsDenied => IsLogin || Status is 400 or 403 or 495 or 496 || Response.Failure == ProbeFailure.Rejected;
+    public bool IsDenied => IsLogin || Status is 400 or 403 or 495 or 496 || Response.Failure == SiteFailure.Rejected;
 
     /// <summary>Whether the response shows that the proxy has a working route for the host.</summary>
     public bool IsRouted => !IsAbsent && !IsHttpsUpgrade && Status is not (400 or >= 500);
 
     [GeneratedRegex(
-        @"log-?[io]n|sign[-_]?in|auth|\bsso\b|saml|oidc|[?&](state|client_id)=|=http", RegexOptions.IgnoreCase)]
+        @"log-?[io]n|sign[-_]?in|auth|\bsso\b|saml|oidc|[?&](state|client_id)=|=http",
+        RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex LoginMarks { get; }
 
-    [GeneratedRegex("""(?<='nonce-)[^']*|(?<=\b(nonce|opaque)=")[^"]*""")]
+    [GeneratedRegex("""(?<='nonce-)[^']*|(?<=\b(nonce|opaque)=")[^"]*""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Nonce { get; }
 
     /// <summary>Returns the query parameters of a redirect, without the random values of OAuth and SAML.</summary>
@@ -95,7 +96,7 @@ internal sealed partial class Observation
 
     public override string ToString()
     {
-        if (Response.Failure != ProbeFailure.None)
+        if (Response.Failure != SiteFailure.None)
             return $"no response ({Response.Error})";
         return Target is null ? $"{Status}" : $"{Status} to {Target}";
     }

@@ -22,16 +22,17 @@ internal sealed partial class RegexSampler
 
     private RegexSampler(string pattern) => this.pattern = pattern;
 
-    [GeneratedRegex(@"\G(?:[?*+]|\{(?<min>[0-9]{1,3})(?:,[0-9]*)?\})\??")]
+    [GeneratedRegex(@"\G(?:[?*+]|\{(?<min>[0-9]{1,3})(?:,[0-9]*)?\})\??", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Quantifier { get; }
 
-    [GeneratedRegex(@"\G\((?:\?(?:(?<lookaround><?[=!])|<\w+>|>|[a-z-]*:?))?")]
+    [GeneratedRegex(@"\G\((?:\?(?:(?<lookaround><?[=!])|<\w+>|>|[a-z-]*:?))?", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex GroupStart { get; }
 
-    [GeneratedRegex(@"\G(?:\[\^?\]?(?:\\.|[^\]\\])*\]|\\[pP]\{\w+\}|\\x..|\\.|.)", RegexOptions.Singleline)]
+    [GeneratedRegex(
+        @"\G(?:\[\^?\]?(?:\\.|[^\]\\])*\]|\\[pP]\{\w+\}|\\x..|\\.|.)", RegexOptions.Singleline, Timeout.Infinite)]
     private static partial Regex Atom { get; }
 
-    [GeneratedRegex(@"\[:\^?[a-z]+:\]")]
+    [GeneratedRegex(@"\[:\^?[a-z]+:\]", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex PosixClass { get; }
 
     /// <summary>Returns matching paths, or an empty list if the pattern is invalid or too complex.</summary>

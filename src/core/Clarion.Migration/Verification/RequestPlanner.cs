@@ -4,7 +4,7 @@ using Clarion.Schemas;
 namespace Clarion.Migration.Verification;
 
 /// <summary>The requests to send, and the parts of the input that they do not cover.</summary>
-public sealed record RequestPlan(IReadOnlyList<ProbeRequest> Requests, IReadOnlyList<CoverageGap> Gaps);
+public sealed record RequestPlan(IReadOnlyList<SiteRequest> Requests, IReadOnlyList<UncoveredPart> Gaps);
 
 /// <summary>Derives requests for each rule, and for the hosts and paths just inside and outside of it.</summary>
 public sealed partial class RequestPlanner
@@ -23,8 +23,8 @@ public sealed partial class RequestPlanner
 
     private readonly RequestFilter filter;
     private readonly SiteRuleReader reader;
-    private readonly List<ProbeRequest> targets = [];
-    private readonly List<CoverageGap> gaps = [];
+    private readonly List<SiteRequest> targets = [];
+    private readonly List<UncoveredPart> gaps = [];
 
     private RequestPlanner(IReadOnlyList<InputObject> objects, RequestFilter filter)
     {
@@ -45,11 +45,12 @@ public sealed partial class RequestPlanner
         new SourceResource("", "Service", "services", "v1"),
     ];
 
-    [GeneratedRegex(@"\A(?=.{1,253}\z)[a-z0-9][a-z0-9-]{0,62}(\.[a-z0-9][a-z0-9-]{0,62})*\z")]
+    [GeneratedRegex(
+        @"\A(?=.{1,253}\z)[a-z0-9][a-z0-9-]{0,62}(\.[a-z0-9][a-z0-9-]{0,62})*\z", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Hostname { get; }
 
     /// <summary>The text that a path must percent-encode (RFC 3986, section 3.3).</summary>
-    [GeneratedRegex("[^A-Za-z0-9/._~!$&'()*+,;=:@%-]+|%(?![0-9A-Fa-f]{2})")]
+    [GeneratedRegex("[^A-Za-z0-9/._~!$&'()*+,;=:@%-]+|%(?![0-9A-Fa-f]{2})", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex ReservedText { get; }
 
     public static RequestPlan CreatePlan(IReadOnlyList<InputObject> objects, RequestFilter filter)
@@ -99,7 +100,7 @@ public sealed partial class RequestPlanner
         }
     }
 
-    private IEnumerable<ProbeRequest> CreateTargets(InputObject item, SiteRule rule)
+    private IEnumerable<SiteRequest> CreateTargets(InputObject item, SiteRule rule)
     {
         var hosts = GetHosts(rule.Host.ToLowerInvariant()).Where(host => filter.IncludesHost(host.Name)).ToList();
         if (hosts.Count == 0 || filter.ExcludesPath(rule.Path.TrimStart('^')))
@@ -124,7 +125,7 @@ public sealed partial class RequestPlanner
                from path in paths
                let encoded = ReservedText.Replace(path, match => Uri.EscapeDataString(match.Value))
                where GetNeighborPaths(encoded).Append(encoded).Any(filter.IncludesPath)
-               select new ProbeRequest(item.Title, host.Name, encoded, UsesTls: false)
+               select new SiteRequest(item.Title, host.Name, encoded, UsesTls: false)
                {
                    IsHead = rule.IsHead,
                    IsUnknownHost = host.IsUnknown,
@@ -145,13 +146,13 @@ public sealed partial class RequestPlanner
         return selected.Append((Marker + pattern[1..], false)).Append(($"a.{Marker}{pattern[1..]}", true));
     }
 
-    private List<ProbeRequest> CreateRequests()
+    private List<SiteRequest> CreateRequests()
     {
         if (targets.Count == 0)
             return [];
         var neighbors = targets.SelectMany(
             target => GetNeighborPaths(target.Path), (target, path) => target with { Path = path });
-        var unknown = new ProbeRequest("Unknown host", UnknownHost, "/", UsesTls: false) { IsUnknownHost = true };
+        var unknown = new SiteRequest("Unknown host", UnknownHost, "/", UsesTls: false) { IsUnknownHost = true };
 
         // The targets come first, so that a duplicate is attributed to the object that names its path.
         return targets.Concat(neighbors).Append(unknown)
@@ -161,7 +162,7 @@ public sealed partial class RequestPlanner
             .ToList();
     }
 
-    private void AddFilterGaps(List<ProbeRequest> requests)
+    private void AddFilterGaps(List<SiteRequest> requests)
     {
         var unusedHosts = filter.Hosts.Where(host => !requests.Any(item => RequestFilter.MatchesHost(host, item.Host)));
         var unusedPaths = filter.Paths.Where(path => !requests.Any(item => RequestFilter.MatchesPath(path, item.Path)));
@@ -176,8 +177,8 @@ public sealed partial class RequestPlanner
     }
 
     private void AddGap(string? subject, string detail) =>
-        gaps.Add(new CoverageGap(subject, detail, IsInconclusive: true));
+        gaps.Add(new UncoveredPart(subject, detail, IsInconclusive: true));
 
     private void AddLimit(string subject, string detail) =>
-        gaps.Add(new CoverageGap(subject, detail, IsInconclusive: false));
+        gaps.Add(new UncoveredPart(subject, detail, IsInconclusive: false));
 }

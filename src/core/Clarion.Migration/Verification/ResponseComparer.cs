@@ -31,7 +31,7 @@ internal static class ResponseComparer
         "access-control-allow-credentials", "x-robots-tag",
     ];
 
-    public static List<ResponseDifference> Compare(ProbeRequest request, Observation old, Observation clarion)
+    public static List<ResponseDifference> Compare(SiteRequest request, Observation old, Observation clarion)
     {
         if (request.IsUnknownHost && old.IsAbsent && clarion.IsAbsent)
             return [];
@@ -52,7 +52,7 @@ internal static class ResponseComparer
         return differences;
     }
 
-    private static (DifferenceKind, string) Classify(ProbeRequest request, Observation old, Observation clarion)
+    private static (DifferenceKind, string) Classify(SiteRequest request, Observation old, Observation clarion)
     {
         if (FindExposure(old, clarion) is { } exposure)
             return (DifferenceKind.Exposed, exposure);
@@ -63,7 +63,7 @@ internal static class ResponseComparer
         }
 
         var worked = old.IsSuccess || old.IsRedirect || old.IsLogin;
-        if (worked && clarion.Response.Failure != ProbeFailure.None)
+        if (worked && clarion.Response.Failure != SiteFailure.None)
         {
             return (DifferenceKind.Broken, request.UsesTls
                 ? "Clarion does not respond over HTTPS. Check that the host has a listener and a certificate."
@@ -82,6 +82,10 @@ internal static class ResponseComparer
 
     private static string? FindExposure(Observation old, Observation clarion)
     {
+        // The application's own challenge would otherwise hide a lost allow list or single sign-on.
+        if (clarion.Status == 401 && (old.Status == 403 || old.IsLogin))
+            return "Clarion responds with another login, which may be the application's own.";
+
         // A new redirect can come from the application, even if it leads to a login page.
         var hasNewRedirect = clarion.IsRedirect && !clarion.IsHttpsUpgrade && clarion.Target != old.Target;
         if (old.IsSuccess || !(clarion.IsSuccess || hasNewRedirect))
@@ -93,7 +97,7 @@ internal static class ResponseComparer
                 "The old proxy redirects, possibly to a login.",
             { IsHttpsUpgrade: true } when clarion.IsSuccess => "The old proxy requires HTTPS.",
             { IsRedirect: true } => null,
-            { Response.Failure: ProbeFailure.Rejected } =>
+            { Response.Failure: SiteFailure.Rejected } =>
                 "The old proxy ends the TLS handshake or the connection. It may require a client certificate.",
             { Status: 0 } => "The old proxy does not respond.",
             _ => $"The old proxy responds with {old.Status}.",

@@ -26,7 +26,7 @@ internal sealed partial class SiteRuleReader(IReadOnlyList<InputObject> objects)
     private readonly ILookup<(string Kind, string Name), InputObject> objectsByName =
         objects.ToLookup(item => (item.Kind, item.Name));
 
-    [GeneratedRegex("""(?<name>\b\w+)\((?:\s*[`"](?<value>[^`"]*)[`"]\s*,?)+\)""")]
+    [GeneratedRegex("""(?<name>\b\w+)\((?>\s*[`"](?<value>[^`"]*)[`"]\s*,?)+\)""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex TraefikMatcher { get; }
 
     public IEnumerable<SiteRule> Read(InputObject item) => item.Kind switch

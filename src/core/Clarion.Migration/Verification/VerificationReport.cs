@@ -15,14 +15,14 @@ public sealed class VerificationReport
                 .OrderBy(entry => entry.difference.Kind),
         ];
 
-        List<CoverageGap> gaps = [];
+        List<UncoveredPart> gaps = [];
         if (stopReason is not null)
-            gaps.Add(new CoverageGap(null, $"The run stopped early. {stopReason}", IsInconclusive: true));
+            gaps.Add(new UncoveredPart(null, $"The run stopped early. {stopReason}", IsInconclusive: true));
         else
             gaps.AddRange(FindUnservedHosts(comparisons));
         gaps.AddRange(comparisons.SelectMany(FindGaps));
         gaps.AddRange(plan.Gaps);
-        gaps.AddRange(InherentLimits.Select(detail => new CoverageGap(null, detail, IsInconclusive: false)));
+        gaps.AddRange(InherentLimits.Select(detail => new UncoveredPart(null, detail, IsInconclusive: false)));
         Gaps = [.. gaps.Distinct()];
     }
 
@@ -32,9 +32,9 @@ public sealed class VerificationReport
     public int ComparedCount { get; }
 
     /// <summary>The confirmed differences, starting with the most serious kind.</summary>
-    public IReadOnlyList<(ProbeRequest Request, ResponseDifference Difference)> Differences { get; }
+    public IReadOnlyList<(SiteRequest Request, ResponseDifference Difference)> Differences { get; }
 
-    public IReadOnlyList<CoverageGap> Gaps { get; }
+    public IReadOnlyList<UncoveredPart> Gaps { get; }
 
     /// <summary>Whether the run could have missed a difference that it was meant to find.</summary>
     public bool IsInconclusive => Gaps.Any(gap => gap.IsInconclusive);
@@ -52,18 +52,18 @@ public sealed class VerificationReport
         Differences.Where(entry => entry.Difference.Kind == kind).DistinctBy(entry => entry.Request).Count();
 
     /// <summary>Finds the hosts for which equal responses prove nothing, as any two proxies would agree.</summary>
-    private static IEnumerable<CoverageGap> FindUnservedHosts(IReadOnlyList<RequestComparison> comparisons)
+    private static IEnumerable<UncoveredPart> FindUnservedHosts(IReadOnlyList<RequestComparison> comparisons)
     {
         var known = comparisons.Where(item => !item.Request.IsUnknownHost).ToList();
         if (known.Count == 0)
-            yield return new CoverageGap(null, "No host of a rule was compared.", IsInconclusive: true);
+            yield return new UncoveredPart(null, "No host of a rule was compared.", IsInconclusive: true);
         foreach (var host in known.GroupBy(item => item.Request.Host))
         {
             var expectsTls = host.Any(item => item.Request.ExpectsTls);
             var relevant = host.Where(item => item.Request.UsesTls || !expectsTls);
             if (relevant.SelectMany(item => item.Observations).Any(observation => observation.IsRouted))
                 continue;
-            yield return new CoverageGap(
+            yield return new UncoveredPart(
                 host.Key,
                 $"Neither proxy served a page of the host{(expectsTls ? " over HTTPS" : "")}. Check the addresses "
                     + "and the application, or test the host yourself and skip it with --exclude-host.",
@@ -71,13 +71,13 @@ public sealed class VerificationReport
         }
     }
 
-    private static IEnumerable<CoverageGap> FindGaps(RequestComparison comparison)
+    private static IEnumerable<UncoveredPart> FindGaps(RequestComparison comparison)
     {
         var request = comparison.Request;
         var subject = $"{request.Object}: {request}";
         foreach (var difference in comparison.UnconfirmedDifferences)
         {
-            yield return new CoverageGap(
+            yield return new UncoveredPart(
                 $"{subject} (old: {difference.OldValue}, Clarion: {difference.NewValue})",
                 "Repeating the request did not confirm a difference. The application may be flaky, so try again.",
                 IsInconclusive: true);
@@ -88,15 +88,15 @@ public sealed class VerificationReport
         var responses = comparison.Observations.Select(observation => observation.Response).ToList();
         if (responses.Any(response => response.Status is > 0 and < 500))
             yield break;
-        if (responses.Any(response => response.Status >= 500 || response.Failure == ProbeFailure.Timeout))
+        if (responses.Any(response => response.Status >= 500 || response.Failure == SiteFailure.Timeout))
         {
-            yield return new CoverageGap(
+            yield return new UncoveredPart(
                 subject, "The request failed on both proxies. Repair the application, or use --exclude-path.",
                 IsInconclusive: true);
         }
         else
         {
-            yield return new CoverageGap(
+            yield return new UncoveredPart(
                 request.Host, $"Neither proxy responded over {(request.UsesTls ? "HTTPS" : "HTTP")}.",
                 IsInconclusive: false);
         }

@@ -124,7 +124,7 @@ internal static class VerificationDocuments
         _ => value,
     };
 
-    private static Section[] CreateGapSections(IReadOnlyList<CoverageGap> gaps)
+    private static Section[] CreateGapSections(IReadOnlyList<UncoveredPart> gaps)
     {
         var table = CreateTable(
             "notCovered", ["subject", "detail", "inconclusive"],
@@ -137,7 +137,7 @@ internal static class VerificationDocuments
         ];
     }
 
-    private static IEnumerable<string> DescribeGaps(IEnumerable<CoverageGap> gaps)
+    private static IEnumerable<string> DescribeGaps(IEnumerable<UncoveredPart> gaps)
     {
         foreach (var group in gaps.GroupBy(gap => gap.Detail, gap => gap.Subject))
         {

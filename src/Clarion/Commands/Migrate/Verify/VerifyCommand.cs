@@ -62,7 +62,7 @@ internal sealed class VerifyCommand : DocumentedCommand
         if (exitCode != ExitCode.Success)
             return exitCode;
         var plan = RequestPlanner.CreatePlan(reader.Objects, settings.GetFilter(parsed));
-        var unread = reader.Gaps.Select(gap => new CoverageGap(
+        var unread = reader.Gaps.Select(gap => new UncoveredPart(
             gap.Subject, $"{gap.Diagnostic.Detail} {gap.Diagnostic.Fix}".TrimEnd(),
             IsInconclusive: gap.ExitCode != ExitCode.Success));
         plan = plan with { Gaps = [.. unread, .. plan.Gaps] };

@@ -53,5 +53,6 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
         report.InputNotes.AddRange(NginxDifferences.General);
     }
 
-    private static string GetField(string name) => RoutingDiagnostics.GetAnnotationField(NginxAnnotations.Prefix + name);
+    private static string GetField(string name) =>
+        RoutingDiagnostics.GetAnnotationField(NginxAnnotations.Prefix + name);
 }

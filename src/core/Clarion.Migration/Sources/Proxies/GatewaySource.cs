@@ -150,11 +150,11 @@ internal sealed class GatewaySource : IMigrationSource
 
         // Some controllers copy the Gateway's own annotations to its Service.
         var annotations = item.Annotations
-            .Select(entry => new Setting($"metadata.annotations.{entry.Key}", $"{entry.Value}")).ToList();
+            .Select(entry => new FlatField($"metadata.annotations.{entry.Key}", $"{entry.Value}")).ToList();
         ProxyServiceSettings.Report(report, annotations);
         var copied = item.Spec.GetObject("infrastructure").GetObject("annotations") ?? [];
         ServiceSource.CheckAnnotations(report, copied, "spec.infrastructure.annotations");
-        var specValues = Setting.FindAll(context, item).Select(setting => setting.Value);
+        var specValues = FlatField.FindAll(context, item).Select(setting => setting.Value);
         foreach (var request in annotations.Where(ProxyServiceSettings.IsRequestedIP)
             .ExceptBy(specValues, setting => setting.Value))
         {
@@ -172,7 +172,7 @@ internal sealed class GatewaySource : IMigrationSource
 
     private static void CheckExtensions(MigrationContext context, ObjectReport report)
     {
-        var settings = Setting.FindAll(context, report.Input);
+        var settings = FlatField.FindAll(context, report.Input);
         foreach (var name in settings.Where(setting => setting.PathEndsWith("extensionRef.name")))
         {
             report.Lose(name.Path, $"The ExtensionRef filter \"{name.Value}\" may restrict access.",

@@ -3,11 +3,11 @@ namespace Clarion.Migration.Sources.Proxies;
 /// <summary>Finds the settings of a proxy's Service at any depth, so in a Service, a patch or Helm values.</summary>
 internal static class ProxyServiceSettings
 {
-    public static bool IsRequestedIP(Setting setting) =>
+    public static bool IsRequestedIP(FlatField setting) =>
         setting.PathEndsWith(".loadBalancerIP") || ServiceSource.RequestAnnotations.Any(setting.PathEndsWith);
 
     /// <summary>Reports the source ranges and the external IPs, which Clarion's Service would not have.</summary>
-    public static void Report(ObjectReport report, IEnumerable<Setting> settings)
+    public static void Report(ObjectReport report, IEnumerable<FlatField> settings)
     {
         foreach (var field in settings.GroupBy(setting => setting.Path))
         {

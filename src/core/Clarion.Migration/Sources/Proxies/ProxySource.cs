@@ -52,7 +52,7 @@ internal sealed class ProxySource : IMigrationSource
     private static ObjectReport ReportTraefik(MigrationContext context, ProxyWorkload workload)
     {
         var report = context.GetReport(workload.Item);
-        TraefikSettings.ReportMiddlewares(report, Setting.FindAll(context, workload.Item));
+        TraefikSettings.ReportMiddlewares(report, FlatField.FindAll(context, workload.Item));
         TraefikSettings.ReportOptions(report, workload.Container);
         return report;
     }
@@ -89,7 +89,7 @@ internal sealed class ProxySource : IMigrationSource
         var isTemplate = Templates.IsTemplate(item);
         if (!isTemplate && item.Kind != "ConfigMap")
             return null;
-        var settings = Setting.FindAll(context, item);
+        var settings = FlatField.FindAll(context, item);
         var charts = settings.Where(setting => setting.PathEndsWith(".chart")).Select(setting => setting.Value);
         var product = ProxyNames.Find($"{string.Join(' ', charts)} {(item.Kind.Length > 0 ? item.Name : item.Origin)}");
         var isProxyChart = isTemplate && product is not (null or ProxyNames.IngressNginx) && !context.HasReport(item)
@@ -126,9 +126,9 @@ internal sealed class ProxySource : IMigrationSource
             return;
 
         var report = context.GetReport(service);
-        var settings = Setting.FindAll(context, service);
+        var settings = FlatField.FindAll(context, service);
         settings.AddRange(
-            service.Annotations.Select(entry => new Setting($"metadata.annotations.{entry.Key}", $"{entry.Value}")));
+            service.Annotations.Select(entry => new FlatField($"metadata.annotations.{entry.Key}", $"{entry.Value}")));
         var requests = settings.Where(ProxyServiceSettings.IsRequestedIP).Select(setting => setting.Value);
         var addresses = IpAddress.ParseDistinct(requests
             .SelectMany(text => text.Split(',', StringSplitOptions.TrimEntries)).Concat(service.GetStatusAddresses()));

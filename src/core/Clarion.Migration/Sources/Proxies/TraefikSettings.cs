@@ -18,11 +18,11 @@ internal static class TraefikSettings
     /// Returns whether a setting puts a middleware on an entry point. The option's name is the path in Helm values and
     /// static files, and the value in arguments, environment variables and Helm parameters.
     /// </summary>
-    public static bool IsEntryPointMiddleware(Setting setting) => setting.Value.Split(' ', '\n').Append(setting.Path)
+    public static bool IsEntryPointMiddleware(FlatField setting) => setting.Value.Split(' ', '\n').Append(setting.Path)
         .Where(text => text.Contains("middlewares", StringComparison.OrdinalIgnoreCase))
         .Any(text => IsMiddlewareOption(Split(text)));
 
-    public static void ReportMiddlewares(ObjectReport report, IEnumerable<Setting> settings)
+    public static void ReportMiddlewares(ObjectReport report, IEnumerable<FlatField> settings)
     {
         foreach (var setting in settings.Where(IsEntryPointMiddleware))
         {

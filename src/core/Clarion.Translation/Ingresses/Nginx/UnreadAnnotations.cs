@@ -108,7 +108,7 @@ internal static class UnreadAnnotations
             AnnotationProblemKind.Unsupported, annotation, value,
             $"Annotation {annotation} belongs to {product} and is not supported.", fix)
         {
-            CouldRestrictAccess = !ForeignAnnotations.IsHarmless(name, value),
+            CouldRestrictAccess = !OtherProxyAnnotations.IsHarmless(name, value),
         };
     }
 

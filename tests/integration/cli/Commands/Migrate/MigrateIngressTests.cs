@@ -4,7 +4,6 @@ using Clarion.CommandLine;
 using Clarion.Commands.Migrate;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Output;
-using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 

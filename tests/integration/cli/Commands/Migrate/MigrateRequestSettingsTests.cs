@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 

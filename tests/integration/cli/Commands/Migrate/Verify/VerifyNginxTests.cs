@@ -27,6 +27,8 @@ public sealed class VerifyNginxTests : IAsyncDisposable
     [InlineData(Sso, "return 302 /login;", "/api", "requires a login")]
     [InlineData("return 302 /gate/$request_id;", "", "/api", "possibly to a login")]
     [InlineData("return 302 https://id.example/;", "return 302 /home;", "/api", "possibly to a login")]
+    [InlineData("deny all;", "return 401;", "/api", "application's own")]
+    [InlineData(Sso, "return 401;", "/api", "application's own")]
     [InlineData("deny all;", "", "/api", "403")]
     [InlineData("location /api { deny all; }", "location /api/ { deny all; }", "/api-keys", "403")]
     [InlineData("location ~* ^/api { deny all; }", "location /api { deny all; }", "/API", "403")]

@@ -6,7 +6,7 @@ namespace Clarion.Translation.Ingresses.Nginx;
 /// Lists the annotations of other proxies that cannot restrict access. Every other annotation of a known proxy fails
 /// closed. The names have no prefix, because several proxies accept more than one prefix.
 /// </summary>
-internal static class ForeignAnnotations
+internal static class OtherProxyAnnotations
 {
     /// <summary>Traefik's conventional public entry points. Any other one may be reachable only internally.</summary>
     private static readonly string[] PublicEntryPoints = ["web", "websecure", "http", "https"];

@@ -6,4 +6,4 @@ namespace Clarion.Migration.Verification;
 /// <param name="IsInconclusive">
 /// Whether the gap prevents a successful result. The inherent limits of anonymous requests do not.
 /// </param>
-public sealed record CoverageGap(string? Subject, string Detail, bool IsInconclusive);
+public sealed record UncoveredPart(string? Subject, string Detail, bool IsInconclusive);

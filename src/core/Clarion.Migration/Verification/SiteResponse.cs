@@ -1,10 +1,10 @@
 namespace Clarion.Migration.Verification;
 
-/// <summary>The result of sending a <see cref="ProbeRequest"/> to one proxy. The content is untrusted.</summary>
+/// <summary>The result of sending a <see cref="SiteRequest"/> to one proxy. The content is untrusted.</summary>
 /// <param name="Status">The status code, or 0 if there is a <see cref="Failure"/>.</param>
-public sealed record ProbeResponse(int Status)
+public sealed record SiteResponse(int Status)
 {
-    public ProbeFailure Failure { get; init; }
+    public SiteFailure Failure { get; init; }
 
     /// <summary>The cause of the failure, or null.</summary>
     public string? Error { get; init; }
@@ -18,8 +18,8 @@ public sealed record ProbeResponse(int Status)
         Headers.Where(header => header.Name == name).Select(header => header.Value);
 }
 
-/// <summary>The reason why a request got no response.</summary>
-public enum ProbeFailure
+/// <summary>The stage at which a request failed.</summary>
+public enum SiteFailure
 {
     None,
 
