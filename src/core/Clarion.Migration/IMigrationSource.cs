@@ -23,8 +23,8 @@ internal interface IMigrationSource
 /// <param name="Versions">The API versions to try, in order of preference.</param>
 public sealed record SourceResource(string Group, string Kind, string Plural, params IReadOnlyList<string> Versions)
 {
-    /// <summary>Whether a failure to list the resource could hide an access control or a fixed IP.</summary>
-    public bool IsCritical { get; init; }
+    /// <summary>Whether the result is complete even if the user may not list the resource.</summary>
+    public bool IsOptional { get; init; }
 
     /// <summary>Whether to read only from Clarion's namespace instead of all namespaces.</summary>
     public bool IsInClarionNamespace { get; init; }

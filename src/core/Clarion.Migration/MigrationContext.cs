@@ -22,6 +22,10 @@ internal sealed class MigrationContext(MigrationInput input)
     /// <summary>The reports of the earlier sources.</summary>
     public List<ObjectReport> Reports { get; } = [];
 
+    /// <summary>Whether an IP outside <see cref="GetPools"/> is known to be in no pool.</summary>
+    public bool ArePoolsKnown =>
+        input.IsCluster ? !input.HasUnreadPools : FindAccepted(Kinds.IPAddressPool.Kind).Any();
+
     public void AddReports(List<ObjectReport> reports)
     {
         Reports.AddRange(reports);

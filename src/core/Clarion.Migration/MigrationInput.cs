@@ -20,6 +20,13 @@ public sealed record MigrationInput(
     /// <summary>Whether the objects come from a cluster, so that a missing object is known not to exist.</summary>
     public bool IsCluster { get; init; }
 
+    /// <summary>The kinds that could not be listed in the cluster.</summary>
+    public IReadOnlyList<string> UnreadKinds { get; init; } = [];
+
+    /// <summary>Whether a resource that can define pools was not read, so that any IP may be in a pool.</summary>
+    public bool HasUnreadPools =>
+        UnreadKinds.Any(kind => kind is "IPAddressPool" or "AddressPool" or "CiliumLoadBalancerIPPool" or "ConfigMap");
+
     /// <summary>The entries of <see cref="Migrator.GetReferences"/> that do not exist in the cluster.</summary>
     public IReadOnlySet<SourceResource> AbsentReferences { get; init; } = ImmutableHashSet<SourceResource>.Empty;
 }

@@ -27,8 +27,15 @@ public static class Migrator
     ];
 
     /// <summary>The resources to read from a cluster. The report is incomplete without any one of them.</summary>
-    public static IEnumerable<SourceResource> Resources =>
-        Sources.SelectMany(source => source.Resources, (_, resource) => resource with { IsCritical = true });
+    public static IEnumerable<SourceResource> Resources => Sources.SelectMany(source => source.Resources).Distinct();
+
+    /// <summary>Returns whether a cluster's API group can have resources that affect traffic.</summary>
+    public static bool IsRelevantGroup(string group) => !HarmlessResources.ContainsGroup(group, isCluster: true);
+
+    /// <summary>Returns whether a resource of a relevant group is neither read by a source nor harmless.</summary>
+    public static bool IsUnknown(SourceResource resource) =>
+        !HarmlessResources.ContainsKind(resource.Group, resource.Kind)
+        && !Resources.Any(known => known.Group == resource.Group && known.Kind == resource.Kind);
 
     /// <summary>Returns the single objects that the input references. Those can reference further objects.</summary>
     public static IEnumerable<SourceResource> GetReferences(MigrationInput input) =>

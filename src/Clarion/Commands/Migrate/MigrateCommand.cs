@@ -83,9 +83,13 @@ internal sealed class MigrateCommand : DocumentedCommand
             return invocation.Print(CommandOutcome.Failed(error), format);
         var reader = new MigrationReader();
         await reader.ReadClusterAsync(session, cancellationToken);
-        var input = CreateInput(reader, session.Namespace) with { IsCluster = true };
+        var input = CreateInput(reader, session.Namespace) with
+        {
+            IsCluster = true,
+            UnreadKinds = reader.Gaps.ConvertAll(gap => gap.Subject),
+        };
         var report = Migrator.Run(await reader.ReadReferencesAsync(session, input, cancellationToken));
-        reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, report, cancellationToken));
+        reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, input, report, cancellationToken));
         session.Progress.Dispose();
         return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), format, files);
     }

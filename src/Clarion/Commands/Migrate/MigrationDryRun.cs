@@ -24,13 +24,15 @@ internal static class MigrationDryRun
 
     /// <summary>Adds the changes to the reports of the Services, and returns what could not be checked.</summary>
     public static async Task<List<InputGap>> RunAsync(
-        ClusterSession session, MigrationReport report, CancellationToken cancellationToken)
+        ClusterSession session, MigrationInput input, MigrationReport report, CancellationToken cancellationToken)
     {
         var serviceReports = report.Objects
             .Where(item => item.Input.Kind == "Service" && item.Input.Spec.GetString("type") == "LoadBalancer")
             .ToDictionary(item => new ObjectKey(item.Input.Namespace, item.Input.Name));
         if (serviceReports.Count == 0 && report.Objects.All(item => item.NewService is null))
             return [];
+        if (input.HasUnreadPools)
+            return [CreateGap("Not all resources that can define pools were read", ExitCode.Inconclusive)];
         var reader = new ClusterSnapshotReader(session) { ListsAllServices = true };
         if (!(await reader.ReadAsync(cancellationToken)).TryGet(out var current, out var error))
             return [CreateGap(error.Message, ExitCode.Inconclusive)];

@@ -21,10 +21,10 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
         PrintSection("Notes", Describe(MigrationCause.GroupNotes(plan.Objects)).Concat(Describe(plan.Remarks)));
         PrintSection("Shared hosts", plan.SharedHosts);
         PrintSection("Tuning that needs no action", DescribeLosses(LossImpact.Tuning));
-        PrintCounts("Skipped", plan.SkippedKinds);
-        PrintCounts(
-            "Generated objects",
-            plan.Objects.SelectMany(item => item.Output).CountBy(output => new InputObject(output.Json).Kind));
+        var skipped = plan.SkippedKinds.OrderByDescending(kind => kind.Value).Select(FormatCount);
+        PrintSection("Skipped", [FormatNames([.. skipped])]);
+        var generated = plan.Objects.SelectMany(item => item.Output).CountBy(output => $"{output.Json["kind"]}");
+        PrintSection("Generated objects", [string.Join(", ", generated.Select(FormatCount))]);
         if (files is null && plan.HelmValues.Count > 0)
             PrintSection("Helm values", YamlText.Write(plan.HelmValues).TrimEnd('\n').Split('\n'));
         PrintSection("Next steps", GetSteps().Select((step, index) => $"{index + 1}. {step}"));
@@ -33,16 +33,10 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
 
     private void PrintSection(string title, IEnumerable<string> lines)
     {
-        var body = string.Concat(lines.Select(line => $"  {TextWidth.Sanitize(line)}\n"));
+        var body = string.Concat(
+            lines.Where(line => line.Length > 0).Select(line => $"  {TextWidth.Sanitize(line)}\n"));
         if (body.Length > 0)
             writer.Write($"{title}\n{body}\n");
-    }
-
-    private void PrintCounts(string title, IEnumerable<KeyValuePair<string, int>> counts)
-    {
-        var line = string.Join(", ", counts.Select(entry => $"{entry.Key} ({entry.Value})"));
-        if (line.Length > 0)
-            PrintSection(title, [line]);
     }
 
     private IEnumerable<string> DescribeLosses(params IReadOnlyList<LossImpact> impacts) =>
@@ -51,12 +45,28 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
     /// <summary>Lists the causes under the objects that they affect, starting with the largest group.</summary>
     private static IEnumerable<string> Describe(IEnumerable<MigrationCause> causes) => causes
         .OrderByDescending(cause => cause.Objects.Count)
-        .GroupBy(cause => FormatNames([.. cause.Objects.Select(FormatName)]), cause => $"- {cause.Text}")
-        .SelectMany(lines => lines.Prepend(lines.Key));
+        .GroupBy(cause => string.Join('\n', cause.Objects.Select(FormatName)))
+        .SelectMany(same => same.Select(cause => $"- {cause.Text}").Prepend(FormatObjects(same.First().Objects)));
 
     private static IEnumerable<string> Describe(IEnumerable<InputGap> gaps) => gaps
         .GroupBy(gap => DiagnosticText.Format(gap.Diagnostic), gap => gap.Subject)
         .Select(subjects => $"{FormatNames([.. subjects.Distinct()])}: {subjects.Key}");
+
+    /// <summary>Names the objects of a cause, or counts them by kind if examples could hide a kind.</summary>
+    private static string FormatObjects(IReadOnlyList<InputObject> objects)
+    {
+        if (objects is [var single])
+            return FormatName(single);
+        var kinds = objects.CountBy(item => item.Title.Split('/')[0]).OrderByDescending(kind => kind.Value).ToList();
+        if (objects.Count > MaxNames && kinds.Count > 1)
+            return $"{objects.Count} objects (see -o yaml): {string.Join(", ", kinds.Select(FormatCount))}";
+        var titles = objects.CountBy(item => item.Title).ToDictionary();
+        return FormatNames([.. objects.Select(item => IsUnique(item) ? item.Title : FormatName(item))]);
+
+        bool IsUnique(InputObject item) => item.Name.Length > 0 && titles[item.Title] == 1;
+    }
+
+    private static string FormatCount(KeyValuePair<string, int> kind) => $"{kind.Key} ({kind.Value})";
 
     private static string FormatName(InputObject item) =>
         item.Origin is { } origin ? $"{item.Title} ({origin})" : item.Title;
@@ -93,7 +103,7 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
             yield return "Save standard output to a file, and create the objects: kubectl apply -f FILE";
         }
 
-        if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute"))
+        if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute" or "IngressRoute"))
             yield return "Compare the old proxy with Clarion before you move traffic: clarion migrate verify";
     }
 

@@ -15,6 +15,13 @@ internal sealed class MigrationReader
 
     private const int MaxConcurrentReads = 16;
 
+    /// <summary>The extensions of the files from which other tools generate manifests.</summary>
+    private static readonly string[] TemplateExtensions =
+        [".cue", ".gotmpl", ".j2", ".jsonnet", ".nix", ".tf", ".tftpl", ".tmpl", ".tpl"];
+
+    private readonly HashSet<(string Group, string Title)> listed = [];
+    private readonly HashSet<SourceResource> absent = [];
+
     public List<InputObject> Objects { get; } = [];
 
     /// <summary>The input that could not be read.</summary>
@@ -40,6 +47,13 @@ internal sealed class MigrationReader
 
         foreach (var file in files)
         {
+            if (IsTemplate(file) && !paths.Contains(file))
+            {
+                Gaps.Add(InputGap.Create(file, "Templates are not rendered.", ExitCode.Inconclusive,
+                    "Pass the rendered manifests, or omit the paths to read the cluster."));
+                continue;
+            }
+
             var (text, readError) = await TextFile.ReadAsync(file, terminal, cancellationToken);
             if (text is not null)
                 ReadText(file, text);
@@ -59,26 +73,51 @@ internal sealed class MigrationReader
         return null;
     }
 
+    /// <summary>Lists the resources of all sources, and every other resource that could affect traffic.</summary>
     public async Task ReadClusterAsync(ClusterSession session, CancellationToken cancellationToken)
     {
-        var results = await Task.WhenAll(
-            Migrator.Resources.Select(resource => ListAsync(session, resource, cancellationToken)));
+        var versions =
+            from apiGroup in await DiscoverAsync(session, "", "groups", cancellationToken)
+            where Migrator.IsRelevantGroup($"{apiGroup["name"]}")
+            from version in apiGroup.GetArray("versions").EnumerateObjects()
+            select ($"{apiGroup["name"]}", $"{version["version"]}");
+        var served = new List<SourceResource>();
+        foreach (var (apiGroup, version) in versions)
+        {
+            served.AddRange(
+                from entry in await DiscoverAsync(session, $"{apiGroup}/{version}", "resources", cancellationToken)
+                where entry.GetArray("verbs").EnumerateStrings().Contains("list")
+                select new SourceResource(apiGroup, $"{entry["kind"]}", $"{entry["name"]}", version));
+        }
 
-        // Several selectors can match the same ConfigMap.
-        Objects.AddRange(results.SelectMany(result => result.Objects).DistinctBy(item => (item.Group, item.Title)));
-        Gaps.AddRange(results.Select(result => result.Gap).OfType<InputGap>().Distinct());
-        Gaps.Add(InputGap.Create(
-            "Other resources", "Only the resources in docs/reference/migration-report.md were read.", ExitCode.Success,
-            "If you replace a proxy, compare both with \"clarion migrate verify\"."));
+        var unknown = served.Where(Migrator.IsUnknown).DistinctBy(resource => (resource.Group, resource.Kind));
+        await ReadResourcesAsync(session, Migrator.Resources.Select(AddVersions).Concat(unknown), cancellationToken);
+
+        // A version that no source knows must not hide the objects.
+        SourceResource AddVersions(SourceResource known)
+        {
+            var same = served.Where(resource => resource.Group == known.Group && resource.Kind == known.Kind);
+            return known with { Versions = [.. known.Versions.Union(same.SelectMany(resource => resource.Versions))] };
+        }
     }
 
     /// <summary>Lists resources in a cluster. Resources that are not installed are skipped.</summary>
     public async Task ReadResourcesAsync(
         ClusterSession session, IEnumerable<SourceResource> resources, CancellationToken cancellationToken)
     {
-        var results = await Task.WhenAll(resources.Select(resource => ListAsync(session, resource, cancellationToken)));
-        Objects.AddRange(results.SelectMany(result => result.Objects));
-        Gaps.AddRange(results.Select(result => result.Gap).OfType<InputGap>().Distinct());
+        foreach (var batch in resources.Chunk(MaxConcurrentReads))
+        {
+            var results = await Task.WhenAll(batch.Select(entry => ListAsync(session, entry, cancellationToken)));
+            foreach (var (resource, (items, gap)) in batch.Zip(results))
+            {
+                // Several selectors can match the same ConfigMap.
+                Objects.AddRange(items.Where(item => listed.Add((item.Group, item.Title))));
+                if (gap is null && items.Count == 0)
+                    absent.Add(resource);
+                if (gap is not null && !Gaps.Exists(other => other.Subject == gap.Subject))
+                    Gaps.Add(gap);
+            }
+        }
     }
 
     /// <summary>Reads the ConfigMaps and Secrets that the input references, with one request for each.</summary>
@@ -87,31 +126,30 @@ internal sealed class MigrationReader
         ClusterSession session, MigrationInput input, CancellationToken cancellationToken)
     {
         var requested = new HashSet<SourceResource>();
-        var absent = new HashSet<SourceResource>();
-        var known = Objects.Select(item => (item.Group, item.Title)).ToHashSet();
         input = input with { Objects = Objects, AbsentReferences = absent };
         while (Migrator.GetReferences(input).Where(requested.Add).ToList() is { Count: > 0 } references)
         {
             // A tenant chooses the names, and selector syntax in a name would change the request.
             var valid = references.Where(entry => IsValidName(entry.Namespace) && IsValidName(entry.Name));
-            foreach (var batch in valid.Chunk(MaxConcurrentReads))
-            {
-                var results = await Task.WhenAll(batch.Select(entry => ListAsync(session, entry, cancellationToken)));
-                foreach (var (reference, (items, gap)) in batch.Zip(results))
-                {
-                    Objects.AddRange(items.Where(item => known.Add((item.Group, item.Title))));
-                    if (gap is null && items.Count == 0)
-                        absent.Add(reference);
-                    if (gap is not null && !Gaps.Exists(other => other.Subject == gap.Subject))
-                        Gaps.Add(gap with { ExitCode = ExitCode.Inconclusive });
-                }
-            }
+            await ReadResourcesAsync(session, valid, cancellationToken);
         }
 
         return input;
 
         static bool IsValidName(string? name) => !StringFormats.Validate("dns1123Subdomain", name ?? "").Any();
     }
+
+    /// <summary>Returns the entries of a list in a discovery document, and records a failure as a gap.</summary>
+    private async Task<IEnumerable<JsonObject>> DiscoverAsync(
+        ClusterSession session, string name, string field, CancellationToken cancellationToken)
+    {
+        if ((await session.Client.Raw.DiscoverAsync(name, cancellationToken)).TryGet(out var document, out var error))
+            return (document as JsonObject).GetArray(field).EnumerateObjects();
+        Gaps.Add(InputGap.Create("API discovery", CommandOutcome.ToSentence(error.Message), ExitCode.Inconclusive));
+        return [];
+    }
+
+    private static bool IsTemplate(string file) => TemplateExtensions.Contains(Path.GetExtension(file));
 
     private static IEnumerable<string> FindFiles(string path)
     {
@@ -124,7 +162,7 @@ internal sealed class MigrationReader
             MaxRecursionDepth = MaxDirectoryDepth,
         };
         return Directory.EnumerateFiles(path, "*", options)
-            .Where(file => Path.GetExtension(file) is ".yaml" or ".yml" or ".json")
+            .Where(file => Path.GetExtension(file) is ".yaml" or ".yml" or ".json" || IsTemplate(file))
             .Order(StringComparer.Ordinal);
     }
 
@@ -193,7 +231,7 @@ internal sealed class MigrationReader
                 break;
             var exitCode = ExitCode.Unreachable;
             if (isForbidden)
-                exitCode = resource.IsCritical ? ExitCode.Inconclusive : ExitCode.Success;
+                exitCode = resource.IsOptional ? ExitCode.Success : ExitCode.Inconclusive;
             return ([], InputGap.Create(resource.Kind, CommandOutcome.ToSentence(error.Message), exitCode));
         }
 

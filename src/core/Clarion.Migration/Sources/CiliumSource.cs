@@ -46,13 +46,19 @@ internal sealed class CiliumSource : IMigrationSource
             foreach (var item in context.Find(resource))
             {
                 var report = new ObjectReport(item);
-                report.Lose("", "Clarion does not read Cilium's BGP resources.", alternative);
+                var isLost = AnnouncesServices(context, item) && !context.FindAccepted("BGPAdvertisement").Any();
+                report.Lose("", "Clarion does not read Cilium's BGP resources.", alternative,
+                    isLost ? LossImpact.Announcement : LossImpact.Setting);
                 reports.Add(report);
             }
         }
 
         return reports;
     }
+
+    private static bool AnnouncesServices(MigrationContext context, InputObject item) =>
+        FlatField.FindAll(context, item).Exists(setting => setting.Value == "LoadBalancerIP")
+        || item.Spec.GetArray("virtualRouters").EnumerateObjects().Any(router => router["serviceSelector"] is not null);
 
     private static SourceResource Create(string kind, string plural) =>
         new SourceResource("cilium.io", kind, plural, "v2", "v2alpha1");

@@ -36,11 +36,11 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
                 "Use spec.addresses in the Gateway.", LossImpact.FixedIP);
         }
 
-        if (settings.Exists(setting => setting.Path.Split('.').Any(name => name is "bootstrap" or "patch")))
-            report.MarkUnchecked("The EnvoyProxy has a patch or a bootstrap.", "Check it for IPs and access controls.");
         var reported = report.Lost.ConvertAll(loss => loss.Diagnostic.Field);
-        var allFields = FieldEquivalents.Report(item, "Envoy Gateway", FindProxyField).Lost;
-        report.Lost.AddRange(allFields.ExceptBy(reported, loss => loss.Diagnostic.Field));
+        var others = settings.Where(setting => !reported.Contains(setting.Path) && setting.Value != "LoadBalancer")
+            .Select(setting => setting.Path.Split('.')).Where(path => path[0] == "spec").Select(ClassifyProxyField);
+        foreach (var (field, fix, impact) in others.Distinct())
+            report.Lose(field, "Clarion does not apply Envoy Gateway's EnvoyProxy.", fix, impact);
         return report;
     }
 
@@ -125,13 +125,23 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
         _ => Equivalent.Unknown,
     };
 
-    private static Equivalent? FindProxyField(string path) => path switch
+    private static (string Field, string Fix, LossImpact Impact) ClassifyProxyField(string[] path)
     {
-        "provider" or "provider.kubernetes" or "provider.kubernetes.envoyService" => null,
-        "provider.kubernetes.envoyService.externalTrafficPolicy"
-            or "provider.kubernetes.envoyService.loadBalancerClass" => Equivalent.Policy("service"),
-        "provider.kubernetes.envoyService.annotations" or "provider.kubernetes.envoyService.labels" =>
-            new Equivalent("Use spec.infrastructure in the Gateway."),
-        _ => new Equivalent("Configure the proxies with Clarion's Helm values, and remove the parametersRef."),
-    };
+        const string UseValues = "Configure the proxies with Clarion's Helm values.";
+        var field = path is [_, "provider", ..] ? path.Take(5).ToArray() : path.Take(2).ToArray();
+        var (fix, impact) = field switch
+        {
+            [_, "logging" or "telemetry" or "concurrency" or "shutdown"] or [_, "provider", "type"]
+                or [.., "envoyHpa" or "envoyPDB", _] or [.., "name" or "replicas" or "strategy"] =>
+                (UseValues, LossImpact.Tuning),
+            [.., "container"] when path.Contains("resources") => (UseValues, LossImpact.Tuning),
+            [.., "envoyService", "externalTrafficPolicy"] => ("Use service in a TrafficPolicy.", LossImpact.Setting),
+            [.., "envoyService", _] => (
+                "Check whether it keeps the sites on a private network. Use spec.infrastructure in the Gateway, or "
+                    + "service in a TrafficPolicy.",
+                LossImpact.NotChecked),
+            _ => ("Check it for IPs and access controls.", LossImpact.NotChecked),
+        };
+        return (string.Join('.', field), fix, impact);
+    }
 }

@@ -33,8 +33,7 @@ internal sealed class ServiceSource : IMigrationSource
             {
                 CheckClass(report);
                 CheckAnnotations(report, service.Annotations, "metadata.annotations");
-                var arePoolsKnown = context.Input.IsCluster || pools.Count > 0;
-                CheckAddresses(report, pools, arePoolsKnown, sharedAddresses);
+                CheckAddresses(report, pools, context.ArePoolsKnown, sharedAddresses);
                 if (!context.Input.IsCluster)
                     report.NewService = IngressSimulation.Read(service.Json, Kinds.Service).Value;
             }
@@ -109,8 +108,7 @@ internal sealed class ServiceSource : IMigrationSource
         ObjectReport report, List<AddressPool> pools, bool arePoolsKnown, SharedAddresses sharedAddresses)
     {
         var service = report.Input;
-        var ingress = service.Json.GetObject("status").GetObject("loadBalancer").GetArray("ingress");
-        var assigned = IpAddress.ParseDistinct(ingress.EnumerateObjects().Select(entry => entry.GetString("ip")));
+        var assigned = IpAddress.ParseDistinct(service.GetStatusAddresses());
         var addresses = ReadRequests(report)
             .Concat(assigned.Select(address => (Field: "status.loadBalancer.ingress", Address: address)))
             .DistinctBy(entry => entry.Address).ToList();

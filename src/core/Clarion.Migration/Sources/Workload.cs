@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
+using Clarion.Migration.Sources.Proxies;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources;
 
-/// <summary>A Deployment, DaemonSet or StatefulSet that may run another product's controller.</summary>
+/// <summary>A Deployment, DaemonSet, StatefulSet or Pod that may run another product's controller.</summary>
 internal sealed record Workload(InputObject Item)
 {
     /// <summary>The namespace in which only the cluster operator can create objects.</summary>
@@ -25,11 +26,23 @@ internal sealed record Workload(InputObject Item)
 
     public static IReadOnlyList<SourceResource> Resources { get; } = [.. Workloads, Roles, Bindings];
 
-    public JsonObject? PodMetadata => Item.Spec.GetObject("template").GetObject("metadata");
+    public JsonObject? PodMetadata => Pod.GetObject("metadata");
 
-    public JsonObject? PodSpec => Item.Spec.GetObject("template").GetObject("spec");
+    public JsonObject? PodSpec => Pod.GetObject("spec");
 
     public IEnumerable<JsonObject> Containers => PodSpec.GetArray("containers").EnumerateObjects();
+
+    /// <summary>The name of the proxy that the workload runs or controls, or null.</summary>
+    public string? Product => ProxyNames.Find(this);
+
+    private JsonObject Pod => Item.Spec.GetObject("template") ?? Item.Json;
+
+    /// <summary>Returns the workloads of other products' proxies, including single Pods in files.</summary>
+    public static List<Workload> FindProxies(MigrationContext context) =>
+    [
+        .. context.Input.Objects.Where(item => item.Kind == "Pod").Select(item => new Workload(item))
+            .Concat(FindAll(context)).Where(workload => workload.Product is not null),
+    ];
 
     public static IEnumerable<Workload> FindAll(MigrationContext context) =>
         Workloads.SelectMany(context.Find).Select(item => new Workload(item));
@@ -73,8 +86,13 @@ internal sealed record Workload(InputObject Item)
 
     public bool IsSelectedBy(InputObject service) =>
         service is { Kind: "Service", Group: "" } && service.Namespace == Item.Namespace
-        && service.Spec.GetObject("selector") is { Count: > 0 } selector
-        && selector.All(label => JsonNode.DeepEquals(label.Value, PodMetadata.GetObject("labels")?[label.Key]));
+        && service.Spec.GetObject("selector") is { Count: > 0 } selector && MayBeSelectedBy(service, selector);
+
+    /// <summary>Returns whether the pods may be in an object's namespace and have all given labels.</summary>
+    public bool MayBeSelectedBy(InputObject other, JsonObject? labels) => Item.MayShareNamespace(other)
+        // Cilium allows a prefix such as k8s: on each key.
+        && (labels ?? []).All(
+            label => JsonNode.DeepEquals(label.Value, PodMetadata.GetObject("labels")?[label.Key.Split(':')[^1]]));
 
     private bool IsServiceAccount(JsonObject subject) =>
         subject.GetString("kind") == "ServiceAccount" && subject.GetString("namespace") == Item.Namespace

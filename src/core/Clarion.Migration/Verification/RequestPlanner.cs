@@ -35,14 +35,14 @@ public sealed partial class RequestPlanner
     /// <summary>The resources to read from a cluster, for the requests and for address discovery.</summary>
     public static IReadOnlyList<SourceResource> Resources { get; } =
     [
-        new SourceResource("networking.k8s.io", "Ingress", "ingresses", "v1") { IsCritical = true },
-        new SourceResource(GatewayApi, "HTTPRoute", "httproutes", "v1", "v1beta1") { IsCritical = true },
-        new SourceResource(GatewayApi, "Gateway", "gateways", "v1", "v1beta1") { IsCritical = true },
-        new SourceResource(GatewayApi, "ListenerSet", "listenersets", "v1") { IsCritical = true },
-        new SourceResource("traefik.io", "IngressRoute", "ingressroutes", "v1alpha1") { IsCritical = true },
-        new SourceResource("traefik.containo.us", "IngressRoute", "ingressroutes", "v1alpha1") { IsCritical = true },
-        new SourceResource(GatewayApi, "GatewayClass", "gatewayclasses", "v1", "v1beta1"),
-        new SourceResource("", "Service", "services", "v1"),
+        new SourceResource("networking.k8s.io", "Ingress", "ingresses", "v1"),
+        new SourceResource(GatewayApi, "HTTPRoute", "httproutes", "v1", "v1beta1"),
+        new SourceResource(GatewayApi, "Gateway", "gateways", "v1", "v1beta1"),
+        new SourceResource(GatewayApi, "ListenerSet", "listenersets", "v1"),
+        new SourceResource("traefik.io", "IngressRoute", "ingressroutes", "v1alpha1"),
+        new SourceResource("traefik.containo.us", "IngressRoute", "ingressroutes", "v1alpha1"),
+        new SourceResource(GatewayApi, "GatewayClass", "gatewayclasses", "v1", "v1beta1") { IsOptional = true },
+        new SourceResource("", "Service", "services", "v1") { IsOptional = true },
     ];
 
     [GeneratedRegex(

@@ -60,15 +60,18 @@ public sealed class RawObjectReader(KubernetesClient client)
         cancellationToken);
 
     /// <summary>Returns whether discovery, which every authenticated user may read, confirms an API group.</summary>
-    public async Task<bool> IsGroupServedAsync(string group, CancellationToken cancellationToken)
+    public async Task<bool> IsGroupServedAsync(string group, CancellationToken cancellationToken) =>
+        (await DiscoverAsync(group, cancellationToken)).IsSuccess;
+
+    /// <summary>Reads a discovery document.</summary>
+    /// <param name="name">GROUP, GROUP/VERSION, or an empty string for the list of groups.</param>
+    public Task<ApiResult<JsonNode>> DiscoverAsync(string name, CancellationToken cancellationToken)
     {
-        var request = new ApiRequest(new ApiOperation("get", "", "", "apis", new ObjectKey("", group)))
+        var request = new ApiRequest(new ApiOperation("get", "", "", "apis", new ObjectKey("", name)))
         {
-            Path = $"/apis/{group}",
+            Path = $"/apis/{name}".TrimEnd('/'),
         };
-        var result = await client.RequestSender.SendAsync(
-            request, ReadAsync, ClientLimits.ReadTimeout, cancellationToken);
-        return result.Error is null;
+        return client.RequestSender.SendAsync(request, ReadAsync, ClientLimits.ReadTimeout, cancellationToken);
     }
 
     private static async Task<JsonNode> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken) =>

@@ -89,7 +89,7 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
         const string Namespace = IngressSimulation.ComponentNamespace;
         var pools = context.GetPools();
         var pool = pools.Find(candidate => candidate.Contains(address));
-        if (pool is null && (pools.Count > 0 || context.Input.IsCluster))
+        if (pool is null && context.ArePoolsKnown)
         {
             report.Lose(service.Path, $"No pool contains {address}, so the class cannot take over this IP.",
                 $"Add {address}/{address.BitCount} to an IPAddressPool.", LossImpact.FixedIP);

@@ -15,11 +15,6 @@ namespace Clarion.Migration.Sources.Proxies;
 internal sealed class GatewaySource : IMigrationSource
 {
     private const string DefaultClass = "clarion";
-    private const string CiliumController = "io.cilium/gateway-controller";
-
-    /// <summary>The controllers whose policies and installation-wide settings other sources report.</summary>
-    private static readonly string[] KnownControllers =
-        [CiliumController, "gateway.envoyproxy.io/gatewayclass-controller", "traefik.io/gateway-controller"];
 
     private static readonly SourceResource Classes = Create(Kinds.GatewayClass);
 
@@ -104,44 +99,26 @@ internal sealed class GatewaySource : IMigrationSource
     {
         var name = report.Input.Spec.GetString("gatewayClassName");
         var classSpec = context.Find(Classes).FirstOrDefault(item => item.Name == name)?.Spec;
-        var controller = classSpec.GetString("controllerName") ?? name switch
+        var isClarion = classSpec.GetString("controllerName") is { } controller
+            ? controller == ControllerNames.Gateway
+            : name == DefaultClass;
+        if (report.Input.Spec.GetObject("infrastructure").GetObject("parametersRef") is { } reference)
         {
-            DefaultClass => ControllerNames.Gateway,
-            "cilium" => CiliumController,
-            _ => "",
-        };
-        CheckParameters(context, report, report.Input.Spec.GetObject("infrastructure").GetObject("parametersRef"));
-        if (controller == ControllerNames.Gateway)
-            return;
-        CheckParameters(context, report, classSpec.GetObject("parametersRef"));
-        report.Notes.Add($"Create a copy of the Gateway with the class {DefaultClass} and without a parametersRef.");
-        if (!KnownControllers.Contains(controller))
-        {
-            report.Lose("spec.gatewayClassName",
-                $"The controller of GatewayClass \"{name}\" is unknown, so its settings and policies were not checked.",
-                "Include the GatewayClass in the input, or compare both proxies with \"clarion migrate verify\".",
-                LossImpact.NotChecked);
-        }
-        else if (context.Reports.Exists(other => other.AppliesToProxy))
-        {
-            report.MarkUnchecked("A policy for the old proxy's pods may protect the Gateway.",
-                "Resolve what the report lists for that policy.");
-        }
-    }
-
-    private static void CheckParameters(MigrationContext context, ObjectReport report, JsonObject? reference)
-    {
-        var kind = reference.GetString("kind");
-        var name = reference.GetString("name");
-        var found = context.Reports.FindAll(other => other.Input.Kind == kind && other.Input.Name == name);
-        var isHarmless = found.Count > 0
-            && found.SelectMany(other => other.Lost).All(loss => loss.Impact < LossImpact.NotChecked);
-        if (reference is not null && !isHarmless)
-        {
-            report.Lose("parametersRef", $"Clarion does not read {kind} \"{name}\", which configures the Gateway.",
+            report.Lose("spec.infrastructure.parametersRef",
+                $"Clarion does not read {reference["kind"]} \"{reference["name"]}\", which configures the Gateway.",
                 "Move its fixed IPs to spec.addresses, and its source ranges to a TrafficPolicy.",
                 LossImpact.NotChecked);
         }
+
+        if (isClarion)
+            return;
+        report.Notes.Add($"Create a copy of the Gateway with the class {DefaultClass} and without a parametersRef. "
+            + "The copy gets a new IP unless it requests the current one.");
+        report.Lose("spec.gatewayClassName",
+            $"The installation-wide settings of the controller for GatewayClass \"{name}\" were not checked.",
+            "Check its ConfigMap and its class parameters, and compare both proxies with \"clarion migrate verify\".",
+            LossImpact.NotChecked);
+        ProxyServiceSettings.ReportMove(context, report, "", report.Input.GetStatusAddresses());
     }
 
     private static void CheckAddresses(MigrationContext context, ObjectReport report)

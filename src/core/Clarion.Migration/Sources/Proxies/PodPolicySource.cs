@@ -42,7 +42,7 @@ internal sealed class PodPolicySource : IMigrationSource
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)
     {
-        var proxies = ProxyWorkload.FindAll(context);
+        var proxies = Workload.FindProxies(context);
         var mayHaveProxy = !context.Input.IsCluster || proxies.Count > 0
             || context.Input.Objects.Any(item => item.Kind is "Ingress" or "Gateway");
         foreach (var resource in Resources)
@@ -67,7 +67,7 @@ internal sealed class PodPolicySource : IMigrationSource
         ObjectReport report,
         SourceResource resource,
         JsonObject spec,
-        List<ProxyWorkload> proxies)
+        List<Workload> proxies)
     {
         var isMesh = MeshPolicies.Contains(resource);
         var rules = $"{spec["ingress"]}{spec["ingressDeny"]}";
@@ -99,13 +99,13 @@ internal sealed class PodPolicySource : IMigrationSource
 
     /// <summary>Returns whether a policy selects a proxy. Selector expressions are assumed to match.</summary>
     private static bool SelectsProxy(
-        MigrationContext context, InputObject policy, JsonObject spec, List<ProxyWorkload> proxies)
+        MigrationContext context, InputObject policy, JsonObject spec, List<Workload> proxies)
     {
         var selector = spec["podSelector"] ?? spec["endpointSelector"] ?? spec["selector"] ?? spec["workloadSelector"];
         var labels = (selector as JsonObject).GetObject("matchLabels") ?? (selector as JsonObject).GetObject("labels");
         var namesProxy = ProxyNames.Find($"{selector}") is not null
             || $"{selector}".Contains("/gateway-name", StringComparison.Ordinal);
-        if (namesProxy || proxies.Exists(proxy => proxy.IsSelectedBy(policy, labels)))
+        if (namesProxy || proxies.Exists(proxy => proxy.MayBeSelectedBy(policy, labels)))
             return true;
         return labels is not { Count: > 0 } && (ProxyNames.Find(policy.Namespace) is not null
             || context.Input.Objects.Any(item => item.Kind == "Gateway" && item.Namespace == policy.Namespace));

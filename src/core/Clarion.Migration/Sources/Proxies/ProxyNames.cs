@@ -43,6 +43,20 @@ internal static class ProxyNames
     public static string? Find(InputObject item) =>
         Find($"{item.Name} {item.Json.GetObject("metadata").GetObject("labels")}");
 
+    /// <summary>Returns the product that a workload's containers or pod labels name, or null.</summary>
+    public static string? Find(Workload workload)
+    {
+        if (workload.Containers.Any(TraefikSettings.IsTraefik))
+            return Traefik;
+        var commands = workload.Containers.Select(container => $"{container["command"]}{container["args"]}");
+        if (commands.Any(command => command.Contains("nginx-ingress-controller", StringComparison.Ordinal)))
+            return IngressNginx;
+
+        // Applications such as traefik/whoami and traefik-forward-auth are not the proxy.
+        return workload.Containers.Select(container => container["image"]).Append(workload.PodMetadata?["labels"])
+            .Select(name => Find($"{name}")).FirstOrDefault(product => product is not (null or Traefik));
+    }
+
     private static string ToWords(string text) =>
         $" {string.Concat(text.Select(character => char.IsAsciiLetter(character) ? character : ' '))} ";
 }

@@ -1,3 +1,6 @@
+using Clarion.Api.Vocabulary;
+using Clarion.Schemas;
+
 namespace Clarion.Migration.Sources.Proxies;
 
 /// <summary>Finds the settings of a proxy's Service at any depth, so in a Service, a patch or Helm values.</summary>
@@ -28,7 +31,44 @@ internal static class ProxyServiceSettings
         }
     }
 
-    public static void ReportMove(ObjectReport report, string field, string addresses) => report.Lose(
-        field, $"The sites move to another IP than {addresses}, which belongs to the old proxy's Service.",
-        "Change the DNS records, or request the IP for the Gateway or IngressClass after deleting the Service.");
+    /// <summary>Reports each IP of the old proxy as lost, unless a Gateway or an IngressClass requests it.</summary>
+    public static void ReportMove(
+        MigrationContext context, ObjectReport report, string field, IEnumerable<string> addresses)
+    {
+        var outputs = context.Reports.SelectMany(other => other.Output).Select(output => new InputObject(output.Json));
+        foreach (var text in addresses.Select(text => text.Trim()))
+        {
+            var successor = IpAddress.TryParse(text, out var address)
+                ? outputs.Concat(context.Input.Objects).FirstOrDefault(item => GetRequests(item).Contains(address))
+                : null;
+            if (successor is not null)
+            {
+                report.Notes.Add($"The sites have another IP than {text} until you delete the old proxy's Service. "
+                    + $"{successor.Title} requests that IP.");
+                continue;
+            }
+
+            report.Lose(field, $"The sites move to another IP than {text}, which belongs to the old proxy's Service.",
+                $"Change the DNS records, or request the IP with {IngressClassAnnotations.LoadBalancerIPs} on the "
+                    + "IngressClass or spec.addresses in the Gateway.",
+                LossImpact.FixedIP);
+        }
+    }
+
+    public static void ReportNodeAddresses(ObjectReport report) => report.Lose(
+        "", "The sites move from the nodes' IPs, on which the old proxy listens, to a load balancer IP.",
+        "Change the DNS records and the port forwarding rules.", LossImpact.FixedIP);
+
+    /// <summary>Returns the IPs that Clarion would request for a Gateway or an IngressClass.</summary>
+    private static ImmutableArray<IpAddress> GetRequests(InputObject item)
+    {
+        if (item.Kind is not ("Gateway" or "IngressClass"))
+            return [];
+        var annotations = item.Spec.GetObject("infrastructure").GetObject("annotations");
+        var lists = item.Kind == "Gateway"
+            ? item.Spec.GetArray("addresses").EnumerateObjects().Select(entry => entry.GetString("value"))
+                .Concat(ServiceSource.RequestAnnotations.Select(annotations.GetString))
+            : [item.Annotations.GetString(IngressClassAnnotations.LoadBalancerIPs)];
+        return IpAddress.ParseDistinct(string.Join(',', lists).Split(',', StringSplitOptions.TrimEntries));
+    }
 }

@@ -55,6 +55,7 @@ public abstract class MigrateClusterTests(ServerFixture api)
 
         Assert.NotEqual(ExitCode.Unreachable, run.ExitCode);
         Assert.DoesNotContain("Cannot list", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("API discovery", run.Error, StringComparison.Ordinal);
     }
 
     private static async Task<string> ReadExampleConfigMapAsync(string ns)

@@ -250,7 +250,7 @@ public sealed class MigrateIngressTests
             .Single(spec => (string?)spec?["names"]?["kind"] == "TrafficPolicy")!;
         var fields = crd["versions"]![0]!["schema"]!["openAPIV3Schema"]!["properties"]!["spec"]!["properties"]!;
         var specs = paths.Split(' ').Select(
-            path => Enumerable.Reverse(path.Split('.')).Aggregate("{}", (inner, name) => $"{{{name}: {inner}}}"));
+            path => Enumerable.Reverse(path.Split('.')).Aggregate("{a: b}", (inner, name) => $"{{{name}: {inner}}}"));
 
         var (_, reports) = await MigrateAsync(
             [.. specs.Select(spec => $"{{apiVersion: {group}/v1alpha1, kind: {kind}, spec: {spec}}}")]);

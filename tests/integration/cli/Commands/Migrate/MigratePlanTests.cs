@@ -56,6 +56,26 @@ public sealed class MigratePlanTests : IDisposable
     }
 
     [Fact]
+    public async Task Template_in_a_directory_is_not_checked()
+    {
+        await File.WriteAllTextAsync(GetPath("pool.yaml"), Pool, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(GetPath("ingress.jsonnet"), "{}", TestContext.Current.CancellationToken);
+
+        var run = await CliRun.RunAsync(["migrate", folder]);
+
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
+        Assert.Contains("ingress.jsonnet", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Large_group_names_each_of_its_kinds()
+    {
+        var documents = Enumerable.Repeat("kind: Backup", 9).Append("kind: Login");
+        var run = await CliRun.RunAsync(["migrate", "-"], string.Join("\n---\n", documents));
+        Assert.Contains("Backup (9), Login (1)", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Unreadable_file_does_not_hide_the_rest_of_its_directory()
     {
         File.CreateSymbolicLink(GetPath("dangling.yaml"), "missing");

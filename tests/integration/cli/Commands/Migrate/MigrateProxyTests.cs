@@ -79,16 +79,14 @@ public sealed class MigrateProxyTests
     [Theory]
     [InlineData("traefik")]
     [InlineData("kong")]
-    public async Task Service_of_a_proxy_loses_its_source_ranges_and_its_reserved_pool(string image)
+    public async Task Service_of_a_proxy_loses_its_source_ranges_and_its_IP(string image)
     {
         var service = Create("v1", "Service", "type: LoadBalancer, selector: {app: edge}, clusterIP: 10.96.0.9, "
             + "loadBalancerIP: 203.0.113.5, loadBalancerSourceRanges: [10.0.0.0/8]");
-        var pool = CreatePool("namespaces: [shop]");
-        foreach (var run in await MigrateBothAsync(CreateWorkload($"image: {image}"), service, pool))
+        foreach (var run in await MigrateBothAsync(CreateWorkload($"image: {image}"), service, CreatePool()))
         {
             AssertLoss(run, "Service/shop/a", "accessControl", "10.0.0.0/8");
-            AssertLoss(run, "Service/shop/a", "setting", "another IP than 203.0.113.5");
-            AssertLoss(run, "Service/shop/a", "fixedIP", "would not get 203.0.113.5");
+            AssertLoss(run, "Service/shop/a", "fixedIP", "another IP than 203.0.113.5");
         }
     }
 
@@ -98,14 +96,11 @@ public sealed class MigrateProxyTests
     [InlineData("networking.istio.io/v1alpha3", "EnvoyFilter", "configPatches: [{}]", "notChecked")]
     [InlineData("cilium.io/v2", "CiliumNetworkPolicy",
         "endpointSelector: {matchLabels: {'k8s:app': edge}}, ingress: [{fromCIDR: [10.0.0.0/8]}]", "accessControl")]
-    public async Task Policy_for_the_pods_of_a_proxy_is_reported_with_the_routes(
+    public async Task Policy_for_the_pods_of_a_proxy_is_reported(
         string apiVersion, string kind, string spec, string impact)
     {
-        var runs = await MigrateBothAsync(
-            CreateWorkload("image: envoyproxy/gateway"), Create(apiVersion, kind, spec), CreateGateway("cilium"),
-            CreateRoute());
+        var runs = await MigrateBothAsync(CreateWorkload("image: envoyproxy/gateway"), Create(apiVersion, kind, spec));
         Assert.All(runs, run => AssertLoss(run, kind, impact, "old proxy"));
-        Assert.All(runs, run => AssertLoss(run, "HTTPRoute", "notChecked", "parent Gateway"));
     }
 
     [Fact]
@@ -128,9 +123,10 @@ public sealed class MigrateProxyTests
     }
 
     [Theory]
-    [InlineData("cilium", ExitCode.Success)]
+    [InlineData("clarion", ExitCode.Success)]
+    [InlineData("cilium", ExitCode.Inconclusive)]
     [InlineData("other", ExitCode.Inconclusive)]
-    public async Task Gateway_passes_only_if_its_controller_is_known(string className, int exitCode)
+    public async Task Gateway_passes_only_if_its_controller_is_Clarion(string className, int exitCode)
     {
         var runs = await MigrateBothAsync(CreatePool(), CreateGateway(className), CreateRoute());
         Assert.All(runs, run => Assert.True(run.ExitCode == exitCode, run.Output));
@@ -183,6 +179,70 @@ public sealed class MigrateProxyTests
         var runs = await MigrateBothAsync(CreateGateway("cilium"), CreateRoute(rule));
         Assert.All(runs, run => AssertLoss(run, "HTTPRoute", impact, ""));
     }
+
+    [Fact]
+    public async Task Installation_wide_settings_of_Envoy_Gateway_are_not_checked()
+    {
+        string[] input = [CreateWorkload("image: envoyproxy/gateway"), CreateGateway("eg"), CreateRoute()];
+        foreach (var run in await MigrateBothAsync(input))
+        {
+            AssertLoss(run, "Deployment/", "notChecked", "envoy-gateway-config");
+            AssertLoss(run, "HTTPRoute/", "notChecked", "parent Gateway");
+        }
+    }
+
+    [Theory]
+    [InlineData("example.com/v1", "Login", ExitCode.Inconclusive, ExitCode.Inconclusive)]
+    [InlineData("cilium.io/v2", "CiliumEnvoyConfig", ExitCode.Inconclusive, ExitCode.Inconclusive)]
+    [InlineData("cilium.io/v2", "CiliumIdentity", ExitCode.Success, ExitCode.Success)]
+    [InlineData("helm.toolkit.fluxcd.io/v2", "HelmRelease", ExitCode.Inconclusive, ExitCode.Success)]
+    public async Task Custom_resource_passes_only_if_it_is_known_to_be_harmless(
+        string apiVersion, string kind, int inFiles, int inCluster)
+    {
+        var runs = await MigrateBothAsync(Create(apiVersion, kind, ""));
+        Assert.Equal([inFiles, inCluster], runs.Select(run => run.ExitCode));
+    }
+
+    [Theory]
+    [InlineData("", "type: LoadBalancer, loadBalancerIP: 203.0.113.5", ExitCode.ProblemFound)]
+    [InlineData("", "type: LoadBalancer, loadBalancerIP: 203.0.113.9", ExitCode.Success)]
+    [InlineData("", "type: LoadBalancer", ExitCode.Inconclusive)]
+    [InlineData("", "type: NodePort", ExitCode.ProblemFound)]
+    [InlineData("{hostPort: 80}", "type: ClusterIP", ExitCode.ProblemFound)]
+    public async Task Proxy_passes_only_if_a_successor_requests_its_IP(string port, string service, int exitCode)
+    {
+        var run = await MigrateFilesAsync(
+            CreatePool(), CreateWorkload($"image: traefik, args: [{Address}], ports: [{port}]"),
+            Create("v1", "Service", $"selector: {{app: edge}}, {service}"),
+            CreateGateway("clarion", "addresses: [{value: 203.0.113.9}]"));
+        Assert.True(run.ExitCode == exitCode, run.Output);
+    }
+
+    [Fact]
+    public async Task Gateway_loses_a_current_IP_that_it_does_not_request()
+    {
+        var gateway = CreateGateway("cilium").Insert(1, "status: {addresses: [{value: 203.0.113.9}]}, ");
+        var runs = await MigrateBothAsync(CreatePool(), gateway);
+        Assert.All(runs, run => AssertLoss(run, "Gateway/", "fixedIP", "another IP than 203.0.113.9"));
+    }
+
+    [Theory]
+    [InlineData("envoyService: {type: ClusterIP}", "notChecked")]
+    [InlineData("envoyService: {annotations: {metallb.io/address-pool: office}}", "notChecked")]
+    [InlineData("envoyDeployment: {patch: {value: {a: b}}}", "notChecked")]
+    [InlineData("envoyDeployment: {replicas: 2}", "tuning")]
+    public async Task Field_of_an_EnvoyProxy_is_not_checked_unless_it_is_tuning(string field, string impact)
+    {
+        var proxy = Create("gateway.envoyproxy.io/v1alpha1", "EnvoyProxy", $"provider: {{kubernetes: {{{field}}}}}");
+        AssertLoss(await MigrateFilesAsync(proxy), "EnvoyProxy", impact, "");
+    }
+
+    [Theory]
+    [InlineData("CiliumBGPAdvertisement", "advertisements: [{service: {addresses: [LoadBalancerIP]}}]", "announcement")]
+    [InlineData("CiliumBGPAdvertisement", "advertisements: [{advertisementType: PodCIDR}]", "setting")]
+    [InlineData("CiliumBGPPeeringPolicy", "virtualRouters: [{serviceSelector: {}}]", "announcement")]
+    public async Task BGP_announcement_of_Services_by_Cilium_is_lost(string kind, string spec, string impact) =>
+        AssertLoss(await MigrateFilesAsync(Create("cilium.io/v2", kind, spec)), kind, impact, "BGP");
 
     private static string Create(string apiVersion, string kind, string spec, string ns = "shop") =>
         $"{{apiVersion: {apiVersion}, kind: {kind}, metadata: {{name: a, namespace: {ns}}}, spec: {{{spec}}}}}";

@@ -143,6 +143,9 @@ internal sealed class RecordedApiServer : IAsyncDisposable
                 : WriteAsync(context, new JsonObject { ["name"] = group });
         }
 
+        if (!forbiddenResources.Contains("apis") && CreateDiscoveryDocument(context.Request.Path.Value) is { } document)
+            return WriteAsync(context, document);
+
         var requestPath = RecordedRequestPath.Parse(context.Request.Path.Value!);
         var isUnfiltered = !context.Request.Query.ContainsKey("fieldSelector");
         if (forbiddenResources.Contains(requestPath.Resource)
@@ -174,6 +177,19 @@ internal sealed class RecordedApiServer : IAsyncDisposable
         return matchingObjects is [var single]
             ? WriteAsync(context, single)
             : FailAsync(context, 404, "NotFound", $"{requestPath.Resource} \"{requestPath.Name}\" not found");
+    }
+
+    /// <summary>Describes the objects that have an <c>apiVersion</c>, or returns null for any other path.</summary>
+    private JsonObject? CreateDiscoveryDocument(string path)
+    {
+        var kinds = objects.ToLookup(item => $"/apis/{item["apiVersion"]}", item => (string)item["kind"]!);
+        var groups = kinds.Select(entry => entry.Key.Split('/')).Where(parts => parts.Length == 4).Select(
+            parts => JsonNode.Parse($$"""{"name": "{{parts[2]}}", "versions": [{"version": "{{parts[3]}}"}]}"""));
+        var resources = kinds[path].Distinct().Select(kind => JsonNode.Parse(
+            $$"""{"kind": "{{kind}}", "name": "{{RecordedRequestPath.GetPlural(kind)}}", "verbs": ["list"]}"""));
+        if (path == "/apis")
+            return new JsonObject { ["groups"] = new JsonArray([.. groups]) };
+        return kinds.Contains(path) ? new JsonObject { ["resources"] = new JsonArray([.. resources]) } : null;
     }
 
     private Task HandleSpeakerRequestAsync(HttpContext context, RecordedRequestPath requestPath)

@@ -29,16 +29,17 @@ internal sealed record RecordedRequestPath(string Resource, string? Namespace, s
             resourceParts[0] + subresource, ns, resourceParts.Length > 1 ? resourceParts[1] : null);
     }
 
+    public static string GetPlural(string kind) => kind.ToLowerInvariant() switch
+    {
+        [.., 's'] name => name + "es",
+        [.., not 'a', 'y'] name => name[..^1] + "ies",
+        var name => name + "s",
+    };
+
     /// <summary>Returns whether the path refers to the object or to a list that contains it.</summary>
     public bool Matches(JsonObject item)
     {
-        var kind = ((string)item["kind"]!).ToLowerInvariant();
-        var plural = kind[^1] switch
-        {
-            's' => kind + "es",
-            'y' when kind[^2] != 'a' => kind[..^1] + "ies",
-            _ => kind + "s",
-        };
+        var plural = GetPlural((string)item["kind"]!);
         var metadata = item["metadata"];
         return plural == Resource && (Namespace is null || (string?)metadata?["namespace"] == Namespace)
             && (Name is null || (string?)metadata?["name"] == Name);
