@@ -39,6 +39,7 @@ known:
     [global, enabled, image, imagePullSecrets, loadBalancerClass, singleNode, controller, speaker, gateway, ingress,
      crds, networkpolicies, prometheus, configInline, existingConfigMap, frr-k8s, frrk8s, fullnameOverride,
      nameOverride, psp, rbac, tls]
+  image: [repository, tag, pullPolicy]
   controller:
     [replicas, podDisruptionBudget, removeDeadEndpoints, strategy, logLevel, extraArgs, extraContainers, resources,
      securityContext, priorityClassName, runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations,

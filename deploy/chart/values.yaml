@@ -40,6 +40,7 @@ controller:
   # Update strategy of the controller Deployment.
   strategy:
     # `Recreate` or `RollingUpdate`. With `Recreate`, controllers of different versions never run at the same time.
+    # Setting `rollingUpdate` selects `RollingUpdate`.
     type: Recreate
   # Log level of the controller: `all`, `debug`, `info`, `warn`, `error` or `none`.
   logLevel: info

@@ -151,7 +151,10 @@ spec:
   {{- end }}
   revisionHistoryLimit: 3
   strategy:
-    {{- pick (.Values.controller.strategy | default dict) "type" "rollingUpdate" | toYaml | nindent 4 }}
+    {{- $strategy := pick (.Values.controller.strategy | default dict) "type" "rollingUpdate" }}
+    {{- /* MetalLB's default type is RollingUpdate, and the API server rejects these settings for Recreate. */}}
+    {{- if $strategy.rollingUpdate }}{{ $_ := set $strategy "type" "RollingUpdate" }}{{ end }}
+    {{- toYaml $strategy | nindent 4 }}
   selector:
     matchLabels:
       app: metallb

@@ -34,6 +34,8 @@ public sealed class MetalLbValuesTests
     [Theory]
     [InlineData("speaker.secretName=memberlist", null)]
     [InlineData("speaker.labels=null,controller.podAnnotations=null", null)]
+    [InlineData("controller.strategy.rollingUpdate=null", null)]
+    [InlineData("image.registry=mirror", "image.registry is unknown")]
     [InlineData("speaker.secretName=key", "speaker.secretName=\"key\" has no effect")]
     [InlineData("speaker.command=/wrapper", "speaker.extraArgs")]
     [InlineData("controller.image.repository=mirror/controller", "set image.repository")]
@@ -59,6 +61,14 @@ public sealed class MetalLbValuesTests
     {
         var workload = Assert.Single(Render($"--set={component}.enabled=false"), item => GetContainers(item).Any());
         Assert.Equal(remainingKind, (string?)workload["kind"]);
+    }
+
+    [Fact]
+    public void Rolling_update_settings_select_that_strategy()
+    {
+        var controller = Render("--set=controller.strategy.rollingUpdate.maxSurge=0")
+            .Single(item => (string?)item["kind"] == "Deployment");
+        Assert.Equal("RollingUpdate", (string?)controller["spec"]!["strategy"]!["type"]);
     }
 
     [Fact]
