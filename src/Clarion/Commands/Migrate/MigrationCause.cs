@@ -1,4 +1,5 @@
 using Clarion.Migration;
+using Clarion.Model.Validation;
 
 namespace Clarion.Commands.Migrate;
 
@@ -18,7 +19,7 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
             where impacts.Contains(setting.Impact)
             select new Loss(report.Input, setting.Diagnostic);
         var repeatedFields = losses.Where(loss => loss.Diagnostic.Field.Length > 0)
-            .GroupBy(loss => (loss.Diagnostic.Code, loss.Diagnostic.Field, loss.Diagnostic.Fix))
+            .GroupBy(loss => (loss.Diagnostic.Code, loss.Diagnostic.Field, GetSubcause(loss.Diagnostic)))
             .Where(HasManyVariants).ToList();
         var causes = losses.Except(repeatedFields.SelectMany(variants => variants))
             .GroupBy(loss => (loss.Diagnostic.Message, loss.Diagnostic.Fix))
@@ -38,6 +39,12 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
         var text = DiagnosticText.Format(diagnostic);
         return diagnostic.Field.Length > 0 ? $"{diagnostic.Field}: {text}" : text;
     }
+
+    /// <summary>Returns the fix if the code is too general to identify a cause. Other fixes can name objects.</summary>
+    private static string? GetSubcause(Diagnostic diagnostic) =>
+        diagnostic.Code is nameof(ValidationReason.SettingIgnored) or nameof(ValidationReason.Malformed)
+            ? diagnostic.Fix
+            : null;
 
     private static bool HasManyVariants(IEnumerable<Loss> losses) =>
         losses.DistinctBy(loss => loss.Input).DistinctBy(loss => loss.Diagnostic.Message).Count() > MaxVariants;

@@ -244,6 +244,20 @@ public sealed class MigrateProxyTests
     public async Task BGP_announcement_of_Services_by_Cilium_is_lost(string kind, string spec, string impact) =>
         AssertLoss(await MigrateFilesAsync(Create("cilium.io/v2", kind, spec)), kind, impact, "BGP");
 
+    [Fact]
+    public async Task Routes_with_different_policies_share_one_entry()
+    {
+        var policy = Create("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy",
+            "targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: a}], oidc: {clientID: b}");
+        var site = $"{CreateGateway("clarion")}\n---\n{CreateRoute()}\n---\n{policy}\n---\n";
+        var sites = Enumerable.Range(0, 8)
+            .Select(number => site.Replace("name: a", $"name: a{number}", StringComparison.Ordinal));
+
+        var run = await CliRun.RunAsync(["migrate", "-"], string.Concat(sites));
+
+        Assert.Single(run.Error.Split('\n'), line => line.Contains("All traffic of", StringComparison.Ordinal));
+    }
+
     private static string Create(string apiVersion, string kind, string spec, string ns = "shop") =>
         $"{{apiVersion: {apiVersion}, kind: {kind}, metadata: {{name: a, namespace: {ns}}}, spec: {{{spec}}}}}";
 
