@@ -152,8 +152,11 @@ internal sealed class CiliumSource : IMigrationSource
             policy.Spec, "spec", "serviceSelector", "nodeSelector", "interfaces", "externalIPs", "loadBalancerIPs");
         if (policy.Spec.GetBoolean("externalIPs") == true)
         {
+            var isUsed = context.Input.Objects.Any(
+                item => item.Kind == "Service" && item.Spec.GetArray("externalIPs") is { Count: > 0 });
             report.Lose("spec.externalIPs", "Clarion does not announce the addresses in a Service's spec.externalIPs.",
-                "Use type LoadBalancer, and request each address with the annotation metallb.io/loadBalancerIPs.");
+                "Use type LoadBalancer, and request each address with the annotation metallb.io/loadBalancerIPs.",
+                isUsed ? LossImpact.Announcement : LossImpact.Setting);
         }
 
         if (policy.Spec.GetBoolean("loadBalancerIPs") != true)
@@ -169,7 +172,8 @@ internal sealed class CiliumSource : IMigrationSource
         {
             report.Lose("spec.serviceSelector",
                 "An L2Advertisement cannot select Services by namespace or name, so the policy is not converted.",
-                "Create an L2Advertisement that selects the Services by label, or that names a pool for them.");
+                "Create an L2Advertisement that selects the Services by label, or that names a pool for them.",
+                context.FindAccepted("L2Advertisement").Any() ? LossImpact.Setting : LossImpact.Announcement);
             return report;
         }
 

@@ -258,6 +258,15 @@ public sealed class MigrateProxyTests
         Assert.Single(run.Error.Split('\n'), line => line.Contains("All traffic of", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task External_IP_that_Cilium_announces_is_lost()
+    {
+        var run = await MigrateFilesAsync(
+            Create("cilium.io/v2alpha1", "CiliumL2AnnouncementPolicy", "externalIPs: true"),
+            Create("v1", "Service", "externalIPs: [192.0.2.1]"));
+        AssertLoss(run, "Cilium", "announcement", "spec.externalIPs");
+    }
+
     private static string Create(string apiVersion, string kind, string spec, string ns = "shop") =>
         $"{{apiVersion: {apiVersion}, kind: {kind}, metadata: {{name: a, namespace: {ns}}}, spec: {{{spec}}}}}";
 

@@ -50,7 +50,7 @@ public sealed class MigrateSourceTests
     [Theory]
     [InlineData("interfaces: []", "spec.loadBalancerIPs=setting")]
     [InlineData("loadBalancerIPs: true, serviceSelector: {matchLabels: {io.kubernetes.service.namespace: a}}",
-        "spec.serviceSelector=setting")]
+        "spec.serviceSelector=announcement")]
     public async Task Cilium_policy_is_not_converted_if_more_Services_would_be_announced(string spec, string lost)
     {
         var (_, report) = await MigrateAsync(Create("cilium.io/v2alpha1", "CiliumL2AnnouncementPolicy", spec));
