@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Migration;
+using Clarion.Schemas;
 
 namespace Clarion.Commands.Migrate;
 
@@ -11,7 +12,7 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
 
     public IReadOnlyList<ObjectReport> Objects => report.Objects;
 
-    public JsonObject HelmValues { get; } = HelmValueMerger.Merge(report.Objects);
+    public JsonObject HelmValues { get; } = CreateHelmValues(report.Objects);
 
     /// <summary>The parts of the input that could not be read and that could hide a loss.</summary>
     public IEnumerable<InputGap> Gaps => gaps.Where(gap => gap.ExitCode != ExitCode.Success);
@@ -44,6 +45,19 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
         if (gaps.Any(gap => gap.ExitCode == ExitCode.Unreachable))
             return ExitCode.Unreachable;
         return IsIncomplete ? ExitCode.Inconclusive : ExitCode.Success;
+    }
+
+    private static JsonObject CreateHelmValues(IEnumerable<ObjectReport> reports)
+    {
+        var values = new JsonObject();
+        foreach (var (path, _) in reports.SelectMany(item => item.HelmValues).Where(entry => entry.Value))
+        {
+            var keys = path.Split('.');
+            var section = keys[..^1].Aggregate(values, (parent, key) => parent.GetOrAddObject(key));
+            section[keys[^1]] = true;
+        }
+
+        return values;
     }
 
     private static string DescribeKind(InputObject item) => item switch

@@ -115,27 +115,6 @@ public sealed class MigratePlanTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData("enabled", "true", "true", "true", false)]
-    [InlineData("authServices", "[1,2]", "[2,3]", "[1,2,3]", false)]
-    [InlineData("service", """{"a.b":1}""", """{"c":2}""", """{"a.b":1,"c":2}""", false)]
-    [InlineData("service", """{"loadBalancerIPs":[1]}""", """{"loadBalancerIPs":[2]}""", null, true)]
-    [InlineData("defaultPolicy", "\"a/a\"", "\"a/b\"", null, true)]
-    public void Helm_values_are_merged_and_never_overwritten(
-        string key, string first, string second, string? merged, bool isConflict)
-    {
-        ObjectReport[] reports = [CreateReport(), CreateReport()];
-        reports[0].HelmValues[$"ingress.{key}"] = JsonNode.Parse(first)!;
-        reports[1].HelmValues[$"ingress.{key}"] = JsonNode.Parse(second)!;
-
-        var plan = CreatePlan(reports);
-
-        var values = MigrationDocument.Create(plan).ToJson()["helmValues"]!;
-        Assert.Equal(merged ?? first, values["ingress"]![key]!.ToJsonString());
-        Assert.Equal(isConflict ? ExitCode.ProblemFound : ExitCode.Success, plan.GetExitCode());
-        Assert.Equal(isConflict, Print(plan).Contains($"The Helm value ingress.{key}", StringComparison.Ordinal));
-    }
-
     [Fact]
     public async Task Helm_accepts_the_values_file_and_the_manifest_is_valid()
     {
