@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Migration;
 
@@ -26,6 +27,12 @@ public sealed record MigrationInput(
     /// <summary>Whether a resource that can define pools was not read, so that any IP may be in a pool.</summary>
     public bool HasUnreadPools =>
         UnreadKinds.Any(kind => kind is "IPAddressPool" or "AddressPool" or "CiliumLoadBalancerIPPool" or "ConfigMap");
+
+    /// <summary>Parses a PEM chain and its private key. It returns null if the proxies cannot use them.</summary>
+    public required Func<string, string, TlsCertificate?> ParseCertificate { get; init; }
+
+    /// <summary>Returns the CA certificates in PEM text, or null if the text is invalid.</summary>
+    public required Func<string, string?> ParseCaBundle { get; init; }
 
     /// <summary>The entries of <see cref="Migrator.GetReferences"/> that do not exist in the cluster.</summary>
     public IReadOnlySet<SourceResource> AbsentReferences { get; init; } = ImmutableHashSet<SourceResource>.Empty;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Clarion.Commands.Validate;
+using Clarion.GatewayController;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Migration;
 using Clarion.Model.Validation;
@@ -95,7 +96,11 @@ internal sealed class MigrateCommand : DocumentedCommand
     }
 
     private static MigrationInput CreateInput(MigrationReader reader, string ns) =>
-        new(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate);
+        new(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate)
+        {
+            ParseCertificate = CertificateReader.Read,
+            ParseCaBundle = CertificateReader.ReadCaCertificates,
+        };
 
     private int Print(MigrationPlan plan, OutputFormat format, MigrationFiles? files)
     {

@@ -1,3 +1,4 @@
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Commands.Validate;
 using Clarion.Ipam.Reasons;
@@ -44,18 +45,34 @@ internal static class NewServiceCheck
         if (candidates.Count == 0)
             return;
         var deleted = report.Objects.Where(item => item.IsProxyService)
-            .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name)).ToHashSet();
+            .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name))
+            .Concat(candidates.Select(item => item.TemporaryService?.Metadata.Key).OfType<ObjectKey>()).ToHashSet();
         var remaining = snapshot.Services.Items.Where(service => !deleted.Contains(service.Metadata.Key)
             && service.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway") != true);
-        var problems = AllocationValidator.Validate(
-            snapshot with { Services = snapshot.Services with { Items = [.. remaining] } },
-            candidates.ConvertAll(item => item.NewService!));
+        var migrated = snapshot with { Services = snapshot.Services with { Items = [.. remaining] } };
+        var services = candidates.ConvertAll(item => item.NewService!);
+        var problems = AllocationValidator.Validate(migrated, services);
         foreach (var item in candidates)
         {
             var isForProxy = item.IsProxyService || item.Input.Kind != "Service";
             var prefix = isForProxy ? "Clarion creates a new Service for the sites. " : "";
             foreach (var problem in problems[item.NewService!.Metadata.Key])
                 item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, GetImpact(item, problem));
+            if (item.TemporaryService is { } temporary && !problems.Contains(item.NewService.Metadata.Key))
+                CheckTemporaryIP(item, temporary, migrated, services);
+        }
+    }
+
+    /// <summary>Checks that a class gets a second IP. Its final Service stands in for the old controller's.</summary>
+    private static void CheckTemporaryIP(
+        ObjectReport item, Service temporary, ClusterSnapshot snapshot, List<Service> services)
+    {
+        var metadata = temporary.Metadata with { Name = $"{temporary.Metadata.Name}-temporary" };
+        var problems = AllocationValidator.Validate(snapshot, [.. services, temporary with { Metadata = metadata }]);
+        foreach (var problem in problems[metadata.Key])
+        {
+            var detail = $"The class needs a temporary IP to run next to the old controller. {problem.Message}";
+            item.Lose(problem with { Field = "", Detail = detail }, LossImpact.Invalid);
         }
     }
 
@@ -71,7 +88,7 @@ internal static class NewServiceCheck
             return LossImpact.Announcement;
 
         // The pool may allow the namespace that is chosen when the file is applied.
-        if (item.Input.Namespace.Length == 0
+        if (item.Input is { Namespace: "", Kind: "Service" or "Gateway" }
             && problem.Code is nameof(AllocationReason.PoolNotAllowed) or nameof(AllocationReason.NoMatchingPool))
             return LossImpact.NotChecked;
         return AllocationValidator.GetFixedIPs(item.NewService!).Count > 0 ? LossImpact.FixedIP : LossImpact.Invalid;

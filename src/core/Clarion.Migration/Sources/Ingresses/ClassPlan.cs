@@ -1,10 +1,12 @@
 using System.Text.Json.Nodes;
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Ingresses;
 using Clarion.Model.Legacy.Migration;
+using Clarion.Translation.Ingresses;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -26,20 +28,23 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     /// <summary>The class of Clarion that already serves the Ingresses, or null. It is never overwritten.</summary>
     public IngressClass? Existing { get; init; }
 
-    /// <summary>Whether a tenant may have invented the old class, so that it must not get a class and an IP.</summary>
-    public bool IsUnconfirmed { get; set; }
+    public ClassPolicy? Policy { get; set; }
 
     public List<IngressCandidate> Ingresses { get; } = [];
 
-    /// <summary>The reports on the old controller and its ConfigMap. The last one has the policy.</summary>
+    /// <summary>
+    /// The reports on the old controller and its ConfigMap, or on the old class. The last one gets the output. A class
+    /// that a tenant may have invented has none, so that an Ingress alone never produces output.
+    /// </summary>
     public List<ObjectReport> Reports { get; } = [];
 
     public Dictionary<string, string> Annotations { get; } = new(StringComparer.Ordinal);
 
     public bool IsNginx => Annotations.ContainsKey(IngressClassAnnotations.NginxCompatible);
 
-    public bool MayLoseGlobalAccessControl => Reports.SelectMany(report => report.Lost)
-        .Any(loss => loss.Impact is LossImpact.AccessControl or LossImpact.NotChecked);
+    public bool HasDefaultCertificate => FinalAnnotations.ContainsKey(IngressClassAnnotations.DefaultCertificate);
+
+    public bool MayLoseGlobalAccessControl => Reports.Exists(report => report.MayLoseAccessControl);
 
     private bool HasNginxBehavior => oldNames[0] == IngressClassSelector.NginxClassName
         || FinalAnnotations.GetValueOrDefault(IngressClassAnnotations.NginxCompatible) == "true";
@@ -47,14 +52,12 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     private IReadOnlyDictionary<string, string> FinalAnnotations =>
         Existing is null ? Annotations : Existing.Metadata.Annotations ?? ImmutableDictionary<string, string>.Empty;
 
-    private bool HasPolicy => Reports.SelectMany(report => report.Output)
-        .Any(output => new InputObject(output.Json).Kind == Kinds.TrafficPolicy.Kind);
-
     /// <summary>Whether serving the old classes could admit a client that the old controller rejects.</summary>
     private bool MayOpenSites => Installation is null
         || MayLoseGlobalAccessControl
-        || Ingresses.SelectMany(ingress => ingress.Report.Lost).Any(
-            loss => loss is { Impact: LossImpact.AccessControl, Diagnostic.Effect: not DiagnosticEffect.FailsClosed });
+        || Ingresses.SelectMany(ingress => ingress.Report.Lost).Any(loss => loss
+            is { Impact: LossImpact.NotChecked }
+            or { Impact: LossImpact.AccessControl, Diagnostic.Effect: not DiagnosticEffect.FailsClosed });
 
     /// <summary>Returns the class as it will be after the migration, without its policy.</summary>
     public IngressClass CreateFinalClass() => new()
@@ -71,24 +74,60 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     };
 
     /// <summary>Adds the class to the output. Call this method after all losses have been reported.</summary>
-    public void Complete()
+    public void Complete(MigrationContext context)
     {
-        var report = Reports.Count > 0 ? Reports[^1] : Ingresses[0].Report;
+        if (Reports is not [.., var report])
+            return;
         report.HelmValues["ingress.enabled"] = true;
-        if (Existing is null && !IsUnconfirmed)
-            AddClass(report);
-        else if (Existing is not null && Installation is not null)
-            CompareWith(Existing, report);
+        if (Existing is null)
+        {
+            // The class rejects all requests until its policy exists, so it can be applied first.
+            AddClass(report, servesOldClasses: !MayOpenSites && context.Input.UnreadKinds.Count == 0);
+            AddPolicy(report);
+        }
+        else
+        {
+            ComparePolicy(context, Existing, report);
+            CompareAnnotations(Existing, report);
+        }
+
+        report.NewService = BuildService(isSideBySide: false);
+        if (Annotations.ContainsKey(IngressClassAnnotations.LoadBalancerIPs))
+            report.TemporaryService = BuildService(isSideBySide: true);
     }
 
-    private void AddClass(ObjectReport report)
+    private Service BuildService(bool isSideBySide)
+    {
+        var annotations = new Dictionary<string, string>(Annotations)
+        {
+            [IngressClassAnnotations.SideBySide] = isSideBySide ? "true" : "false",
+        };
+        var final = CreateFinalClass();
+        var ingressClass = final with { Metadata = final.Metadata with { Annotations = annotations } };
+        return new IngressClassService(ingressClass, IngressSimulation.ComponentNamespace).BuildService();
+    }
+
+    private void AddPolicy(ObjectReport report)
+    {
+        if (Policy is null)
+            return;
+        foreach (var grant in Policy.CreateGrants())
+        {
+            report.Output.Add(new MigratedObject(grant, []));
+            report.Notes.Add("The ReferenceGrant in the output requires the Gateway API CRDs.");
+        }
+
+        report.Output.Add(new MigratedObject(Policy.ToJson(), []));
+    }
+
+    private void AddClass(ObjectReport report, bool servesOldClasses)
     {
         var annotations = new JsonObject { [IngressClassAnnotations.SideBySide] = "true" };
         foreach (var (key, value) in Annotations)
             annotations[key] = value;
         var served = string.Join(',', oldNames);
         List<string> comments = [];
-        if (MayOpenSites)
+        if (!servesOldClasses)
         {
             comments.Add($"IngressClass {name} serves nothing yet, because an access control is lost or was not "
                 + $"checked. Resolve that, and add the annotation {IngressClassAnnotations.ServeClasses}: {served}");
@@ -101,7 +140,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         comments.Add($"IngressClass {name} runs next to the old controller. To complete the migration, delete the old "
             + $"Service, and remove the annotation {IngressClassAnnotations.SideBySide}.");
         var spec = new JsonObject { ["controller"] = ControllerNames.Ingress };
-        if (HasPolicy)
+        if (Policy is not null)
         {
             spec["parameters"] = new JsonObject
             {
@@ -120,24 +159,44 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
             ["metadata"] = new JsonObject { ["name"] = name, ["annotations"] = annotations },
             ["spec"] = spec,
         };
-
-        // The class rejects all requests until its policy exists, so it can be applied first.
-        report.Output.Insert(0, new MigratedObject(json, [.. comments]));
+        report.Output.Add(new MigratedObject(json, [.. comments]));
         report.Notes.AddRange(comments);
     }
 
-    private void CompareWith(IngressClass existing, ObjectReport report)
+    /// <summary>Keeps a policy that is in use, because the operator may have added access controls to it.</summary>
+    private void ComparePolicy(MigrationContext context, IngressClass existing, ObjectReport report)
     {
-        var subject = $"IngressClass {existing.Metadata.Name} already serves the class {oldNames[0]}";
-        var policy = $"{IngressSimulation.ComponentNamespace}/{name}";
-        if (HasPolicy && $"{existing.Spec.Parameters?.Namespace}/{existing.Spec.Parameters?.Name}" != policy)
+        if (Policy is null)
+            return;
+        var key = new ObjectKey(existing.Spec.Parameters?.Namespace ?? "", existing.Spec.Parameters?.Name ?? "");
+        var current = context.Find(ClassPolicy.Resource)
+            .FirstOrDefault(item => item.Namespace == key.Namespace && item.Name == key.Name);
+        if (current is not null && MigrationContext.HasSpec(current, Policy.Spec))
         {
-            report.Lose("", $"{subject}, but without the converted policy {policy}.",
+            report.IsAlreadyConverted = true;
+        }
+        else if (key == Policy.Key)
+        {
+            report.Lose("", $"TrafficPolicy {key} is in use, and may differ from the converted settings.",
+                $"Check its fields {string.Join(", ", Policy.Spec.Select(entry => entry.Key))}.",
+                LossImpact.NotChecked);
+        }
+        else
+        {
+            AddPolicy(report);
+            report.Lose("", $"{Describe(existing)}, but without the converted policy {Policy.Key}.",
                 "Apply the policy, and name it in spec.parameters or the Helm value ingress.defaultPolicy.",
                 LossImpact.AccessControl);
         }
+    }
 
-        if (!HasNginxBehavior)
+    private string Describe(IngressClass existing) =>
+        $"IngressClass {existing.Metadata.Name} already serves the class {oldNames[0]}";
+
+    private void CompareAnnotations(IngressClass existing, ObjectReport report)
+    {
+        var subject = Describe(existing);
+        if (IsNginx && !HasNginxBehavior)
         {
             report.Lose("", $"{subject}, but does not select paths as ingress-nginx does.",
                 $"Set its annotation {IngressClassAnnotations.NginxCompatible} to true.", LossImpact.AccessControl);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
@@ -32,7 +33,7 @@ internal sealed class ClassPlanner
     public List<ClassPlan> Plan(IEnumerable<NginxInstallation> installations, List<IngressCandidate> ingresses)
     {
         foreach (var installation in installations)
-            AddPlan(installation.GetClassNames(classes, ingresses.Select(entry => entry.Ingress)), installation);
+            AddPlan(installation.GetClassNames(classes), installation);
         var nginxPlans = plans.ToList();
         foreach (var sameClass in ingresses.GroupBy(GetClassName).ToList())
         {
@@ -48,8 +49,11 @@ internal sealed class ClassPlanner
             ReportAmbiguity(plan, plan.Installation!);
             ReportUncertainty(plan);
             plan.Ingresses.ForEach(ingress => CheckArguments(ingress, plan.Installation!.Arguments));
+            ReportLegacyClass(plan, ingresses.Except(plan.Ingresses));
         }
 
+        new OtherControllers(context, simulation).Convert(
+            plans.FindAll(plan => plan is { Installation: null, Reports.Count: > 0 }));
         return plans;
     }
 
@@ -61,6 +65,19 @@ internal sealed class ClassPlanner
         plan.Ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
             $"The controller for {Describe(plan.OldNames[0])} has settings that are lost or were not checked.",
             "Resolve the entries for that controller.", LossImpact.NotChecked));
+    }
+
+    /// <summary>Reports the Ingresses of other classes that a controller serves through --ingress-class.</summary>
+    private static void ReportLegacyClass(ClassPlan plan, IEnumerable<IngressCandidate> others)
+    {
+        var name = plan.Installation!.Arguments.LegacyClass;
+        foreach (var ingress in others.Where(ingress => ingress.LegacyClass == name))
+        {
+            ingress.Report.Lose(ClassField,
+                $"The controller for {Describe(plan.OldNames[0])} also serves the annotation "
+                    + $"{IngressClassSelector.LegacyAnnotation}: {name}, but IngressClass {plan.Name} does not.",
+                "Replace the annotation with ingressClassName.", LossImpact.NotChecked);
+        }
     }
 
     private static string Describe(string className) =>
@@ -93,7 +110,8 @@ internal sealed class ClassPlanner
     }
 
     /// <summary>Returns whether a name is in use. Earlier output that serves nothing yet can be replaced.</summary>
-    private bool IsTaken(string name, IngressClass? existing) => plans.Exists(plan => plan.Name == name)
+    private bool IsTaken(string name, IngressClass? existing) =>
+        plans.Exists(plan => plan.Name == name && (plan.Installation is not null || plan.Reports.Count > 0))
         || classes.Exists(entry => entry.Metadata.Name == name && entry != existing
             && (entry.Metadata.Annotations?.ContainsKey(IngressClassAnnotations.SideBySide) != true
                 || IngressClassSelector.GetOtherClasses(entry).Any()));
@@ -108,13 +126,10 @@ internal sealed class ClassPlanner
             return;
         }
 
-        var hasClassless = name != IngressClassSelector.NoClassName && ingresses.Exists(entry => !entry.NamesClass);
-        var plan = AddPlan(hasClassless ? [name, IngressClassSelector.NoClassName] : [name], installation: null);
+        var isDefault = name != IngressClassSelector.NoClassName && name == selector.GetRequestedName(new Ingress());
+        var plan = AddPlan(isDefault ? [name, IngressClassSelector.NoClassName] : [name], installation: null);
         plan.Ingresses.AddRange(ingresses);
         var controller = classes.Find(entry => entry.Metadata.Name == name)?.Spec.Controller;
-        var isValidName = name == IngressClassSelector.NoClassName
-            || name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.');
-        plan.IsUnconfirmed = !isValidName || (context.Input.IsCluster && controller is null);
         var isF5 = controller?.StartsWith("nginx.org/", StringComparison.Ordinal) == true;
         if (!isF5 && (controller ?? name).Contains("nginx", StringComparison.Ordinal))
             plan.Annotations[IngressClassAnnotations.NginxCompatible] = "true";
@@ -123,16 +138,50 @@ internal sealed class ClassPlanner
         var isClarion = plan.Existing is { } existing && controller is null or ControllerNames.Ingress
             && (existing.Metadata.Name == name || context.Input.IsCluster);
         if (isClarion)
+        {
+            if (ReferenceEquals(plan.Existing, IngressSimulation.ChartClass))
+                ingresses.ForEach(ingress => RequireChartClass(ingress.Report));
             return;
+        }
+
+        if (FindOldClass(name) is { } oldClass)
+            plan.Reports.Add(new ObjectReport(oldClass));
         var subject = controller is null ? "the controller" : $"the controller {controller}";
         var fix = plan.IsNginx || controller is null
             ? "For ingress-nginx, run the command on the cluster, or add its Helm values or rendered manifests. For "
                 + "another controller, review its settings, and run \"clarion migrate verify\"."
-            : "Review its settings and its IP, and run \"clarion migrate verify\".";
+            : "Review its settings, and run \"clarion migrate verify\".";
         ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
             $"The installation-wide settings of {subject} for {Describe(name)} were not checked. They could include a "
                 + "login, for example on an entry point.",
             fix, LossImpact.NotChecked));
+    }
+
+    /// <summary>Enables the chart's class, unless that would publish a tenant's Ingress that nothing serves.</summary>
+    private void RequireChartClass(ObjectReport report)
+    {
+        if (context.Input.IsCluster)
+        {
+            report.Lose(ClassField, $"IngressClass {IngressSimulation.DefaultClass} does not exist yet.",
+                "The Helm value ingress.enabled creates it. Check first that the Ingress may be published.",
+                LossImpact.NotChecked);
+        }
+        else
+        {
+            report.HelmValues["ingress.enabled"] = true;
+        }
+    }
+
+    /// <summary>Returns an IngressClass, or null. Files rarely contain it, so it is assumed to exist there.</summary>
+    private InputObject? FindOldClass(string name)
+    {
+        var isValidName = name == IngressClassSelector.NoClassName
+            || name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.');
+        var found = context.Input.Objects.FirstOrDefault(item => item.Kind == "IngressClass" && item.Name == name);
+        if (found is not null || context.Input.IsCluster || !isValidName)
+            return found;
+        return new InputObject(
+            new JsonObject { ["kind"] = "IngressClass", ["metadata"] = new JsonObject { ["name"] = name } });
     }
 
     private void ConvertInstallation(ClassPlan plan, NginxInstallation installation)
@@ -146,9 +195,10 @@ internal sealed class ClassPlanner
         var ownIngresses = plan.Ingresses.Select(ingress => ingress.Report.Input).ToHashSet();
         var objects = context.Input.Objects.Where(item => item.Kind != "Ingress" || ownIngresses.Contains(item));
         var ownContext = new MigrationContext(context.Input with { Objects = [.. objects] });
-        new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1]).Convert(plan.Name);
+        var converter = new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1]);
+        plan.Policy = converter.Convert(plan.Name);
         if (installation.Services is { } services)
-            new NginxServiceConverter(context, plan, report).Convert(services);
+            new ClassServiceConverter(context, plan, report).Convert(services);
         installation.Arguments.ReportDifferences(report);
         if (context.Reports.Exists(policy => policy.AppliesToProxy && policy.Input.MayShareNamespace(report.Input)))
         {
@@ -194,13 +244,18 @@ internal sealed class ClassPlanner
         }
 
         // The API server adds the default class only to new Ingresses, and the Ingresses in files may be new.
-        var isIgnored = candidate.Ingress.Spec.IngressClassName is null && (candidate.NamesClass
-            ? GetClassName(candidate) != arguments.LegacyClass
-            : context.Input.IsCluster && !arguments.WatchesIngressesWithoutClass);
-        if (isIgnored)
+        var isServed = candidate switch
+        {
+            { Ingress.Spec.IngressClassName: { } name } =>
+                !context.Input.IsCluster || classes.Exists(entry => entry.Metadata.Name == name),
+            { LegacyClass: { } name } => name == arguments.LegacyClass,
+            _ => !context.Input.IsCluster || arguments.WatchesIngressesWithoutClass,
+        };
+        if (!isServed && !context.Input.UnreadKinds.Contains(Kinds.IngressClass.Kind))
         {
             candidate.Report.Lose(ClassField,
-                "ingress-nginx ignores this Ingress because it has no ingressClassName, but Clarion would publish it.",
+                "ingress-nginx ignores this Ingress because it names no existing IngressClass, but Clarion would "
+                    + "publish it.",
                 "Set the field, or delete the Ingress.", LossImpact.AccessControl);
         }
     }

@@ -10,8 +10,12 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
 {
     public ObjectKey Key => Ingress.Metadata.Key;
 
-    public bool NamesClass => Ingress.Spec.IngressClassName is not null
-        || Report.Input.Annotations.ContainsKey(IngressClassSelector.LegacyAnnotation);
+    /// <summary>The class in the legacy annotation, or null if it is missing or the field takes precedence.</summary>
+    public string? LegacyClass => Ingress.Spec.IngressClassName is null
+        ? Ingress.Metadata.Annotations?.GetValueOrDefault(IngressClassSelector.LegacyAnnotation)
+        : null;
+
+    public bool NamesClass => (Ingress.Spec.IngressClassName ?? LegacyClass) is not null;
 
     /// <summary>The Secrets that the Ingress references.</summary>
     public IEnumerable<ObjectKey> Secrets =>

@@ -15,6 +15,8 @@ internal sealed class IngressSecrets(MigrationContext context)
     private readonly ILookup<ObjectKey, Secret> secrets = IngressSimulation.ReadAll(context, Kinds.Secret)
         .Where(_ => context.Input.IsCluster).ToLookup(secret => secret.Metadata.Key);
 
+    private readonly Dictionary<ObjectKey, TlsCertificate?> certificates = [];
+
     public static SourceResource Resource { get; } = new("", "Secret", "secrets", "v1");
 
     /// <summary>Returns whether a Secret was read, or is known not to exist.</summary>
@@ -30,11 +32,25 @@ internal sealed class IngressSecrets(MigrationContext context)
         return secrets[key].Select(ObjectContent.FromSecret).FirstOrDefault(ObjectContent.NotFound);
     }
 
-    /// <summary>Returns a placeholder unless the Secret is missing or lacks a key. Ingresses accept any type.</summary>
-    public TlsCertificate? FindCertificate(ObjectKey key) =>
-        !IsChecked(key) || HasKeyPair(FindContent(key)) ? new TlsCertificate("", "") : null;
+    /// <summary>Returns the usable certificate of a Secret of any type, or a placeholder if it is unread.</summary>
+    public TlsCertificate? FindCertificate(ObjectKey key)
+    {
+        if (!IsChecked(key))
+            return new TlsCertificate("", "");
+        if (!certificates.TryGetValue(key, out var certificate))
+        {
+            certificate = ParseCertificate(FindContent(key));
+            certificates.Add(key, certificate);
+        }
 
-    private static bool HasKeyPair(ObjectContent content) =>
-        content.Entries?.GetValueOrDefault("tls.crt") is { Length: > 0 }
-        && content.Entries.GetValueOrDefault("tls.key") is { Length: > 0 };
+        return certificate;
+    }
+
+    /// <summary>Parses a key pair without its validity period, which a migration does not change.</summary>
+    public TlsCertificate? ParseCertificate(ObjectContent content)
+    {
+        var certificate = context.Input.ParseCertificate(
+            content.Entries?.GetValueOrDefault("tls.crt") ?? "", content.Entries?.GetValueOrDefault("tls.key") ?? "");
+        return certificate is null ? null : certificate with { Validity = null };
+    }
 }

@@ -5,7 +5,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
 using Clarion.Translation;
@@ -45,6 +44,11 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     public IngressSecrets Secrets { get; } = new(context);
 
+    /// <summary>Whether the operator has set the Helm value <c>gateway.allowExternalNames</c>.</summary>
+    private bool AllowsExternalNames { get; } = Workload.FindAll(context)
+        .Where(workload => workload.Item.Namespace == ComponentNamespace).SelectMany(workload => workload.Containers)
+        .Any(container => container.GetArray("args").EnumerateStrings().Contains("--allow-external-names"));
+
     /// <summary>Deserializes an object. An object without a namespace is assumed to be in <c>default</c>.</summary>
     /// <returns>The object, or the path of the field that has the wrong type.</returns>
     public static (T? Value, string? InvalidField) Read<T>(JsonObject json, ObjectKind<T> kind)
@@ -73,74 +77,35 @@ internal sealed class IngressSimulation(MigrationContext context)
     ];
 
     /// <summary>Translates Ingresses that have distinct names, as if they all requested a class.</summary>
-    public TranslationResult Translate(
-        IReadOnlyList<Ingress> ingresses, IngressClass ingressClass, bool allowsExternalNames)
+    public TranslationResult Translate(IEnumerable<Ingress> ingresses, IngressClass ingressClass, ClassPolicy? policy)
     {
-        var ports = ingresses.SelectMany(GetReferencedPorts).ToLookup(entry => entry.Service, entry => entry.Port);
         var members = ingresses.Select(
             ingress => ingress with { Spec = ingress.Spec with { IngressClassName = ingressClass.Metadata.Name } });
-        var objects = CreateObjects(ingressClass, [.. members], key => ports[key]);
-        return Translator.Translate(objects with { AllowsExternalNames = allowsExternalNames });
+        return Translator.Translate(CreateObjects(ingressClass, [.. members], policy));
     }
 
     /// <summary>Returns the problems that the gateway controller would report for a class's annotations.</summary>
     public IEnumerable<Diagnostic> ValidateClass(IngressClass ingressClass) =>
-        Translator.Translate(CreateObjects(ingressClass, [], _ => []) with { FindService = _ => null })
+        Translator.Translate(CreateObjects(ingressClass, [], policy: null) with { FindService = _ => null })
             .Ingresses.Classes[ingressClass.Metadata.Name].Problems;
 
-    /// <summary>Returns whether the input has a Service that is usable only with the operator's consent.</summary>
-    public bool IsExternalName(ObjectKey key) => services[key].Any(service => service.Spec.Type == "ExternalName");
+    /// <summary>Returns whether a Service needs a consent that the operator has not given.</summary>
+    public bool IsForbiddenExternalName(ObjectKey key) =>
+        !AllowsExternalNames && services[key].Any(service => service.Spec.Type == "ExternalName");
 
     /// <summary>Returns the errors because of which a class's default policy would be rejected.</summary>
     public IEnumerable<Diagnostic> ValidateClassPolicy(JsonObject spec)
     {
-        var key = new ObjectKey(ComponentNamespace, "converted");
-        var (parsed, invalidField) = Read(new JsonObject { ["spec"] = spec.DeepClone() }, Kinds.TrafficPolicy);
-        if (parsed is null)
+        var policy = new ClassPolicy("converted", spec);
+        if (Read(policy.ToJson(), Kinds.TrafficPolicy).InvalidField is { } invalidField)
         {
             var detail = $"The value of {invalidField} has the wrong type.";
             return [RoutingReason.Invalid.ToDiagnostic(detail, "Correct the value.")];
         }
 
-        var policy = parsed with { Metadata = new ObjectMeta { Namespace = key.Namespace, Name = key.Name } };
-        var parameters = new IngressClassParameters(
-            Kinds.TrafficPolicy.Group, Kinds.TrafficPolicy.Kind, key.Name, key.Namespace, "Namespace");
-        var ingressClass = new IngressClass
-        {
-            Metadata = new ObjectMeta { Name = DefaultClass },
-            Spec = new IngressClassSpec(ControllerNames.Ingress, parameters),
-        };
-        List<PolicyServiceReference?> candidates =
-            [policy.Spec.ExternalAuth?.BackendRef, policy.Spec.ErrorPages?[0].Body?.BackendRef];
-        var backends = candidates.OfType<PolicyServiceReference>().ToList();
-        var objects = CreateObjects(
-            ingressClass, [], _ => backends.Select(backend => new IngressServicePort(Number: backend.Port)));
-        var result = Translator.Translate(objects with
-        {
-            TrafficPolicies = [policy],
-            ReferenceGrants = [.. backends.Select(backend => Read(CreateGrant(backend), Kinds.ReferenceGrant).Value!)],
-            AllowsExternalNames = true,
-        });
-        return result.TrafficPolicies[key].Diagnostics.Where(diagnostic => diagnostic.IsError);
+        var result = Translator.Translate(CreateObjects(ChartClass, [], policy) with { AllowsExternalNames = true });
+        return result.TrafficPolicies[policy.Key].Diagnostics.Where(diagnostic => diagnostic.IsError);
     }
-
-    /// <summary>Creates the ReferenceGrant that allows a class's default policy to reference a Service.</summary>
-    public static JsonObject CreateGrant(PolicyServiceReference service) => new()
-    {
-        ["apiVersion"] = Kinds.ReferenceGrant.ApiVersion,
-        ["kind"] = Kinds.ReferenceGrant.Kind,
-        ["metadata"] = new JsonObject { ["name"] = $"clarion-{service.Name}", ["namespace"] = service.Namespace },
-        ["spec"] = new JsonObject
-        {
-            ["from"] = new JsonArray(new JsonObject
-            {
-                ["group"] = Kinds.TrafficPolicy.Group,
-                ["kind"] = Kinds.TrafficPolicy.Kind,
-                ["namespace"] = ComponentNamespace,
-            }),
-            ["to"] = new JsonArray(new JsonObject { ["group"] = "", ["kind"] = "Service", ["name"] = service.Name }),
-        },
-    };
 
     private static IEnumerable<(ObjectKey Service, IngressServicePort Port)> GetReferencedPorts(Ingress ingress)
     {
@@ -159,23 +124,34 @@ internal sealed class IngressSimulation(MigrationContext context)
             yield return (defaultBackend, new IngressServicePort(Number: 80));
     }
 
-    private GatewayObjects CreateObjects(
-        IngressClass ingressClass,
-        IReadOnlyList<Ingress> ingresses,
-        Func<ObjectKey, IEnumerable<IngressServicePort>> getReferencedPorts) => GatewayObjects.Empty with
+    private GatewayObjects CreateObjects(IngressClass ingressClass, List<Ingress> ingresses, ClassPolicy? policy)
+    {
+        var policyPorts = (policy?.GetBackends() ?? []).Select(backend => (
+            Service: new ObjectKey(backend.Namespace ?? "", backend.Name),
+            Port: new IngressServicePort(Number: backend.Port)));
+        var ports = ingresses.SelectMany(GetReferencedPorts).Concat(policyPorts)
+            .ToLookup(entry => entry.Service, entry => entry.Port);
+        var policyGrants = (policy?.CreateGrants() ?? []).Select(grant => Read(grant, Kinds.ReferenceGrant).Value!);
+        var spec = ingressClass.Spec with { Parameters = policy?.Parameters };
+        return GatewayObjects.Empty with
         {
-            Ingress = new IngressObjects([ingressClass], ingresses, ComponentNamespace)
+            Ingress = new IngressObjects([ingressClass with { Spec = spec }], ingresses, ComponentNamespace)
             {
                 Ownerships = ownershipsByClass[ingressClass.Metadata.Name],
+                ParseCertificate = Secrets.ParseCertificate,
+                ParseCaBundle = context.Input.ParseCaBundle,
             },
-            ReferenceGrants = grants,
-            FindService = key => services[key].FirstOrDefault() ?? AssumeService(key, getReferencedPorts(key)),
+            TrafficPolicies = policy is null ? [] : [Read(policy.ToJson(), Kinds.TrafficPolicy).Value!],
+            ReferenceGrants = [.. grants, .. policyGrants],
+            AllowsExternalNames = AllowsExternalNames,
+            FindService = key => services[key].FirstOrDefault() ?? AssumeService(key, ports[key]),
             FindCertificate = Secrets.FindCertificate,
             TlsSecretExists = Secrets.Exists,
             FindSecretContent = Secrets.FindContent,
             FindConfigMapContent = _ => ObjectContent.Unknown,
             FindProxyPort = (_, port) => port,
         };
+    }
 
     private Service? AssumeService(ObjectKey key, IEnumerable<IngressServicePort> references)
     {

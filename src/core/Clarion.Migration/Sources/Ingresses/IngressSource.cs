@@ -36,7 +36,11 @@ internal sealed class IngressSource : IMigrationSource
         var secrets = manifests.Installations.Select(entry => entry.Arguments.FindKey("default-ssl-certificate"))
             .OfType<ObjectKey>()
             .Concat(CreateReports(context).Select(Read).SelectMany(candidate => candidate?.Secrets ?? []));
-        return manifests.References.Concat(secrets.Select(IngressSecrets.Resource.WithKey));
+        var policies = IngressSimulation.ReadAll(context, Kinds.IngressClass).Select(entry => entry.Spec.Parameters)
+            .Where(parameters => parameters?.Kind == ClassPolicy.Resource.Kind)
+            .Select(parameters => new ObjectKey(parameters!.Namespace ?? "", parameters.Name ?? ""));
+        return manifests.References.Concat(secrets.Select(IngressSecrets.Resource.WithKey))
+            .Concat(policies.Select(ClassPolicy.Resource.WithKey));
     }
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)
@@ -60,10 +64,12 @@ internal sealed class IngressSource : IMigrationSource
                 CheckCertificates(candidate, plan);
             }
 
-            plan.Complete();
+            plan.Complete(context);
         }
 
-        return [.. plans.SelectMany(plan => plan.Reports), .. manifests.Ignored, .. reports];
+        var controllers = plans.Where(plan => plan.Installation is not null).SelectMany(plan => plan.Reports);
+        var otherClasses = plans.Where(plan => plan.Installation is null).SelectMany(plan => plan.Reports);
+        return [.. controllers, .. manifests.Ignored, .. reports, .. otherClasses];
     }
 
     private static List<ObjectReport> CreateReports(MigrationContext context) =>
@@ -108,9 +114,8 @@ internal sealed class IngressSource : IMigrationSource
 
     private static void Translate(IngressSimulation simulation, List<IngressCandidate> candidates, ClassPlan plan)
     {
-        ClassPermissions.Grant(simulation, plan, candidates);
-        var ingresses = candidates.ConvertAll(candidate => candidate.Ingress);
-        var result = simulation.Translate(ingresses, plan.CreateFinalClass(), allowsExternalNames: true);
+        var ingresses = candidates.Select(candidate => candidate.Ingress);
+        var result = simulation.Translate(ingresses, plan.CreateFinalClass(), plan.Policy);
         var isNginx = plan.IsNginx;
         var className = plan.OldNames.FirstOrDefault(name => name != IngressClassSelector.NoClassName);
         ListSharedHosts(candidates, result.Ingresses, className);
@@ -126,7 +131,7 @@ internal sealed class IngressSource : IMigrationSource
             var route = IngressNames.GetName(candidate.Key);
             var losesHost = candidate.Ingress.Spec.Rules.Any(
                 rule => !servedHosts.Contains((route, rule.Host?.ToLowerInvariant() ?? "")));
-            ReportProblems(candidate, served, denied.Contains(route), losesHost, isNginx);
+            ReportProblems(candidate, served, denied.Contains(route), losesHost, plan);
             if (isNginx)
                 review.Report(candidate.Ingress, candidate.Settings, candidate.Report);
         }
@@ -162,7 +167,7 @@ internal sealed class IngressSource : IMigrationSource
     ];
 
     private static void ReportProblems(
-        IngressCandidate candidate, IngressResult served, bool failsClosed, bool losesHost, bool isNginx)
+        IngressCandidate candidate, IngressResult served, bool failsClosed, bool losesHost, ClassPlan plan)
     {
         const string Rejection = "Clarion would reject all requests.";
         var report = candidate.Report;
@@ -179,7 +184,7 @@ internal sealed class IngressSource : IMigrationSource
                     },
                     LossImpact.AccessControl);
             }
-            else if (isNginx && IsIgnoredByNginx(problem))
+            else if (plan.IsNginx && IsIgnoredByNginx(problem))
             {
                 report.Notes.Add($"{diagnostic.Message} ingress-nginx ignores it too, so you can remove it.");
             }
@@ -194,20 +199,43 @@ internal sealed class IngressSource : IMigrationSource
         }
 
         foreach (var problem in served.Problems.Except(served.AnnotationProblems))
-            report.Lose(problem, GetImpact(problem, served.ControlsAccess, losesHost));
-        if (isNginx)
+        {
+            var impact = problem.Code switch
+            {
+                // An Ingress that loses a host no longer protects its paths, and another Ingress serves them.
+                nameof(RoutingReason.HostNotOwned) when served.ControlsAccess => LossImpact.AccessControl,
+                nameof(RoutingReason.IngressConflict) when served.ControlsAccess && losesHost =>
+                    LossImpact.AccessControl,
+                // The old controller also serves a duplicate path only once.
+                nameof(RoutingReason.IngressConflict) => LossImpact.Setting,
+                nameof(RoutingReason.InvalidCertificateRef) when !plan.HasDefaultCertificate => LossImpact.Invalid,
+                _ when problem.Effect == DiagnosticEffect.Rejected || NeedsPermission(problem) => LossImpact.Invalid,
+                _ => LossImpact.Setting,
+            };
+            report.Lose(NeedsPermission(problem) ? DescribeDecision(problem, plan) : problem, impact);
+        }
+
+        if (plan.IsNginx)
             NginxRequestSettings.CheckIngress(candidate.Ingress, candidate.Settings, report);
-        if (failsClosed && !report.LosesAccessControl)
-            report.Lose("", Rejection, "Resolve the other problems of the Ingress.", LossImpact.AccessControl);
+        if (failsClosed && !report.LosesAccessControl && !served.Problems.Any(NeedsPermission))
+        {
+            var problem = RoutingReason.Invalid.ToDiagnostic(Rejection, "Resolve the other problems of the Ingress.");
+            report.Lose(problem with { Effect = DiagnosticEffect.FailsClosed }, LossImpact.AccessControl);
+        }
     }
 
-    /// <summary>An Ingress that loses a host no longer protects its paths, and another Ingress serves them.</summary>
-    private static LossImpact GetImpact(Diagnostic problem, bool controlsAccess, bool losesHost) => problem.Code switch
+    private static bool NeedsPermission(Diagnostic problem) => problem
+        is { Code: nameof(RoutingReason.RefNotPermitted), Related.Kind: "IngressClass" }
+        or { Code: nameof(RoutingReason.InvalidKind) };
+
+    /// <summary>Leaves a permission to the operator, because any tenant can write an Ingress that needs it.</summary>
+    private static Diagnostic DescribeDecision(Diagnostic problem, ClassPlan plan)
     {
-        nameof(RoutingReason.HostNotOwned) => controlsAccess ? LossImpact.AccessControl : LossImpact.Invalid,
-        nameof(RoutingReason.IngressConflict) when controlsAccess && losesHost => LossImpact.AccessControl,
-        _ => LossImpact.Setting,
-    };
+        var place = problem.Related is { Kind: "IngressClass" } && plan.Existing is null
+            ? $" IngressClass {plan.Name} needs the annotation, not the Helm value."
+            : "";
+        return problem with { Fix = $"{problem.Fix}{place} The output leaves this decision to you." };
+    }
 
     private static bool IsIgnoredByNginx(AnnotationProblem problem)
     {
@@ -245,7 +273,7 @@ internal sealed class IngressSource : IMigrationSource
 
     private static void CheckSecrets(IngressCandidate candidate, IngressSecrets secrets, bool isCluster)
     {
-        const string Detail = "The keys and password hash formats of the referenced Secrets were not checked.";
+        const string Detail = "The certificates and password hashes in the referenced Secrets were not checked.";
         if (candidate.Secrets.All(secrets.IsChecked))
             return;
         if (isCluster)
@@ -258,8 +286,7 @@ internal sealed class IngressSource : IMigrationSource
     {
         const string Annotation = IngressClassAnnotations.DefaultCertificate;
         var settings = candidate.Settings;
-        var hasDefault = plan.CreateFinalClass().Metadata.Annotations!.ContainsKey(Annotation);
-        if (hasDefault || settings.IsPassthrough || !settings.Redirects.ForcesSsl
+        if (plan.HasDefaultCertificate || settings.IsPassthrough || !settings.Redirects.ForcesSsl
             || candidate.Ingress.Spec.Tls.Count > 0)
             return;
         candidate.Report.Lose("spec.tls", "The Ingress redirects to HTTPS but has no certificate.",

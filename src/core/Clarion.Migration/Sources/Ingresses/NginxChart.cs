@@ -94,16 +94,16 @@ internal static class NginxChart
             yield return $"{value}".Length == 0 ? $"--{name}" : $"--{name}={value}";
     }
 
-    private static IEnumerable<NginxService> GetServices(JsonObject? service, string path)
+    private static IEnumerable<ControllerService> GetServices(JsonObject? service, string path)
     {
         if (!IsEnabled(service, byDefault: true))
             yield break;
         var type = FindText(service, "type") ?? "LoadBalancer";
         if (IsEnabled(service.GetObject("external"), byDefault: true))
-            yield return new NginxService(path, type, service, service.GetObject("annotations"));
+            yield return new ControllerService(path, type, service, service.GetObject("annotations"));
         if (service.GetObject("internal") is { } second && IsEnabled(second))
         {
-            yield return new NginxService(
+            yield return new ControllerService(
                 $"{path}.internal", FindText(second, "type") ?? type, second, second.GetObject("annotations"));
         }
     }

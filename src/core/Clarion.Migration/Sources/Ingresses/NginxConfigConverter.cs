@@ -1,9 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Clarion.Api;
 using Clarion.Api.Meta;
-using Clarion.Api.Policies;
-using Clarion.Model.Legacy.Migration;
 using Clarion.Schemas;
 using Clarion.Translation.Ingresses.Nginx;
 
@@ -20,7 +17,8 @@ internal sealed class NginxConfigConverter(
     private readonly JsonObject spec = [];
 
     /// <param name="name">The name of the policy.</param>
-    public void Convert(string name)
+    /// <returns>The policy, or null if it would be empty.</returns>
+    public ClassPolicy? Convert(string name)
     {
         Add("sourceRanges", ConvertSourceRanges(), LossImpact.AccessControl);
         Add("externalAuth", ConvertGlobalAuth(), LossImpact.AccessControl);
@@ -37,24 +35,18 @@ internal sealed class NginxConfigConverter(
         NginxRequestSettings.CheckKeys(reader);
         reader.ReportUnreadKeys();
         ReportDefaults();
-        if (spec.Count == 0)
-            return;
 
-        var policy = context.CreateObject(Kinds.TrafficPolicy.ApiVersion, Kinds.TrafficPolicy.Kind, name);
-        policy["metadata"]!["namespace"] = IngressSimulation.ComponentNamespace;
-        policy["spec"] = spec;
-        var typed = IngressSimulation.Read(policy, Kinds.TrafficPolicy).Value!.Spec;
-        PolicyServiceReference?[] backends = [typed.ExternalAuth?.BackendRef, typed.ErrorPages?[0].Body?.BackendRef];
-        foreach (var backend in backends.OfType<PolicyServiceReference>())
+        // The owner of a Service chooses its type, so the type must not make the output grant a permission.
+        var policy = new ClassPolicy(name, spec);
+        var services = policy.GetBackends().Select(backend => new ObjectKey(backend.Namespace ?? "", backend.Name));
+        foreach (var service in services.Where(simulation.IsForbiddenExternalName))
         {
-            report.Output.Add(new MigratedObject(IngressSimulation.CreateGrant(backend), []));
-            report.Notes.Add("The ReferenceGrant in the output requires the Gateway API CRDs.");
-            var service = new ObjectKey(backend.Namespace ?? "", backend.Name);
-            if (simulation.IsExternalName(service))
-                report.HelmValues[ClassPermissions.ExternalNamesValue] = true;
+            report.Lose(installation.Path, $"The policy uses Service {service}, which has the type ExternalName.",
+                "Set the Helm value gateway.allowExternalNames if all namespaces may use servers outside the cluster.",
+                LossImpact.Invalid);
         }
 
-        report.Output.Add(new MigratedObject(policy, []));
+        return spec.Count > 0 ? policy : null;
     }
 
     private static JsonObject CreateBackend(ObjectKey service, long port) =>
@@ -265,7 +257,7 @@ internal sealed class NginxConfigConverter(
             if (entries is null)
             {
                 reader.Lose(key, $"The input has no ConfigMap {reference} with headers.",
-                    "Save both ConfigMaps in files, and check those files.");
+                    "Save both ConfigMaps in files, and check those files.", LossImpact.NotChecked);
             }
         }
 

@@ -23,7 +23,7 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
     public bool DeclaresDefaultClass { get; init; }
 
     /// <summary>The Services that select the controller's pods, or null if the pods are unknown.</summary>
-    public IReadOnlyList<NginxService>? Services { get; init; }
+    public IReadOnlyList<ControllerService>? Services { get; init; }
 
     /// <summary>Returns whether an object's name or labels suggest that it is a part of ingress-nginx.</summary>
     public static bool BelongsToNginx(InputObject item)
@@ -48,16 +48,13 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
     }
 
     /// <summary>Returns the class names that the controller serves, starting with its main class.</summary>
-    public List<string> GetClassNames(IReadOnlyList<IngressClass> classes, IEnumerable<Ingress> ingresses)
+    public List<string> GetClassNames(IReadOnlyList<IngressClass> classes)
     {
         var names = DeclaredClasses
             .Union(classes.Where(Arguments.Selects).Select(entry => entry.Metadata.Name)).ToList();
 
-        // Most controllers keep the default of --ingress-class, so it counts only if an Ingress depends on it.
-        var isLegacyClassUsed = ingresses.Any(ingress => ingress.Spec.IngressClassName is null
-            && ingress.Metadata.Annotations?.GetValueOrDefault(IngressClassSelector.LegacyAnnotation)
-                == Arguments.LegacyClass);
-        if (names.Count == 0 || (isLegacyClassUsed && !names.Contains(Arguments.LegacyClass)))
+        // Most controllers keep the default of --ingress-class, which can name the class of another controller.
+        if (names.Count == 0)
             names.Add(Arguments.LegacyClass);
         var defaultName = new IngressClassSelector(classes).GetRequestedName(new Ingress());
         if (DeclaresDefaultClass || names.Contains(defaultName ?? "") || Arguments.WatchesIngressesWithoutClass)
@@ -65,9 +62,3 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
         return names;
     }
 }
-
-/// <summary>A Service of ingress-nginx, or the Helm values that have the same fields.</summary>
-/// <param name="Path">The location of <paramref name="Spec"/>, for the report.</param>
-/// <param name="Item">The Service, or null for Helm values.</param>
-internal sealed record NginxService(
-    string Path, string Type, JsonObject? Spec, JsonObject? Annotations, InputObject? Item = null);

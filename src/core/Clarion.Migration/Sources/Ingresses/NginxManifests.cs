@@ -124,9 +124,7 @@ internal sealed class NginxManifests
         var published = arguments.FindKey("publish-service");
         var services = context.Input.Objects.Where(workload.IsSelectedBy)
             .OrderByDescending(service => service.Name == published?.Name)
-            .Select(service => new NginxService(
-                service.Title, service.Spec.GetString("type") ?? "ClusterIP", service.Spec, service.Annotations,
-                service));
+            .Select(ControllerService.Read);
         Installations.Add(new NginxInstallation(configMap ?? workload.Item, config, "data")
         {
             Report = report,

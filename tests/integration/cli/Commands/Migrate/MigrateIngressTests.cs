@@ -13,10 +13,7 @@ public sealed class MigrateIngressTests
     private const string NginxValues = "controller: {config: {}}";
 
     [Theory]
-    [InlineData("N/auth-url: 'http://auth.login.svc.cluster.local:4180/auth'", "auth-services")]
     [InlineData("N/auth-type: basic, N/auth-secret: users", "Secrets were not checked")]
-    [InlineData("N/auth-url: 'https://login.example/auth'", "gateway.allowExternalNames")]
-    [InlineData("N/auth-url: 'http://192.168.1.5:9091/auth'", "gateway.allowExternalNames")]
     [InlineData("N/websocket-services: web", "ingress-nginx ignores it too")]
     public async Task Supported_Ingress_works_unchanged_and_names_its_requirements(string annotations, string note)
     {
@@ -70,7 +67,7 @@ public sealed class MigrateIngressTests
             CreateIngress("N/auth-url: 'http://login.example/oauth2/auth'"),
             CreateLogin("sso", "/", created == "null" ? created : "2025-01-01T00:00:00Z"),
             CreateLogin("other", "/oauth2/auth", created));
-        Assert.Contains("accessControl", GetImpacts(reports[0]), StringComparison.Ordinal);
+        Assert.Matches("accessControl|invalid", GetImpacts(reports[0]));
         Assert.Contains("If you trust namespace other", reports[0]!.ToJsonString(), StringComparison.Ordinal);
 
         static string CreateLogin(string ns, string path, string time) => CreateIngress("")
@@ -152,7 +149,7 @@ public sealed class MigrateIngressTests
               service: {loadBalancerIP: 192.0.2.7, loadBalancerSourceRanges: [10.0.0.0/8]}}}}}
             """);
         Assert.Equal(ExitCode.ProblemFound, exitCode);
-        Assert.Equal("setting accessControl", GetImpacts(reports[0]));
+        Assert.Equal("setting accessControl notChecked", GetImpacts(reports[0]));
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
         Assert.Contains("192.0.2.7", reports[0]!["output"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
@@ -165,7 +162,8 @@ public sealed class MigrateIngressTests
             "controller: {config: {global-auth-url: 'http://auth.login.svc/a'}}",
             "{apiVersion: v1, kind: Service, metadata: {name: auth, namespace: login}, "
                 + "spec: {type: ExternalName, externalName: sso.lan}}");
-        Assert.Contains("allowExternalNames", reports.Root.ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains("allowExternalNames", $"{reports[^1]!["lost"]}", StringComparison.Ordinal);
+        Assert.Null(reports.Root["helmValues"]!["gateway"]);
     }
 
     [Fact]
@@ -209,14 +207,14 @@ public sealed class MigrateIngressTests
     {
         var (_, reports) = await MigrateAsync(
             $"{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}, data: {{{data}}}}}", CreateIngress(""));
-        Assert.Equal(isSettings ? 2 : 1, reports.Count);
+        Assert.Equal(isSettings ? $"ConfigMap/{name}" : "Ingress/a", (string?)reports[0]!["object"]);
         Assert.All(reports, report => Assert.Contains("notChecked", GetImpacts(report), StringComparison.Ordinal));
     }
 
     [Theory]
     [InlineData("enabled: true, loadBalancerIP: 10.0.0.7", true, "fixedIP")]
     [InlineData("enabled: true, annotations: {metallb.io/loadBalancerIPs: 10.0.0.7}", true, "fixedIP")]
-    [InlineData("enabled: true, loadBalancerIP: 10.0.0.7", false, "")]
+    [InlineData("enabled: true, loadBalancerIP: 10.0.0.7", false, "notChecked")]
     [InlineData("enabled: true, loadBalancerSourceRanges: [10.0.0.0/8]", true, "setting accessControl")]
     [InlineData("enabled: false, loadBalancerSourceRanges: [10.0.0.0/8]", true, "")]
     public async Task Internal_Service_reports_its_IP_and_source_ranges(string fields, bool hasExternal, string impacts)

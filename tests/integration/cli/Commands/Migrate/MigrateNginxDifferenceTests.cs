@@ -75,7 +75,7 @@ public sealed class MigrateNginxDifferenceTests
         var reports = await MigrateAsync(
             CreateIngress(other), CreateIngress(annotations, "b"), CreateIngress(annotations, "c", "other.example"));
 
-        Assert.Equal([false, true, false], reports.Select(report => Mentions(report!, phrase)));
+        Assert.Equal([false, true, false, false], reports.Select(report => Mentions(report!, phrase)));
     }
 
     [Theory]

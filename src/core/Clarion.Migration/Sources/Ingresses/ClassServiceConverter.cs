@@ -4,14 +4,13 @@ using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
-/// <summary>Gives a class the IP and the pool of ingress-nginx's Service, and reports its other settings.</summary>
-internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan plan, ObjectReport report)
+/// <summary>Gives a class the IP and the pool of the old Service, and reports its other settings.</summary>
+internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan plan, ObjectReport report)
 {
-    private const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
-
     private static readonly string[] PoolAnnotations = ["metallb.io/address-pool", "metallb.universe.tf/address-pool"];
 
-    public void Convert(IReadOnlyList<NginxService> services)
+    /// <summary>Converts or reports all Services of ingress-nginx.</summary>
+    public void Convert(IReadOnlyList<ControllerService> services)
     {
         var main = services.FirstOrDefault(service => service.Type == "LoadBalancer");
         if (main is null)
@@ -31,26 +30,20 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
         }
     }
 
-    private static List<string> GetAddresses(JsonObject? spec, JsonObject? annotations, InputObject? item)
+    /// <summary>Converts the Service that the class replaces. The allocator checks the result later.</summary>
+    public void ConvertMain(ControllerService service)
     {
-        var status = item?.Json.GetObject("status").GetObject("loadBalancer").GetArray("ingress");
-        return
-        [
-            .. status.EnumerateObjects().Select(entry => entry.GetString("ip"))
-                .Concat(ServiceSource.RequestAnnotations.Select(name => annotations?[name]?.ToString()))
-                .Append(spec?["loadBalancerIP"]?.ToString())
-                .SelectMany(list => list?.Split(',', StringSplitOptions.TrimEntries) ?? [])
-                .Where(text => text.Length > 0)
-                .Select(text => IpAddress.TryParse(text, out var address) ? $"{address}" : text).Distinct(),
-        ];
-    }
+        if (service.Item is { } item)
+        {
+            var replaced = context.GetReport(item);
+            replaced.IsProxyService = true;
+            replaced.NewService = null;
+        }
 
-    private void ConvertMain(NginxService service)
-    {
         var addresses = new List<IpAddress>();
         var pool = PoolAnnotations.Select(name => service.Annotations.GetString(name)).OfType<string>()
             .FirstOrDefault();
-        foreach (var text in GetAddresses(service.Spec, service.Annotations, service.Item))
+        foreach (var text in service.GetAddresses())
         {
             if (!IpAddress.TryParse(text, out var address) || addresses.Exists(other => other.Family == address.Family))
             {
@@ -60,8 +53,7 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
             }
 
             addresses.Add(address);
-            pool = CheckPool(service, address) ?? pool;
-            CheckSharing(service, text);
+            pool = context.GetPools().Find(candidate => candidate.Contains(address))?.Name.ToString() ?? pool;
         }
 
         if (addresses.Count > 0)
@@ -75,7 +67,7 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
         }
         else
         {
-            report.Notes.Add("The pool of ingress-nginx's IP is unknown, so the class gets its first IP from any pool. "
+            report.Notes.Add("The pool of the old IP is unknown, so the class gets its first IP from any pool. "
                 + $"For internal sites, select a pool with {IngressClassAnnotations.ServiceAnnotations}.");
         }
 
@@ -83,46 +75,10 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
         ReportPorts(service);
     }
 
-    /// <returns>The name of the pool that contains the address, or null.</returns>
-    private string? CheckPool(NginxService service, IpAddress address)
+    private void ReportAnnotations(ControllerService service)
     {
-        const string Namespace = IngressSimulation.ComponentNamespace;
-        var pools = context.GetPools();
-        var pool = pools.Find(candidate => candidate.Contains(address));
-        if (pool is null && context.ArePoolsKnown)
-        {
-            report.Lose(service.Path, $"No pool contains {address}, so the class cannot take over this IP.",
-                $"Add {address}/{address.BitCount} to an IPAddressPool.", LossImpact.FixedIP);
-        }
-        else if (pool?.Allocation is { } allocation)
-        {
-            var allowsNamespace = allocation.Namespaces.Contains(Namespace)
-                || (allocation.Namespaces.IsEmpty && allocation.NamespaceSelectors.IsEmpty);
-            if (!allowsNamespace || !allocation.ServiceSelectors.IsEmpty)
-            {
-                report.Lose(service.Path, $"Pool \"{pool.Name}\" reserves {address} for selected Services.",
-                    $"Allow the Services of namespace {Namespace} in its serviceAllocation.", LossImpact.FixedIP);
-            }
-        }
-
-        return pool?.Name.ToString();
-    }
-
-    private void CheckSharing(NginxService service, string address)
-    {
-        foreach (var other in context.Input.Objects.Where(item => item.Kind == "Service" && item != service.Item))
-        {
-            var isReplacement = other.Namespace == IngressSimulation.ComponentNamespace;
-            if (isReplacement || !GetAddresses(other.Spec, other.Annotations, other).Contains(address))
-                continue;
-            report.Lose(service.Path, $"The class cannot take over {address} while {other.Title} shares it.",
-                "Move that Service to another IP.", LossImpact.FixedIP);
-        }
-    }
-
-    private void ReportAnnotations(NginxService service)
-    {
-        string[] handled = [.. ServiceSource.RequestAnnotations, .. PoolAnnotations, SourceRangesAnnotation];
+        string[] handled =
+            [.. ServiceSource.RequestAnnotations, .. PoolAnnotations, ControllerService.SourceRangesAnnotation];
         foreach (var name in (service.Annotations ?? []).Select(entry => entry.Key).Except(handled))
         {
             // A copy of external-dns's annotations would publish the temporary IP.
@@ -135,7 +91,7 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
         }
     }
 
-    private void ReportPorts(NginxService service)
+    private void ReportPorts(ControllerService service)
     {
         var ports = service.Spec.GetArray("ports").EnumerateObjects().Select(port => $"{port["port"]}").ToList();
         if (service.Item is null && service.Spec.GetBoolean("enableHttp") != false)
@@ -149,19 +105,18 @@ internal sealed class NginxServiceConverter(MigrationContext context, ClassPlan 
             "Check that your sites may be reachable on both ports, or use a Gateway.", LossImpact.NotChecked);
     }
 
-    private void ReportAdditional(NginxService service)
+    private void ReportAdditional(ControllerService service)
     {
-        var addresses = GetAddresses(service.Spec, service.Annotations, service.Item);
+        var addresses = service.GetAddresses();
         var suffix = addresses.Count > 0 ? $" with the IP {string.Join(',', addresses)}" : "";
         report.Lose(service.Path, $"The class has one Service, and does not replace this {service.Type}{suffix}.",
             "Move its clients to the IP of the class, or use a separate IngressClass for them.",
             addresses.Count > 0 ? LossImpact.FixedIP : LossImpact.Setting);
     }
 
-    private void ReportRestrictions(NginxService service)
+    private void ReportRestrictions(ControllerService service)
     {
-        if (service.Spec.GetArray("loadBalancerSourceRanges") is { Count: > 0 }
-            || service.Annotations?[SourceRangesAnnotation] is not null)
+        if (service.GetSourceRanges().Length > 0)
         {
             report.Lose($"{service.Path}.loadBalancerSourceRanges",
                 "The source ranges of ingress-nginx's Service do not apply to the Service of Clarion's IngressClass.",

@@ -1,0 +1,89 @@
+using System.Text.Json.Nodes;
+using Clarion.Api.Vocabulary;
+using Clarion.Migration.Sources.Proxies;
+using Clarion.Schemas;
+using Clarion.Translation.Exposure;
+
+namespace Clarion.Migration.Sources.Ingresses;
+
+/// <summary>Gives the class of a controller with unknown settings the IP and source ranges of its Service.</summary>
+internal sealed class OtherControllers(MigrationContext context, IngressSimulation simulation)
+{
+    private const string ReleaseLabel = "app.kubernetes.io/instance";
+
+    private readonly List<Workload> workloads = [.. Workload.FindAll(context)];
+
+    /// <param name="plans">The plans whose only report is on the old IngressClass.</param>
+    public void Convert(List<ClassPlan> plans)
+    {
+        var services = context.Input.Objects.Where(MayServeIngresses).ToList();
+        var matches = plans.ToDictionary(plan => plan, plan => FindServices(plan.Reports[0].Input, services));
+        foreach (var (plan, found) in matches)
+        {
+            // A guess could put an internal class on a public IP.
+            if (found is [var service] && matches.Values.Count(other => other.Contains(service)) == 1)
+                ConvertService(plan, ControllerService.Read(service));
+            else
+                ReportUnknownService(plan, found);
+        }
+    }
+
+    private static string? FindLabel(InputObject item, string name) =>
+        item.Json.GetObject("metadata").GetObject("labels").GetString(name);
+
+    private static void ReportUnknownService(ClassPlan plan, List<InputObject> candidates)
+    {
+        var addresses = plan.Ingresses.SelectMany(ingress => ingress.Report.Input.GetStatusAddresses())
+            .Union(candidates.SelectMany(service => ControllerService.Read(service).GetAddresses())).ToList();
+        var subject = addresses.Count > 0 ? string.Join(" or ", addresses) : "the old IP";
+        plan.Reports[0].Lose("",
+            $"The Service of the class is unknown, so the new class does not get {subject}.",
+            $"Set {IngressClassAnnotations.LoadBalancerIPs} on the new class, and sourceRanges in its TrafficPolicy.",
+            addresses.Count > 0 && plan.Existing is null ? LossImpact.FixedIP : LossImpact.NotChecked);
+    }
+
+    private bool MayServeIngresses(InputObject item) =>
+        item is { Kind: "Service", Group: "", Namespace: not IngressSimulation.ComponentNamespace }
+        && item.Spec.GetString("type") == "LoadBalancer"
+        && item.Spec.GetArray("ports").EnumerateObjects()
+            .Any(port => port.GetInt64("port") is 80 or 443 && port.GetString("protocol") is null or "TCP")
+        && FindLabel(item, GatewayService.GatewayNameLabel) is null
+        && !context.GetReport(item).IsProxyService
+        && IsTrusted(item);
+
+    /// <summary>Excludes the Services that a tenant has named after a proxy.</summary>
+    private bool IsTrusted(InputObject service) => !context.Input.IsCluster
+        || service.Namespace == Workload.SystemNamespace
+        || workloads.Exists(
+            workload => workload.IsSelectedBy(service) && workload.IsTrusted(context, "ingresses/status"));
+
+    /// <summary>Returns the Services of a class's product and, if both are labeled, of its Helm release.</summary>
+    private List<InputObject> FindServices(InputObject oldClass, List<InputObject> services)
+    {
+        // Some products, such as Cilium, are a proxy only with the suffix.
+        var product = ProxyNames.Find($"{oldClass.Spec["controller"]} {oldClass.Name}-ingress");
+        var release = FindLabel(oldClass, ReleaseLabel);
+        return services.FindAll(service => release is not null && FindLabel(service, ReleaseLabel) is { } other
+            ? other == release && (product is null || IsOfProduct(service, product))
+            : product is not null && IsOfProduct(service, product));
+    }
+
+    private bool IsOfProduct(InputObject service, string product) => ProxyNames.Find(service) == product
+        || workloads.Exists(workload => workload.IsSelectedBy(service) && workload.Product == product);
+
+    private void ConvertService(ClassPlan plan, ControllerService service)
+    {
+        var report = plan.Reports[0];
+        new ClassServiceConverter(context, plan, report).ConvertMain(service);
+        report.Notes.Add($"IngressClass {plan.Name} gets the IP and the source ranges of {service.Path}. They do not "
+            + "apply to Gateways or to other classes.");
+        if (service.GetSourceRanges() is not { Length: > 0 } ranges)
+            return;
+        var spec = new JsonObject();
+        spec.GetOrAddObject("sourceRanges")["allow"] = MigrationContext.ToArray(ranges);
+        var errors = simulation.ValidateClassPolicy(spec).ToList();
+        errors.ForEach(error => report.Lose(error, LossImpact.AccessControl));
+        if (errors.Count == 0)
+            plan.Policy = new ClassPolicy(plan.Name, spec);
+    }
+}

@@ -1,0 +1,181 @@
+using System.Text.Json.Nodes;
+using Clarion.CommandLine;
+using Clarion.Output;
+using Clarion.Tests.Integration.Commands.Reading;
+using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
+
+namespace Clarion.Tests.Integration.Commands.Migrate;
+
+/// <summary>Tests that a converted class grants no permission, opens no site and loses no IP unreported.</summary>
+public sealed class MigrateClassSafetyTests
+{
+    [Theory]
+    [InlineData("http://auth.login.svc:4180/auth", "auth-services")]
+    [InlineData("https://login.example/auth", "gateway.allowExternalNames")]
+    [InlineData("http://192.168.1.5:9091/auth", "gateway.allowExternalNames")]
+    public async Task Permission_that_an_Ingress_needs_is_reported_and_not_granted(string url, string permission)
+    {
+        var run = await MigrateAsync(Values, CreateIngress("nginx", $"{Nginx}auth-url: '{url}'"));
+        Assert.Equal(GetPlan(await MigrateAsync(Values)), GetPlan(run));
+        Assert.Contains(permission, GetLosses(run.Output, "invalid"));
+    }
+
+    [Theory]
+    [InlineData("clarion-gateway", ExitCode.Success)]
+    [InlineData("blog", ExitCode.ProblemFound)]
+    public async Task External_server_passes_after_the_operator_has_allowed_it(string ns, int exitCode)
+    {
+        var run = await MigrateAsync(Values, CreateIngress("nginx", $"{Nginx}auth-url: 'https://login.example/'"), $$"""
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: {{ns}} },
+             spec: {template: {spec: {containers: [{args: [--allow-external-names]}]} } } }
+            """);
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
+    [Theory]
+    [InlineData("clarion")]
+    [InlineData("invented")]
+    public async Task Ingress_without_an_IngressClass_does_not_enable_the_proxy(string className)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        var before = await RecordedCli.RunAsync(api, "migrate -o json");
+        var run = await RecordedCli.RunAsync(api.Add(CreateIngress(className)), "migrate -o json");
+        Assert.Equal(GetPlan(before), GetPlan(run));
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Legacy_annotation_does_not_add_a_class_to_a_controller()
+    {
+        var run = await MigrateAsync("controller: {ingressClassResource: {name: public}}",
+            CreateIngress("null", "kubernetes.io/ingress.class: nginx"));
+        Assert.Equal("public", FindAnnotation(GetClasses(run.Output)[0], "serve-classes"));
+        Assert.Contains("also serves the annotation", GetLosses(run.Output, "notChecked"));
+    }
+
+    [Theory]
+    [InlineData("sso.example/required: 'true'", "none", "none", null)]
+    [InlineData("", "networkpolicies", "none", null)]
+    [InlineData("", "none", "IngressClass", null)]
+    [InlineData(Nginx + "auth-type: basic, " + Nginx + "auth-secret: missing", "none", "none", "nginx")]
+    public async Task Class_serves_its_Ingresses_only_if_each_is_checked_or_fails_closed(
+        string annotations, string forbidden, string removed, string? served)
+    {
+        await using var api = await StartClusterAsync();
+        api.Add("{kind: NetworkPolicy, metadata: {name: a, namespace: blog}}").Forbid(forbidden).Remove(removed);
+        var run = await RecordedCli.RunAsync(api.Add(CreateIngress("nginx", annotations)), "migrate -o json");
+        Assert.Equal(served, FindAnnotation(Assert.Single(GetClasses(run.Output)), "serve-classes"));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.0/8", ExitCode.Success)]
+    [InlineData("0.0.0.0/0", ExitCode.Inconclusive)]
+    public async Task Second_run_does_not_overwrite_the_policy_of_a_serving_class(string range, int exitCode)
+    {
+        await using var api = await StartClusterAsync();
+        var first = (await RecordedCli.RunAsync(api, "migrate -o json")).Output;
+        foreach (var item in GetOutput(first, "IngressClass").Concat(GetOutput(first, "TrafficPolicy")))
+            api.Add(item.ToJsonString().Replace("10.0.0.0/8", range, StringComparison.Ordinal));
+
+        var run = await RecordedCli.RunAsync(api, "migrate -o json");
+
+        Assert.Empty(GetOutput(run.Output, "TrafficPolicy"));
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Ingress_is_translated_with_the_policy_of_its_class()
+    {
+        var run = await MigrateAsync(
+            "controller: {config: {global-auth-url: 'http://a.b.svc/'}, extraArgs: {enable-ssl-passthrough: true}}",
+            CreateIngress("nginx", $"{Nginx}ssl-passthrough: 'true'"));
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Theory]
+    [InlineData("addresses: [203.0.113.0/24], avoidBuggyIPs: true", "", "fixedIP", "would not get 203.0.113.0")]
+    [InlineData("addresses: [203.0.113.0/32]", "", "invalid", "temporary IP")]
+    [InlineData("addresses: [203.0.113.0/24]", "serviceSelectors: [{matchLabels: {a: old}}]", "announcement", "old")]
+    [InlineData("addresses: [203.0.113.0/24], serviceAllocation: {namespaces: [a]}", "", "fixedIP", "would not get")]
+    public async Task Allocator_checks_the_IPs_of_a_class(string pool, string rule, string impact, string phrase)
+    {
+        var run = await MigrateAsync("controller: {config: {}, service: {loadBalancerIP: 203.0.113.0}}",
+            CreateMetalLb("IPAddressPool", pool), CreateMetalLb("L2Advertisement", rule));
+        Assert.Contains(phrase, GetLosses(run.Output, impact));
+    }
+
+    [Fact]
+    public async Task IP_that_another_Service_shares_is_reported()
+    {
+        var run = await MigrateAsync("controller: {config: {}, service: {loadBalancerIP: 203.0.113.5}}",
+            CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24]"), CreateService("git", "203.0.113.5"));
+        Assert.Contains("203.0.113.5", GetLosses(run.Output, "fixedIP"));
+    }
+
+    [Fact]
+    public async Task Class_of_another_controller_gets_the_IP_and_source_ranges_of_its_release()
+    {
+        var run = await MigrateAsync(
+            CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24]"), CreateIngress("office"),
+            CreateService("traefik-a", "203.0.113.5"), CreateService("traefik-b", "203.0.113.6"), """
+            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: traefik.io/ingress-controller},
+             metadata: {name: office, labels: {app.kubernetes.io/instance: traefik-b}}}
+            """);
+
+        var converted = Assert.Single(GetClasses(run.Output));
+        Assert.Equal("203.0.113.6", FindAnnotation(converted, "load-balancer-ips"));
+        Assert.Null(FindAnnotation(converted, "serve-classes"));
+        var policy = Assert.Single(GetOutput(run.Output, "TrafficPolicy"));
+        Assert.Equal(converted.Spec.Parameters?.Name, (string?)policy["metadata"]!["name"]);
+        Assert.Equal("""{"sourceRanges":{"allow":["10.0.0.0/8"]}}""", policy["spec"]!.ToJsonString());
+        Assert.Contains("203.0.113.5", GetLosses(run.Output, "fixedIP"));
+        Assert.DoesNotContain("203.0.113.6", GetLosses(run.Output, "fixedIP"));
+    }
+
+    [Fact]
+    public async Task Class_with_two_possible_Services_reports_both_IPs()
+    {
+        var run = await MigrateAsync(CreateIngress("traefik"),
+            CreateService("traefik-a", "203.0.113.5"), CreateService("traefik-b", "203.0.113.6"));
+        Assert.Null(FindAnnotation(Assert.Single(GetClasses(run.Output)), "load-balancer-ips"));
+        Assert.Contains("203.0.113.5 or 203.0.113.6", GetLosses(run.Output, "fixedIP"));
+    }
+
+    [Theory]
+    [InlineData("kube-system", "192.0.2.7")]
+    [InlineData("blog", null)]
+    public async Task Only_a_Service_of_the_operator_gives_a_class_its_IP(string ns, string? address)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Add("{kind: IngressClass, metadata: {name: traefik}, spec: {controller: traefik.io/ingress-controller}}")
+            .Add(CreateIngress("traefik")).Add(CreateService("traefik", "192.0.2.7", ns));
+        var run = await RecordedCli.RunAsync(api, "migrate -o json");
+        Assert.Equal(address, FindAnnotation(Assert.Single(GetClasses(run.Output)), "load-balancer-ips"));
+    }
+
+    [Theory]
+    [InlineData("shop.example", "^$")]
+    [InlineData("other.example", "does not cover host shop.example")]
+    [InlineData(null, "does not contain a usable certificate")]
+    public async Task Certificates_in_a_cluster_are_parsed(string? host, string pattern)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        var data = host is null ? "data: {tls.crt: YQ==, tls.key: YQ==}" : CreateKeyPair(host);
+        api.Add($"{{kind: Secret, metadata: {{name: site, namespace: edge}}, {data}}}")
+            .Add($"{CreateIngress("nginx")}\n  tls: [{{hosts: [shop.example], secretName: site}}]");
+        Assert.Matches(pattern, GetLosses((await RecordedCli.RunAsync(api, "migrate -o json")).Output, "invalid"));
+    }
+
+    private static string GetPlan(CliRun run) =>
+        $"{JsonNode.Parse(run.Output)!["helmValues"]} {string.Join(' ', GetOutput(run.Output, "IngressClass"))}";
+
+    private static string CreateMetalLb(string kind, string spec) =>
+        $"{{apiVersion: metallb.io/v1beta1, kind: {kind}, metadata: {{name: a}}, spec: {{{spec}}}}}";
+
+    private static string CreateService(string name, string address, string ns = "edge") => $$"""
+        {apiVersion: v1, kind: Service,
+         metadata: {name: {{name}}, namespace: {{ns}}, labels: {app.kubernetes.io/instance: {{name}} } },
+         spec: {type: LoadBalancer, loadBalancerIP: {{address}}, loadBalancerSourceRanges: [10.0.0.0/8],
+           ports: [{port: 80}, {port: 443}]} }
+        """;
+}
