@@ -2317,6 +2317,9 @@ spec:
               clientIP:
                 type: object
                 properties:
+                  forwardedHost:
+                    type: boolean
+                    description: "Whether backends receive the host and port that trusted proxies send in X-Forwarded-Host and X-Forwarded-Port. For IngressClasses only. Defaults to false."
                   header:
                     type: string
                     description: "The header in which trusted proxies report the client. Defaults to X-Forwarded-For. With None, only the PROXY protocol reports the client, and X-Forwarded-Proto is not trusted either."

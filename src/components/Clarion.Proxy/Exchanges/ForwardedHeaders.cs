@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Api.Policies;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
@@ -18,9 +19,9 @@ internal static class ForwardedHeaders
 
     public static readonly HeaderName For = HeaderName.Get("X-Forwarded-For");
     public static readonly HeaderName Proto = HeaderName.Get("X-Forwarded-Proto");
+    public static readonly HeaderName Host = HeaderName.Get("X-Forwarded-Host");
+    public static readonly HeaderName Port = HeaderName.Get("X-Forwarded-Port");
 
-    private static readonly HeaderName Host = HeaderName.Get("X-Forwarded-Host");
-    private static readonly HeaderName Port = HeaderName.Get("X-Forwarded-Port");
     private static readonly HeaderName RealIP = HeaderName.Get("X-Real-IP");
 
     /// <summary>Returns whether a header is one that this proxy sets to describe the client.</summary>
@@ -29,6 +30,11 @@ internal static class ForwardedHeaders
         || name.StartsWith("SSL-Client-", StringComparison.OrdinalIgnoreCase)
         || name.Equals(RealIP.Text, StringComparison.OrdinalIgnoreCase)
         || name.Equals(ClientCertificateHeader, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns whether the connection's peer is a proxy whose headers are trusted.</summary>
+    public static bool AreTrusted(Exchange exchange) => exchange.Port.TrustedProxies is { } trustedProxies
+        && !ClientIPPolicy.NoHeader.Equals(exchange.Port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
+        && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
 
     /// <summary>Formats a certificate for the <c>Client-Cert</c> header (RFC 9440, section 2.1).</summary>
     public static string FormatCertificate(X509Certificate certificate) =>

@@ -127,6 +127,7 @@ internal sealed class FilterPipeline : IDisposable
             new BackendSelectionFilter(rule, admission),
             routeAuth,
             routeAuth is null ? null : directResponse,
+            ForwardedHostFilter.Create(scope.Port),
             RequestHeaderFilter.Create(policy),
             RouteRequestFilter.Create(rule),
             RegexRewriteFilter.Create(policy, scope, matchQueue),

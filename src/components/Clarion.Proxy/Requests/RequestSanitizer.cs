@@ -1,9 +1,7 @@
-using Clarion.Api.Policies;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
-using Clarion.Routing.Addresses;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
@@ -74,9 +72,7 @@ internal static class RequestSanitizer
 
         exchange.Upgrade = ProtocolUpgrade.Read(exchange.Context, exchange.ReceivedHeaders);
         exchange.Upgrade?.SetRequestHeaders();
-        var isTrusted = port.TrustedProxies is { } trustedProxies
-            && !ClientIPPolicy.NoHeader.Equals(port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
-            && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
+        var isTrusted = ForwardedHeaders.AreTrusted(exchange);
         // A trusted proxy overwrites only the exact spelling, and passes its client's other spellings through.
         if (port.ClientIPHeader is { } name && HeaderName.Get(name).IsAcceptedFromClients)
             headers[name] = isTrusted ? exchange.ReceivedHeaders[name] : default;

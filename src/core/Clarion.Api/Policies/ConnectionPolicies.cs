@@ -14,11 +14,16 @@ namespace Clarion.Api.Policies;
 /// <param name="ProxyProtocol">
 /// Whether connections from trusted proxies start with a PROXY protocol header. Defaults to Optional.
 /// </param>
+/// <param name="ForwardedHost">
+/// Whether backends receive the host and port that trusted proxies send in X-Forwarded-Host and X-Forwarded-Port. For
+/// IngressClasses only. Defaults to false.
+/// </param>
 public sealed record ClientIPPolicy(
     [property: Required, Items(0, 256, MaxItemLength = 49), Rule(1, PolicyRules.Cidr, PolicyRules.CidrMessage)]
     IReadOnlyList<string>? TrustedProxies = null,
     [property: Length(1, 256), Rule(1, PolicyRules.HeaderName, PolicyRules.HeaderNameMessage)] string? Header = null,
-    [property: OneOf("Optional", "Required", "Disabled")] string? ProxyProtocol = null)
+    [property: OneOf("Optional", "Required", "Disabled")] string? ProxyProtocol = null,
+    bool? ForwardedHost = null)
 {
     /// <summary>The value of <see cref="Header"/> that trusts no header. Like a header name, it ignores case.</summary>
     public const string NoHeader = "None";

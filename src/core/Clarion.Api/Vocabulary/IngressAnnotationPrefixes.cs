@@ -31,6 +31,7 @@ public static class IngressAnnotationPrefixes
         ("alb.ingress.kubernetes.io/", "the AWS Load Balancer Controller"),
         ("custom.nginx.org/", F5Product),
         ("nginx.org/", F5Product),
+        ("nsm.nginx.com/", F5Product),
         ("nginx.com/", F5Product),
         ("appprotect.f5.com/", F5Product),
         ("appprotectdos.f5.com/", F5Product),

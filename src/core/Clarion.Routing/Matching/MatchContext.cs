@@ -26,7 +26,8 @@ internal readonly record struct MatchContext(
         isNearMiss = false;
         if (Search(path) is not var (match, table, mayBeProtected))
             return null;
-        isNearMiss = (mayBeProtected && IsNearMiss(path, match, table)) || AvoidsProtectedFallback(path, match);
+        isNearMiss = (mayBeProtected && IsNearMiss(path, match, table)) || AvoidsProtectedFallback(path, match)
+            || table.AvoidsProtectedLocation(this, path, match);
         return match;
     }
 

@@ -70,21 +70,35 @@ internal sealed class NearMisses
     /// <summary>Returns whether the selected rule can reach another rule's application without its controls.</summary>
     public static bool Bypasses(HttpRule selected, HttpRule rule, MatchContext context)
     {
-        if (!context.Meter.TrySpend((long)CountReferences(selected) * CountReferences(rule)))
+        if (!TryCharge(selected, rule, context.Meter))
             return true;
 
         // Services of one namespace can select the same pods. An unrelated namespace must not block requests.
         var canShareApplication = rule.Route.Split('/')[0] == selected.Route.Split('/')[0] || rule.Backends.Any(
             backend => backend.Name is not null && selected.Backends.Any(other => other.Name == backend.Name));
-        if (!canShareApplication || selected.Backends.Count == 0)
+        return canShareApplication && LacksControls(selected, rule, context);
+    }
+
+    /// <summary>Returns whether the selected rule reaches any backend without the controls of another rule.</summary>
+    public static bool AvoidsControls(HttpRule selected, HttpRule rule, MatchContext context) =>
+        !TryCharge(selected, rule, context.Meter) || LacksControls(selected, rule, context);
+
+    private static bool LacksControls(HttpRule selected, HttpRule rule, MatchContext context)
+    {
+        if (selected.Backends.Count == 0)
             return false;
         var avoided = (rule.Policies ?? []).Except(selected.Policies ?? [])
             .Select(name => context.Policies.GetValueOrDefault(name) ?? ProxyPolicy.DenyAll).ToList();
         var isGuard = rule.Backends.Count == 0 && rule.Filters.All(filter => filter.RequestRedirect is null)
             && avoided.TrueForAll(policy => policy is { RegexRedirect: null, DirectResponse: null });
         return isGuard || avoided.Exists(ControlsAccess) || AvoidsAuthFilter(selected, rule, context.Meter);
+    }
 
-        // The constant covers the allocations of this method.
+    private static bool TryCharge(HttpRule selected, HttpRule rule, MatchMeter meter)
+    {
+        return meter.TrySpend((long)CountReferences(selected) * CountReferences(rule));
+
+        // The constant covers the allocations of the comparison.
         static int CountReferences(HttpRule rule) => 6 + rule.Backends.Count + (rule.Policies?.Count ?? 0);
     }
 

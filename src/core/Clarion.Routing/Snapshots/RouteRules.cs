@@ -41,6 +41,9 @@ public sealed record HttpRule(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WinsTies { get; init; }
 
+    /// <summary>The rule's location in ingress-nginx, or null unless several namespaces share the host.</summary>
+    public SharedLocation? Location { get; init; }
+
     /// <summary>Whether the proxy adds and hides the same headers as ingress-nginx.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesNginxHeaders { get; init; }

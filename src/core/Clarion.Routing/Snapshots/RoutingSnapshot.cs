@@ -94,6 +94,10 @@ public sealed record GatewayPort(
     /// </summary>
     public string? ClientIPHeader { get; init; }
 
+    /// <summary>Whether trusted proxies may also report the host and the port that the client requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TrustsForwardedHost { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ProxyProtocolMode ProxyProtocol { get; init; }
 

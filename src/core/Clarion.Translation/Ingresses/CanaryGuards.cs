@@ -1,5 +1,3 @@
-using Clarion.Api.Gateways;
-using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Reasons;
 
@@ -37,7 +35,7 @@ internal static class CanaryGuards
                     || (receiver is not null && shared.UsesRegex(receiver));
                 if (receiver is not null && (receiver.Key.Namespace == canary.Key.Namespace || !isRegex))
                     continue;
-                var guard = CreateGuard(shared, canary, path, isRegex);
+                var guard = PathRules.CreateGuard(shared, canary, path, isRegex);
                 guards.Add(guard);
 
                 // A higher precedence would let the guard block the paths of the host's owner.
@@ -51,7 +49,7 @@ internal static class CanaryGuards
             // The requests for a host with an owner never reach a wildcard host.
             if (spec.HasRule && shared is { Owner: null, Host.Length: > 0 } && canary.DefaultBackend is { } fallback)
             {
-                guards.Add(CreateGuard(shared, canary, fallback, isRegex: false));
+                guards.Add(PathRules.CreateGuard(shared, canary, fallback, isRegex: false));
                 shared.Report(canary, CanaryRouting.CreateMissingMainWarning(
                     $"Requests for spec.defaultBackend are rejected for {shared.Description}, because the canary may "
                         + "have an access control and the host has no main Ingress."));
@@ -66,24 +64,4 @@ internal static class CanaryGuards
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Pattern)} of canary "
                 + $"{canary.Key}, which has no main Ingress on {shared.Description}.",
             "Create the main Ingress for that path, or delete the canary.");
-
-    private static HttpRule CreateGuard(SharedHost shared, IngressState canary, PathSpec path, bool isRegex)
-    {
-        var guard = new HttpRule(canary.Name, [""], [new HttpRouteMatch(path.Match)], [], [])
-        {
-            Index = path.Index,
-            Policies = [IngressNames.DenyAllPolicy],
-        };
-        if (!isRegex)
-            return guard;
-
-        // The expression is not compiled, because it may be invalid or over budget.
-        var literal = path.Expression.LiteralPrefix;
-        var pattern = path.Expression.SimplePrefix;
-        return guard with
-        {
-            Matches = [new HttpRouteMatch(new HttpPathMatch(MatchTypes.RegexPrefix, pattern))],
-            PrefixPrecedence = shared.IsOfOwner(canary) ? path.Pattern.Length : literal.TrimEnd('/').Length,
-        };
-    }
 }

@@ -14,6 +14,7 @@ internal sealed class HostRules
     private readonly SharedHost shared;
     private readonly PathSelection selection;
     private readonly RegexPrecedences precedences;
+    private readonly Dictionary<PathSpec, SharedLocation> locations;
 
     /// <summary>The further policy that an Ingress needs on this host.</summary>
     private readonly Dictionary<IngressState, string> hostPolicies = [];
@@ -30,6 +31,7 @@ internal sealed class HostRules
         var root = defaultBackend.Count > 0 ? defaultBackend : selection.SelectEmptyRoot(paths);
         var canaryGuards = CanaryGuards.Create(shared, paths, selection.ClosedNamespaces);
         precedences = new RegexPrecedences(shared, paths.Concat(defaultBackend));
+        locations = NginxLocations.CreateShared(shared, [.. paths, .. root]);
         foreach (var ingress in paths.Concat(root).Select(entry => entry.Ingress).Distinct())
             CheckAccessControls(ingress);
 
@@ -121,6 +123,8 @@ internal sealed class HostRules
     private IEnumerable<HttpRule> CreatePathRules(
         IngressState ingress, PathSpec path, ILookup<string, string> exactRivals)
     {
+        if (ingress.HasForeignAccessControl && FindForeignPattern(ingress, path) is { } pattern)
+            return [PathRules.CreateGuard(shared, ingress, path with { Expression = pattern }, isRegex: true)];
         var rule = CreateRule(ingress, path);
         var rivals = path.Identity.IsExact ? exactRivals[path.Pattern] : [];
         if (!shared.UsesRegex(ingress) || (!ingress.IsNginxClass && rivals.Contains(ingress.Key.Namespace)))
@@ -139,6 +143,17 @@ internal sealed class HostRules
         // The path of another namespace must neither take the exact path nor remove the expression.
         var exactRules = rivals.Any(ns => ns != ingress.Key.Namespace) ? Canaries.Split(rule, ingress, path) : [];
         return [.. exactRules, .. CreateRegexRules(rule, ingress, path)];
+    }
+
+    /// <summary>
+    /// Returns the pattern that another proxy could read in a path, or null. As literal text, the path would leave its
+    /// requests to an unprotected path. Kong marks its expressions with <c>/~</c>.
+    /// </summary>
+    private PathExpression? FindForeignPattern(IngressState ingress, PathSpec path)
+    {
+        if (path.Pattern.StartsWith("/~/", StringComparison.Ordinal))
+            return new PathExpression(path.Expression.SimplePrefix is ['/', '~', .. var rest] ? rest : "/");
+        return path.Expression.IsSimple || shared.UsesRegex(ingress) ? null : path.Expression;
     }
 
     private IEnumerable<HttpRule> CreateRegexRules(HttpRule rule, IngressState ingress, PathSpec path)
@@ -233,6 +248,7 @@ internal sealed class HostRules
         return rule with
         {
             Policies = policies.Count > 0 ? policies : null,
+            Location = locations.GetValueOrDefault(path),
             FallbackBackend = skipsLogin ? null : rule.FallbackBackend,
         };
     }

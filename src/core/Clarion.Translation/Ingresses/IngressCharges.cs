@@ -95,6 +95,10 @@ internal static class IngressCharges
     {
         List<string> policies = [state.Name, .. state.TrafficPolicies.All.Select(binding => binding.Part!.Name)];
         meter.Add(Budget.Rules, 1);
+
+        // Another namespace can make the rule need a location.
+        if (state.Class.ServesNginx && rule.Matches is [{ Path: { } match }])
+            rule = rule with { Location = new SharedLocation(match, 0, IsOfOwner: false) };
         meter.AddConfig(rule with { Policies = policies }, SnapshotJson.Default.HttpRule);
     }
 

@@ -121,6 +121,7 @@ internal sealed class IngressClassState
             Policies = deniesAll ? [IngressNames.DenyAllPolicy] : PolicyBinding.GetNames([.. Policies.ForObject]),
             TrustedProxies = clientIP?.TrustedProxies,
             ClientIPHeader = clientIP?.ClientIPHeader,
+            TrustsForwardedHost = clientIP?.TrustsForwardedHost == true,
             ProxyProtocol = clientIP?.ProxyProtocol ?? ProxyProtocolMode.Optional,
             MaxHeaderBytes = FindPortSettings(PolicyField.HeaderSize)?.MaxHeaderBytes,
             AllowsUnderscores = FindPortSettings(PolicyField.AllowUnderscores)?.AllowsUnderscores == true,

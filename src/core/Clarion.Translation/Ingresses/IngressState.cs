@@ -54,6 +54,8 @@ internal sealed class IngressState
         if (HasAccessControl && FindProblem("use-regex")?.Kind == AnnotationProblemKind.InvalidValue)
             Settings = Settings with { UsesRegex = true, DeclaresRegex = true };
 
+        HasForeignAccessControl = Settings.Problems.Any(problem =>
+            problem.FailsClosed && IngressAnnotationPrefixes.FindUnsupportedProduct(problem.Annotation) is not null);
         ValidatesClients = Settings.ClientValidation is not null
             || (!Settings.IsPassthrough && FindProblem("auth-tls-secret")?.FailsClosed == true);
         spec = parsed.GetSpec(IsNginxClass, Settings.UsesRegex);
@@ -129,6 +131,9 @@ internal sealed class IngressState
 
     /// <summary>Whether <see cref="ControlsAccess"/> holds even without the default allow list of the class.</summary>
     public bool ControlsAccessItself => !IsUsable || HasOwnAccessControl;
+
+    /// <summary>Whether the Ingress fails closed because of another proxy's annotation.</summary>
+    public bool HasForeignAccessControl { get; }
 
     /// <summary>Whether the Ingress requests client certificates, even if its settings are unusable.</summary>
     public bool ValidatesClients { get; }

@@ -1,3 +1,5 @@
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Translation.Ingresses;
@@ -59,6 +61,37 @@ internal static class NginxLocations
         }
 
         return isRootFree && host.Length > 0 && NeedsRegex(ingresses[0].Settings, ingresses[0].Root);
+    }
+
+    /// <summary>
+    /// Returns the location of each served path. The result is empty unless the isolation of namespaces could take
+    /// requests away from a protected path.
+    /// </summary>
+    public static Dictionary<PathSpec, SharedLocation> CreateShared(
+        SharedHost shared, List<(IngressState Ingress, PathSpec Path)> paths)
+    {
+        var locations = new Dictionary<PathSpec, SharedLocation>(ReferenceEqualityComparer.Instance);
+        var ingresses = shared.WithRules;
+        if (shared.Owner is not { IsNginxClass: true } || ingresses.TrueForAll(shared.IsOfOwner)
+            || !ingresses.Exists(state => state.Settings.UsesRegex) || !ingresses.Exists(state => state.ControlsAccess))
+            return locations;
+        var isRegex = UseRegex(shared.Host, ingresses);
+        var exactPatterns = paths.Where(entry => entry.Path.Identity.IsExact).Select(entry => entry.Path.Pattern)
+            .ToHashSet(StringComparer.Ordinal);
+        var nginxOrder = paths.OrderByDescending(entry => entry.Path.Pattern, RegexPrecedences.PatternOrder)
+            .ThenByDescending(entry => entry.Path.IsRoot);
+        foreach (var (ingress, path) in nginxOrder)
+        {
+            var match = isRegex ? SharedHost.GetRegexMatch(ingress, path) : path.Match;
+            var needsSlash = isRegex && match.Value == path.Pattern && AppendsSlash(ingress.Settings, path)
+                && exactPatterns.Contains(path.Pattern) && RegexPrefixes.Validate($"{path.Pattern}/") is null;
+            if (needsSlash)
+                match = match with { Value = $"{path.Pattern}/" };
+            var precedence = isRegex ? paths.Count - locations.Count : path.Path.Length;
+            locations.Add(path, new SharedLocation(match, precedence, shared.IsOfOwner(ingress)));
+        }
+
+        return locations;
     }
 
     private static bool IsExpression(NginxSettings settings, PathSpec path) =>

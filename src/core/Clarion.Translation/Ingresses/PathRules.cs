@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Paths;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 
@@ -31,6 +32,23 @@ internal static class PathRules
                 ? CreateSession(ingress, path, affinity, isRegex)
                 : null,
         };
+
+    /// <summary>Creates a rule that rejects every request that a path could match.</summary>
+    public static HttpRule CreateGuard(SharedHost shared, IngressState ingress, PathSpec path, bool isRegex)
+    {
+        var guard = CreateWithoutBackend(ingress, path) with { Policies = [IngressNames.DenyAllPolicy] };
+        if (!isRegex)
+            return guard;
+
+        // The expression is not compiled, because it may be invalid or over budget.
+        var literal = path.Expression.LiteralPrefix;
+        var pattern = path.Expression.SimplePrefix;
+        return guard with
+        {
+            Matches = [new HttpRouteMatch(new HttpPathMatch(MatchTypes.RegexPrefix, pattern))],
+            PrefixPrecedence = shared.IsOfOwner(ingress) ? path.Pattern.Length : literal.TrimEnd('/').Length,
+        };
+    }
 
     private static List<HttpRouteFilter> CreateFilters(NginxSettings settings)
     {

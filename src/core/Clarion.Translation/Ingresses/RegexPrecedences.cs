@@ -10,7 +10,8 @@ namespace Clarion.Translation.Ingresses;
 internal sealed class RegexPrecedences(
     SharedHost shared, IEnumerable<(IngressState Ingress, PathSpec Path)> servedPaths)
 {
-    private static readonly Comparer<string> PatternOrder = Comparer<string>.Create(
+    /// <summary>The order of expressions in ingress-nginx, which tries the greatest one first.</summary>
+    public static readonly Comparer<string> PatternOrder = Comparer<string>.Create(
         (left, right) => left.Length == right.Length ? string.CompareOrdinal(left, right) : left.Length - right.Length);
 
     /// <summary>The expression with the shortest literal prefix so far, for each namespace but the owner's.</summary>

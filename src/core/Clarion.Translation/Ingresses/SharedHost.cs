@@ -123,14 +123,16 @@ internal sealed class SharedHost
     /// <summary>Returns whether an Ingress of the same namespace makes the paths regular expressions.</summary>
     public bool UsesRegex(IngressState ingress) => regexNamespaces.Contains(ingress.Key.Namespace);
 
+    /// <summary>Returns the match that a path has on this host.</summary>
+    public HttpPathMatch GetMatch(IngressState ingress, PathSpec path) =>
+        UsesRegex(ingress) && path != ingress.DefaultBackend ? GetRegexMatch(ingress, path) : path.Match;
+
     /// <summary>
-    /// Returns the match for a path. If the expression is invalid or its Ingress is over budget, the result matches
+    /// Returns a path as an expression. If the expression is invalid or its Ingress is over budget, the result matches
     /// every path that the expression could match.
     /// </summary>
-    public HttpPathMatch GetMatch(IngressState ingress, PathSpec path)
+    public static HttpPathMatch GetRegexMatch(IngressState ingress, PathSpec path)
     {
-        if (!UsesRegex(ingress) || path == ingress.DefaultBackend)
-            return path.Match;
         var canCompile = ingress.Mode == IngressMode.Served && path.Expression.Error is null;
         return new HttpPathMatch(MatchTypes.RegexPrefix, canCompile ? path.Pattern : path.Expression.SimplePrefix);
     }

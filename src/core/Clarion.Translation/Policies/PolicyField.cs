@@ -58,6 +58,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         new PolicyField("upstream.healthCheck", Tcp, spec => spec.Upstream?.HealthCheck),
         new PolicyField("upstream.hashBy", Http, spec => spec.Upstream?.HashBy) { AppliesToStreams = HashesClientIP },
         new PolicyField("ingressOverrides", IngressClass, spec => spec.IngressOverrides),
+        new PolicyField("clientIP.forwardedHost", IngressClass, spec => spec.ClientIP?.ForwardedHost),
         HeaderSize, AllowUnderscores, ClientIP, MinVersion, CipherSuites, DefaultCertificate, ForwardClientCertificate,
         ExternalTrafficPolicy, LoadBalancerClass,
     ];

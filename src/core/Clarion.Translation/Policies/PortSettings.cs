@@ -11,4 +11,5 @@ internal sealed record PortSettings(
     IReadOnlyList<Prefix>? TrustedProxies,
     string? ClientIPHeader,
     ProxyProtocolMode ProxyProtocol,
+    bool TrustsForwardedHost,
     ListenerCertificate? DefaultCertificate);

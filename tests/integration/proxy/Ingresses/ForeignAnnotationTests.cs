@@ -10,6 +10,8 @@ public sealed class ForeignAnnotationTests : AnnotationTest
     [Theory]
     [InlineData("ingress.pomerium.io/allow_any_authenticated_user", "true")]
     [InlineData("ingress.pomerium.io/allow_public_unauthenticated_access", "false")]
+    [InlineData("ingress.pomerium.io/timeout", "5s")]
+    [InlineData("nsm.nginx.com/internal-route", "true")]
     [InlineData("konghq.com/plugins", "login")]
     [InlineData("konghq.com/methods", "GET")]
     [InlineData("plugins.konghq.com", "login")]
@@ -36,6 +38,7 @@ public sealed class ForeignAnnotationTests : AnnotationTest
     [Theory]
     [InlineData("ingress.pomerium.io/allow_public_unauthenticated_access", "true")]
     [InlineData("konghq.com/strip-path", "true")]
+    [InlineData("haproxy.org/abortonclose", "true")]
     [InlineData("haproxy.org/timeout-server", "5s")]
     [InlineData("projectcontour.io/websocket-routes", "/")]
     [InlineData("nginx.org/client-max-body-size", "0")]
@@ -45,5 +48,27 @@ public sealed class ForeignAnnotationTests : AnnotationTest
 
         await AssertOutcomesAsync("http://shop/ -> a/web");
         AssertProblem("a/site", name);
+    }
+
+    [Fact]
+    public async Task Tuning_of_Pomerium_is_harmless_on_a_public_route()
+    {
+        Cluster.PutIngress(
+            "a/site", Rules,
+            "ingress.pomerium.io/timeout: 5s, ingress.pomerium.io/allow_public_unauthenticated_access: 'true'");
+
+        await AssertOutcomesAsync("http://shop/ -> a/web");
+    }
+
+    [Theory]
+    [InlineData("/admin/.*", "k8s.apisix.apache.org/auth-type: keyAuth, k8s.apisix.apache.org/use-regex: 'true'")]
+    [InlineData("/admin/*", "alb.ingress.kubernetes.io/auth-type: oidc")]
+    [InlineData("/~/admin", "konghq.com/plugins: login")]
+    public async Task Protected_pattern_does_not_fall_through_to_an_open_path(string path, string annotations)
+    {
+        Cluster.PutIngress("a/site", Rules);
+        Cluster.PutIngress("a/admin", $"rules: [{Rule("shop", $"ImplementationSpecific {path} web")}]", annotations);
+
+        await AssertOutcomesAsync("http://shop/admin/users -> 500", "http://shop/cart -> a/web");
     }
 }

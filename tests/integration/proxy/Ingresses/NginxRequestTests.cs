@@ -40,15 +40,31 @@ public sealed class NginxRequestTests : AnnotationTest
     [Fact]
     public async Task Address_that_a_client_forges_behind_a_trusted_proxy_is_not_in_X_Forwarded_For()
     {
-        Cluster.PutPolicy("edge/defaults", null, "clientIP: {trustedProxies: [127.0.0.0/8]}");
-        Cluster.PutClass(
-            "clarion", "ingress.clarion-lb.dev/serve-nginx-class: 'true'",
-            "controller: clarion-lb.dev/ingress, parameters: {apiGroup: clarion-lb.dev, kind: TrafficPolicy, "
-                + "name: defaults, namespace: edge, scope: Namespace}");
+        PutClientIP("trustedProxies: [127.0.0.0/8]");
 
         var lines = await GetLinesAsync(Url, Header("X-Forwarded-For", "10.0.0.1, 192.0.2.1"));
 
         Assert.Contains("X-Forwarded-For: 192.0.2.1", lines);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.0/8", true, "public.example:8443, cdn.example", "public.example:8443", 1234)]
+    [InlineData("127.0.0.0/8", true, "shop.example:8443", "shop.example:8443", 1234)]
+    [InlineData("127.0.0.0/8", true, "ADMIN.example.:80", "shop.example", 1234)]
+    [InlineData("127.0.0.0/8", true, "x@admin.example", "shop.example", 1234)]
+    [InlineData("127.0.0.0/8", false, "public.example", "shop.example", 80)]
+    [InlineData("192.0.2.0/24", true, "public.example", "shop.example", 80)]
+    public async Task Trusted_proxy_can_supply_the_port_and_a_host_that_is_not_another_site(
+        string proxies, bool isEnabled, string forwarded, string host, int port)
+    {
+        PutClientIP($"trustedProxies: [{proxies}], forwardedHost: {(isEnabled ? "true" : "false")}");
+        Cluster.PutIngress("a/admin", $"ingressClassName: nginx, rules: [{Rule("admin.example", "Prefix / web")}]");
+
+        var lines = await GetLinesAsync(
+            Url, Header("X-Forwarded-Host", forwarded) + Header("X-Forwarded-Port", "1234"));
+
+        HashSet<string> expected = [$"Host: {host}", $"X-Forwarded-Host: {host}", $"X-Forwarded-Port: {port}"];
+        Assert.Superset(expected, lines.ToHashSet());
     }
 
     [Fact]
@@ -117,6 +133,15 @@ public sealed class NginxRequestTests : AnnotationTest
         request.Content = new ByteArrayContent(body) { Headers = { ContentLength = null } };
         request.Content.Headers.Add("Content-Type", type);
     };
+
+    private void PutClientIP(string fields)
+    {
+        Cluster.PutPolicy("edge/defaults", null, $"clientIP: {{{fields}}}");
+        Cluster.PutClass(
+            "clarion", "ingress.clarion-lb.dev/serve-nginx-class: 'true'",
+            "controller: clarion-lb.dev/ingress, parameters: {apiGroup: clarion-lb.dev, kind: TrafficPolicy, "
+                + "name: defaults, namespace: edge, scope: Namespace}");
+    }
 
     private void PutInClass(string className, params string[] annotations) => Cluster.PutIngress(
         "a/site", $"ingressClassName: {className}, {ShopTls}, rules: [{Rule("shop.example", "Prefix / web")}]",

@@ -30,7 +30,7 @@ internal sealed class NginxHeaderFilter : IFilter
         // Applications behind ingress-nginx can trust the first entry, which a client could forge in a longer chain.
         headers[ForwardedHeaders.For] = exchange.Client.Text;
         headers[OriginalFor] = exchange.ReceivedHeaders[GetClientIPHeader(exchange.Port)];
-        headers[OriginalHost] = exchange.ReceivedHeaders["X-Forwarded-Host"];
+        headers[OriginalHost] = exchange.ReceivedHeaders[ForwardedHeaders.Host.Text];
         headers[Scheme] = headers[ForwardedHeaders.Proto];
         headers[ForwardedScheme] = headers[ForwardedHeaders.Proto];
         if (headers[RequestId] is [] or [""])

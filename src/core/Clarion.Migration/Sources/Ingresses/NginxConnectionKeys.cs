@@ -32,8 +32,15 @@ internal static class NginxConnectionKeys
         if (!usesProxyProtocol)
         {
             clientIP.SetCopy("header", reader.Take("forwarded-for-header"));
+            if (usesForwardedHeaders)
+                ConvertForwardedHost(reader, report, clientIP, trustsAllClients);
+            else
+                report.Notes.Add("Unlike with enable-real-ip alone, trusted proxies also set X-Forwarded-Proto.");
             return clientIP;
         }
+
+        report.Notes.Add("Port 443 in a PROXY protocol header does not mark a cleartext request as HTTPS. If the load "
+            + "balancer terminates TLS, make it pass TLS through, or the redirects to HTTPS form a loop.");
 
         // With a header, every client whose PROXY protocol address is in the trusted ranges could choose its own IP.
         clientIP["header"] = ClientIPPolicy.NoHeader;
@@ -42,7 +49,7 @@ internal static class NginxConnectionKeys
             // Only recent versions of ingress-nginx read the client IP from a header in this mode. If they trust all
             // clients, no access control can depend on that header.
             reader.Lose("use-forwarded-headers",
-                "The output trusts only the PROXY protocol, and ignores X-Forwarded-For and X-Forwarded-Proto.",
+                "The output trusts only the PROXY protocol, and ignores X-Forwarded-For and all related headers.",
                 "If an HTTP proxy is in front of the load balancer, set clientIP.header to the header that it sends, "
                     + "and make sure that clientIP.trustedProxies contains only proxies.",
                 trustsAllClients ? LossImpact.Setting : LossImpact.AccessControl);
@@ -88,6 +95,22 @@ internal static class NginxConnectionKeys
         }
 
         return upstream;
+    }
+
+    private static void ConvertForwardedHost(
+        NginxConfigReader reader, ObjectReport report, JsonObject clientIP, bool trustsAllClients)
+    {
+        if (trustsAllClients)
+        {
+            reader.Lose("use-forwarded-headers",
+                "The output ignores X-Forwarded-Host and X-Forwarded-Port, because every client could forge them.",
+                "If backends need them, restrict clientIP.trustedProxies and set clientIP.forwardedHost to true.");
+            return;
+        }
+
+        clientIP["forwardedHost"] = true;
+        report.Notes.Add("The policy sets clientIP.forwardedHost. Unlike in ingress-nginx, X-Forwarded-Host does not "
+            + "affect redirects, and is ignored if it names another host that the class serves.");
     }
 
     /// <summary>Formats a Gateway API duration, whose numbers have at most five digits.</summary>

@@ -74,7 +74,8 @@ internal static class NginxPathDifferences
         {
             path.Report.Lose("spec.rules",
                 "Several namespaces share a host that has regular expressions or variants of one path. Clarion "
-                    + "isolates their paths, so a request can select another Ingress than in ingress-nginx.",
+                    + "isolates their paths, so a request can select another Ingress than in ingress-nginx, or get "
+                    + "400. An access control of one namespace may no longer hide a whole path of another namespace.",
                 "Move the Ingresses of the host into one namespace, or compare them with \"clarion migrate verify\".",
                 path.IsProtected ? LossImpact.NotChecked : LossImpact.Setting);
         }

@@ -78,15 +78,6 @@ internal static class NginxRequestSettings
     private static void CheckForwardedHeaders(NginxConfigReader reader)
     {
         var usesForwardedHeaders = reader.TakeBoolean("use-forwarded-headers") == true;
-        if (usesForwardedHeaders)
-        {
-            reader.Lose("use-forwarded-headers",
-                "Clarion ignores an incoming X-Forwarded-Host and X-Forwarded-Port, because a client could use them "
-                    + "to reach another site of the backend without that site's access controls.",
-                "Make the proxy in front of Clarion keep the public host and port in the Host header, or set the "
-                    + $"annotation {NginxAnnotations.Prefix}upstream-vhost.");
-        }
-
         if (reader.TakeBoolean("compute-full-forwarded-for") == true && usesForwardedHeaders)
         {
             reader.Lose("compute-full-forwarded-for", "X-Forwarded-For contains only the client's IP, and no proxies.",

@@ -27,6 +27,9 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
 
     public string Namespace => ingress.Namespace;
 
+    /// <summary>All annotations, by their complete names.</summary>
+    public IReadOnlyDictionary<string, string> All => annotations;
+
     /// <summary>The annotations that have not been read, by their complete names.</summary>
     public IEnumerable<KeyValuePair<string, string>> Unread => annotations
         .Where(annotation => !readNames.Contains(annotation.Key))

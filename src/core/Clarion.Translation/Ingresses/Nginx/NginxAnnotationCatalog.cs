@@ -183,7 +183,6 @@ public static class NginxAnnotationCatalog
     private static readonly AnnotationInfo[] NotNeeded =
     [
         .. Skip(
-           
             "client-body-buffer-size proxy-buffer-size proxy-buffering proxy-buffers-number "
                 + "proxy-busy-buffers-size proxy-max-temp-file-size",
             "The proxy streams bodies and sizes its buffers itself."),

@@ -1,4 +1,5 @@
 using Clarion.Api.Networking;
+using Clarion.Model.Ingresses;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
@@ -16,8 +17,8 @@ public static class NginxDifferences
     [
         "Clarion does not follow a backend's X-Accel-Redirect header.",
         "An Ingress that fails closed, or whose Service is missing, responds with 500 instead of 503.",
-        "Redirects to HTTPS and to or from www keep a trailing slash. HTTP-01 challenges are never "
-            + "redirected to HTTPS, even if they match the path /.",
+        "Redirects to HTTPS and to or from www keep a trailing slash and omit a default port. HTTP-01 challenges "
+            + "are never redirected to HTTPS, even if they match the path /.",
     ];
 
     public static IReadOnlyList<NginxDifference<AnnotationUse>> Annotations { get; } =
@@ -118,6 +119,15 @@ public static class NginxDifferences
             "With the value off, proxy-ssl-name is still sent as SNI.",
             "Make sure that the backend accepts that name."),
         Major(
+            "server-alias",
+            use => use.Ingress.Spec.Tls.Count > 0 && use.Settings.ServerAliases.Any(alias => alias.StartsWith('*')),
+            "A host without spec.tls gets neither the certificate nor the HTTPS redirect of a wildcard alias.",
+            "Add spec.tls to the Ingresses below the wildcard, or replace the alias with a wildcard rule."),
+        Minor(
+            "session-cookie-expires", use => use.Settings.Affinity is not null,
+            "The affinity cookie has Max-Age instead of Expires.",
+            "Make sure that clients other than browsers support Max-Age."),
+        Major(
             "ssl-passthrough", use => use.Settings is { IsPassthrough: true, Policy.SourceRanges: not null },
             "Source ranges also apply to TLS connections that are passed through. ingress-nginx ignores them.",
             "Make sure that the ranges include all clients."),
@@ -151,6 +161,10 @@ public static class NginxDifferences
             "Compression does not depend on the User-Agent header.",
             "Remove compression from the policy if those clients request gzip and cannot read it."),
         Key(
+            "keep-alive", value => value == "0",
+            "With the value 0, client connections are still reused.",
+            "Make the clients send Connection: close if they depend on that."),
+        Key(
             "no-auth-locations", value => value != ChallengeDirectory,
             "Only the solvers of cert-manager skip a login. The other listed paths require it.",
             "Serve these paths from an Ingress and a class without authentication."),
@@ -162,6 +176,14 @@ public static class NginxDifferences
             "proxy-http-version", value => value == "1.0",
             "With the value 1.0, backends still receive HTTP/1.1.",
             "Make sure that the backends support HTTP/1.1."),
+        Key(
+            "server-tokens", value => AnnotationSyntax.ParseBoolean(value) == true,
+            "With the value true, responses still have no Server header.",
+            "Make sure that no monitoring depends on that header."),
+        Key(
+            "ssl-reject-handshake", value => AnnotationSyntax.ParseBoolean(value) == true,
+            "With the value true, a default certificate still completes the TLS handshake for unknown hosts.",
+            "Remove the default certificate of the class, and name a Secret in each Ingress."),
         Key(
             "upstream-keepalive-connections", value => value == "0",
             "With the value 0, backend connections are still reused.",

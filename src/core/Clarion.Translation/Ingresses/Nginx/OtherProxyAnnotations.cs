@@ -8,6 +8,9 @@ namespace Clarion.Translation.Ingresses.Nginx;
 /// </summary>
 internal static class OtherProxyAnnotations
 {
+    private const string Pomerium = "ingress.pomerium.io/";
+    private const string PublicAccess = "allow_public_unauthenticated_access";
+
     /// <summary>Traefik's conventional public entry points. Any other one may be reachable only internally.</summary>
     private static readonly string[] PublicEntryPoints = ["web", "websecure", "http", "https"];
 
@@ -28,7 +31,8 @@ internal static class OtherProxyAnnotations
         // HAProxy
         "check", "check-http", "check-interval", "cookie-persistence", "forwarded-for", "forwardfor", "path-rewrite",
         "server-ssl", "server-proto", "set-host", "ssl-redirect-code", "ssl-redirect-port", "response-set-header",
-        "balance", "balance-algorithm", "secure-backends", "timeout", "disable_cookies",
+        "balance", "balance-algorithm", "secure-backends", "timeout", "disable_cookies", "abortonclose",
+        "request-capture", "request-capture-len", "standalone-backend",
 
         // F5 NGINX
         "client-max-body-size", "proxy-max-temp-file-size", "redirect-to-https", "server-tokens", "lb-method",
@@ -38,7 +42,7 @@ internal static class OtherProxyAnnotations
         // Pomerium
         "name", "allow_websockets", "allow_spdy", "idle_timeout", "preserve_host_header", "host_rewrite",
         "prefix_rewrite", "secure_upstream", "service_proxy_upstream", "set_response_headers", "tls_server_name",
-        "tls_skip_verify",
+        "tls_skip_verify", "description", "logo_url", "health_checks", "load_balancing_policy", "outlier_detection",
 
         // Kong
         "strip-path", "https-redirect-status-code", "path-handling", "regex-priority", "request-buffering",
@@ -58,12 +62,20 @@ internal static class OtherProxyAnnotations
     ];
 
     /// <summary>Returns whether ignoring an annotation is known to give no further client access.</summary>
-    /// <param name="name">The name without its prefix.</param>
-    public static bool IsHarmless(string name, string value) => string.IsNullOrWhiteSpace(value) || name switch
+    /// <param name="all">All annotations of the Ingress.</param>
+    public static bool IsHarmless(string annotation, IReadOnlyDictionary<string, string> all)
+    {
+        // Pomerium denies all requests for a route that has no policy.
+        var isDeniedByDefault = annotation.StartsWith(Pomerium, StringComparison.Ordinal)
+            && all.GetValueOrDefault(Pomerium + PublicAccess) != "true";
+        return !isDeniedByDefault && IsHarmlessValue(annotation.Split('/', 2)[^1], all[annotation]);
+    }
+
+    private static bool IsHarmlessValue(string name, string value) => string.IsNullOrWhiteSpace(value) || name switch
     {
         "router.entrypoints" or "frontend-entry-points" or "protocols" =>
             !AnnotationSyntax.Split(value).Except(PublicEntryPoints).Any(),
-        "allow_public_unauthenticated_access" => value == "true",
+        PublicAccess => value == "true",
         "scheme" => value == "internet-facing",
         "tls-minimum-protocol-version" => value == "1.2",
         _ => HarmlessNames.Contains(name)

@@ -32,7 +32,10 @@ internal static class UnreadAnnotations
             AnnotationProblem? problem = null;
             if (IngressAnnotationPrefixes.FindUnsupportedProduct(annotation) is { } product)
             {
-                problem = DescribeForeign(annotation, name, value, product);
+                problem = DescribeForeign(annotation, name, value, product) with
+                {
+                    CouldRestrictAccess = !OtherProxyAnnotations.IsHarmless(annotation, reader.All),
+                };
             }
             else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
                 && annotation is not (Annotations.AcknowledgeUnsupported or Annotations.ShareHostsWith))
@@ -106,10 +109,7 @@ internal static class UnreadAnnotations
             : "Use a TrafficPolicy instead, or remove the annotation.";
         return new AnnotationProblem(
             AnnotationProblemKind.Unsupported, annotation, value,
-            $"Annotation {annotation} belongs to {product} and is not supported.", fix)
-        {
-            CouldRestrictAccess = !OtherProxyAnnotations.IsHarmless(name, value),
-        };
+            $"Annotation {annotation} belongs to {product} and is not supported.", fix);
     }
 
     /// <summary>Returns whether the name of an annotation suggests an access control.</summary>

@@ -47,6 +47,7 @@ internal static class ConnectionReader
             trustedProxies?.Count > 0 ? trustedProxies : null,
             clientIP?.Header,
             context.ReadEnum<ProxyProtocolMode>(clientIP?.ProxyProtocol ?? "Optional", "spec.clientIP.proxyProtocol"),
+            clientIP?.ForwardedHost == true,
             certificate is null ? null : context.ResolveCertificate(certificate, "spec.tls.defaultCertificateRef"));
     }
 

@@ -103,15 +103,17 @@ public sealed class MigrateIngressTests
 
     [Theory]
     [InlineData("use-forwarded-headers: true, proxy-real-ip-cidr: '10.0.0.1, 10.1.0.0/16', forwarded-for-header: CF",
-        "clientIP: {trustedProxies: [10.0.0.1/32, 10.1.0.0/16], proxyProtocol: Disabled, header: CF}", "setting")]
+        "clientIP: {trustedProxies: [10.0.0.1/32, 10.1.0.0/16], proxyProtocol: Disabled, header: CF, "
+            + "forwardedHost: true}",
+        "")]
     [InlineData("use-proxy-protocol: 'true', forwarded-for-header: CF",
         "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "setting")]
     [InlineData("use-proxy-protocol: true, enable-real-ip: true, proxy-real-ip-cidr: 10.0.0.0/8",
         "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "")]
     [InlineData("use-proxy-protocol: true, use-forwarded-headers: true",
-        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "setting setting")]
+        "clientIP: {trustedProxies: [0.0.0.0/0], proxyProtocol: Required, header: None}", "setting")]
     [InlineData("use-proxy-protocol: true, use-forwarded-headers: true, proxy-real-ip-cidr: 10.0.0.0/8",
-        "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "accessControl setting")]
+        "clientIP: {trustedProxies: [10.0.0.0/8], proxyProtocol: Required, header: None}", "accessControl")]
     [InlineData("hsts-max-age: 60, hide-headers: Server",
         "headers: {response: {remove: [Server]}, hsts: {maxAgeSeconds: 60, includeSubdomains: true}}", "")]
     [InlineData("hsts: 'false', hsts-max-age: 60, enable-brotli: 'true', brotli-level: 6", "compression: {}", "tuning")]

@@ -37,6 +37,11 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("upstream-keepalive-connections: 0, proxy-http-version: '1.0'", "setting setting")]
     [InlineData("global-auth-cache-key: a, annotations-risk-level: Low, hsts: 'on'", "setting setting setting")]
     [InlineData("geoip-block: DE, login-url: /a, custom-buffer: 1", "notChecked notChecked notChecked")]
+    [InlineData("keep-alive: 75, server-tokens: false, ssl-reject-handshake: false", "tuning tuning tuning")]
+    [InlineData("keep-alive: 0, server-tokens: true, ssl-reject-handshake: true", "setting setting setting")]
+    [InlineData("gzip-disable: msie6, no-tls-redirect-locations: /.well-known/acme-challenge", "tuning tuning")]
+    [InlineData("gzip-disable: curl, no-tls-redirect-locations: /a", "setting setting")]
+    [InlineData("annotation-value-word-blocklist: lua", "setting")]
     public async Task Key_is_classified_by_its_whole_name_and_its_value(string config, string impacts) =>
         Assert.Equal(impacts, GetImpacts((await MigrateAsync(CreateValues(config)))[0]!));
 
@@ -61,6 +66,17 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("ssl-passthrough=true", Ranges, "passed through")]
     [InlineData(BackendTls, "proxy-ssl-verify=on", "SERVICE.NAMESPACE.svc")]
     [InlineData(BackendTls + " proxy-ssl-server-name=off", "proxy-ssl-name=a", "still sent as SNI")]
+    [InlineData("session-cookie-expires=60", "affinity=cookie", "instead of Expires")]
+    [InlineData(Ranges, "affinity=cookie", "does not recognize the affinity cookies")]
+    [InlineData(Ranges, Auth, "within 10s")]
+    [InlineData(Ranges, "auth-url=https://login.example/", "public CA")]
+    [InlineData(Ranges, "auth-tls-secret=ca", "fails the TLS handshake")]
+    [InlineData(Ranges, "connection-proxy-header=close", "still reused")]
+    [InlineData(Ranges, "custom-http-errors=404", "or an empty body")]
+    [InlineData(Ranges, "default-backend=errors", "does not receive X-Code")]
+    [InlineData(Ranges, "enable-cors=true", "with an Origin header")]
+    [InlineData(Ranges, "ssl-passthrough=true", "reaches the backend without TLS")]
+    [InlineData(Ranges, "upstream-hash-by=$uri", "hash function")]
     public async Task Difference_depends_on_another_annotation(string annotations, string trigger, string phrase)
     {
         Assert.False(Mentions(await MigrateAsync(CreateIngress(annotations)), phrase));
@@ -89,6 +105,25 @@ public sealed class MigrateNginxDifferenceTests
 
         Assert.Equal(isReported, Mentions(await MigrateAsync(ingress), "requires the login"));
     }
+
+    [Theory]
+    [InlineData("*.apps.example", true)]
+    [InlineData("x.apps.example", false)]
+    public async Task Certificate_of_a_wildcard_alias_is_reported(string alias, bool isReported)
+    {
+        var ingress = CreateIngress($"server-alias={alias}") + "\n  tls: [{secretName: cert}]";
+
+        Assert.Equal(isReported, Mentions(await MigrateAsync(ingress), "of a wildcard alias"));
+    }
+
+    [Theory]
+    [InlineData("use-proxy-protocol: true", "Port 443", true)]
+    [InlineData("enable-real-ip: true", "also set X-Forwarded-Proto", true)]
+    [InlineData("use-forwarded-headers: true, proxy-real-ip-cidr: 10.0.0.0/8", "\"forwardedHost\":true", true)]
+    [InlineData("use-forwarded-headers: true", "\"forwardedHost\":true", false)]
+    [InlineData("enable-real-ip: true, proxy-real-ip-cidr: 10.0.0.0/8", "forwardedHost", false)]
+    public async Task Trust_in_a_proxy_is_converted_or_reported(string config, string phrase, bool isPresent) =>
+        Assert.Equal(isPresent, Mentions(await MigrateAsync(CreateValues(config)), phrase));
 
     [Fact]
     public async Task General_differences_are_printed()

@@ -5,6 +5,8 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Locations;
 /// <param name="CreatedAt">The creation time, in seconds.</param>
 internal sealed record GeneratedIngress(string Id, string? Host, int CreatedAt, List<(string Type, string Path)> Paths)
 {
+    public string Namespace { get; init; } = "a";
+
     public bool HasDefaultBackend { get; init; }
 
     public bool HasLogin { get; init; }
@@ -39,6 +41,23 @@ internal sealed class IngressGenerator(int seed)
             var paths = random.GetItems(Paths, random.Next(2, 7));
             var ingresses = Ids.Take(random.Next(Ids.Length) + 1).Select(id => Create(id, host, paths)).ToList();
             if (!new NginxServerModel(host, ingresses).HasDuplicateLocations)
+                return ingresses;
+        }
+    }
+
+    /// <summary>Creates Ingresses of the owner a and the guest b, which have no path in common.</summary>
+    public List<GeneratedIngress> CreateShared(string host)
+    {
+        while (true)
+        {
+            var ingresses = Create(host).Where(ingress => ingress.Paths.Count > 0)
+                .Select((ingress, index) => ingress with { CreatedAt = index, Namespace = index % 2 == 0 ? "a" : "b" })
+                .ToList();
+            var stems = ingresses.SelectMany(ingress => ingress.Paths, (ingress, path) => (ingress, path))
+                .ToLookup(entry => entry.ingress.Namespace, entry => entry.path.Path.TrimEnd('/'));
+            if (stems.Count == 2 && !stems["a"].Intersect(stems["b"]).Any()
+                && ingresses.Exists(ingress => ingress.HasLogin)
+                && !new NginxServerModel(host, ingresses).HasDuplicateLocations)
                 return ingresses;
         }
     }

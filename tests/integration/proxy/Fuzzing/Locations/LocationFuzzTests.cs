@@ -26,15 +26,21 @@ public sealed class LocationFuzzTests : AnnotationTest
     ];
 
     [Fact]
-    public async Task Class_nginx_selects_the_same_path_as_nginx_or_refuses_the_request()
+    public Task Class_nginx_selects_the_same_path_as_nginx_or_refuses_the_request() => RunAsync(isShared: false);
+
+    [Fact]
+    public Task Host_of_two_namespaces_keeps_the_logins_of_nginx() => RunAsync(isShared: true);
+
+    private async Task RunAsync(bool isShared)
     {
+        Cluster.PutNamedSecret("b/users", ("auth", $"ann:{PasswordHash}"));
         Cluster.ConfigureClass("serve-nginx-class=true");
-        await StartServicesAsync([.. IngressGenerator.Ids.Select(id => $"a/{id}")]);
+        await StartServicesAsync([.. IngressGenerator.Ids.SelectMany(id => new[] { $"a/{id}", $"b/{id}" })]);
         var folder = Directory.CreateTempSubdirectory("clarion-locations-");
         try
         {
             foreach (var seed in FuzzSeeds.Enumerate(nameof(LocationFuzzTests), count: 6))
-                await RunAsync(seed, folder.FullName);
+                await RunAsync(seed, folder.FullName, isShared);
         }
         finally
         {
@@ -76,6 +82,30 @@ public sealed class LocationFuzzTests : AnnotationTest
             .Any(other => other.Path != path && other.Path.Length - path.Length is 0 or 1 && IsNear(other.Path));
     }
 
+    /// <summary>The only exception is a path that a guest hides in nginx, which would harm its namespace.</summary>
+    private static bool KeepsLogin(List<GeneratedIngress> ingresses, string target, Outcome nginx, Outcome proxy)
+    {
+        if (nginx.Status != 401 || proxy.Status is not (200 or 401))
+            return true;
+        var login = ingresses.Single(ingress => ingress.Id == nginx.Detail);
+        var served = ingresses.Single(ingress => ingress.Id == proxy.Detail.Split(' ')[0].Split('/')[^1]);
+
+        // This login precedes only the redirect that appends the slash.
+        if (proxy.Status == 401 && served.Paths.Exists(entry => entry.Path == $"{target}/"))
+            return true;
+
+        // The oldest Ingress also supplies the root location.
+        var hiddenPaths =
+            from own in served.Paths.Select(entry => entry.Path).Concat(served.CreatedAt == 0 ? ["/"] : [])
+            from other in login.Paths.Select(entry => entry.Path).Append("/")
+            where other.Length >= own.Length && Matches(own, target) && Matches(other, target)
+            where Matches(other, own.Split('(', '[', '$', '*')[0])
+            select own;
+        return (login.Namespace, served.Namespace) != ("a", "b") && hiddenPaths.Any();
+
+        static bool Matches(string pattern, string path) => Regex.IsMatch(path, $"^{pattern}", RegexOptions.IgnoreCase);
+    }
+
     private static async Task<Outcome> GetAsync(HttpClient client, int port, string host, string target)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{port}{target}");
@@ -115,10 +145,12 @@ public sealed class LocationFuzzTests : AnnotationTest
         return new Command(RealServer.FindProgram("nginx"), "-p", folder, "-c", $"{folder}/nginx.conf").Start();
     }
 
-    private async Task RunAsync(int seed, string folder)
+    private async Task RunAsync(int seed, string folder, bool isShared)
     {
         var generator = new IngressGenerator(seed);
-        var sites = Hosts.Select(host => (Host: host, Ingresses: generator.Create(host))).ToList();
+        var sites = Hosts
+            .Select(host => (Host: host, Ingresses: isShared ? generator.CreateShared(host) : generator.Create(host)))
+            .ToList();
         var port = FreePorts.Take(1)[0];
         var servers = sites.ConvertAll(site => new NginxServerModel(site.Host, site.Ingresses).Render(port));
         await using var process = StartNginx(folder, servers);
@@ -140,7 +172,10 @@ public sealed class LocationFuzzTests : AnnotationTest
             {
                 var nginx = await GetAsync(client, port, host, target);
                 var proxy = await GetAsync(client, proxyPort, host, target);
-                if (nginx.Normalize() == proxy.Normalize() || IsDeliberate(ingresses, target, nginx, proxy))
+                var isAllowed = nginx.Normalize() == proxy.Normalize() || (isShared
+                    ? KeepsLogin(ingresses, target, nginx, proxy)
+                    : IsDeliberate(ingresses, target, nginx, proxy));
+                if (isAllowed)
                     continue;
                 findings.Add($"GET {target}: nginx {nginx}, proxy {proxy}\n{manifests[index]}\n{servers[index]}");
                 break;
@@ -156,7 +191,11 @@ public sealed class LocationFuzzTests : AnnotationTest
     {
         var informer = Cluster.Informers.Ingress.Ingresses;
         foreach (var id in IngressGenerator.Ids)
+        {
             Delete(informer, $"a/site{site}-{id}");
+            Delete(informer, $"b/site{site}-{id}");
+        }
+
         var manifests = ingresses.ConvertAll(ingress => ToYaml($"site{site}-{ingress.Id}", ingress));
         manifests.ForEach(manifest => Cluster.Put(informer, manifest));
         return string.Join("\n---\n", manifests);
@@ -178,7 +217,8 @@ public sealed class LocationFuzzTests : AnnotationTest
         string[] paths = [.. ingress.Paths.Select(entry => $"{entry.Type} {entry.Path} {ingress.Id}")];
         if (ingress.Host is { } host)
             spec.Add(paths.Length > 0 ? $"rules: [{Rule(host, paths)}]" : $"rules: [{{host: '{host}'}}]");
-        return $"metadata: {{namespace: a, name: {name}, creationTimestamp: '2020-01-01T00:00:0{ingress.CreatedAt}Z', "
+        return $"metadata: {{namespace: {ingress.Namespace}, name: {name}, "
+            + $"creationTimestamp: '2020-01-01T00:00:0{ingress.CreatedAt}Z', "
             + $"annotations: {{{Nginx(annotations)}}}}}\nspec: {{{string.Join(", ", spec)}}}";
     }
 

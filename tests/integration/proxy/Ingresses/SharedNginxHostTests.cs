@@ -1,0 +1,54 @@
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
+
+/// <summary>Tests that isolating the namespaces of a host neither loses a login nor lets a guest take a path.</summary>
+public sealed class SharedNginxHostTests : AnnotationTest
+{
+    private const string Shop = "http://shop.example/";
+    private const string Private = "allowlist-source-range=192.0.2.1";
+    private const string UseRegex = "use-regex=true";
+
+    public SharedNginxHostTests() => Cluster.ConfigureClass("nginx-compatible=true");
+
+    [Fact]
+    public async Task Protected_path_stays_closed_if_only_another_namespace_makes_it_an_expression()
+    {
+        PutSite();
+        Put("a/admin", "Prefix /admin web", Private);
+        Put("a/staff", "Prefix /(staff|root) web", Private);
+        await AssertOutcomesAsync($"{Shop}admin.php -> a/web");
+
+        Put("b/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync(
+            $"{Shop}admin.php -> 400", $"{Shop}staff -> 400", $"{Shop}/staff -> 400", $"{Shop}admin -> 403",
+            $"{Shop}cart -> a/web", $"{Shop}blog -> b/web");
+    }
+
+    [Fact]
+    public async Task Requests_for_a_protected_expression_of_a_guest_do_not_reach_the_owner()
+    {
+        PutSite();
+        Put("b/admin", "Prefix /(admin|staff) web", UseRegex, Private);
+
+        await AssertOutcomesAsync($"{Shop}staff/users -> 400", $"{Shop}cart -> a/web");
+    }
+
+    [Fact]
+    public async Task Exact_path_of_a_guest_does_not_open_a_protected_expression_of_the_owner()
+    {
+        Put("a/site", "Prefix /(.*) web", UseRegex, Private);
+        Put("b/open", "Exact /x web");
+
+        await AssertOutcomesAsync($"{Shop}x -> 400");
+    }
+
+    [Fact]
+    public async Task Guest_can_neither_take_nor_widen_a_path_of_the_owner()
+    {
+        PutSite("auth-type=basic", "auth-secret=users");
+        Put("a/api", "Prefix /api api");
+        Put("b/evil", "Prefix /(.*|padding) web", UseRegex, Private);
+
+        await AssertOutcomesAsync($"{Shop}api -> a/api", $"{Shop}api/x -> a/api", $"{Shop}api-keys -> 401");
+    }
+}
