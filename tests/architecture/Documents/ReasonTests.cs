@@ -31,6 +31,7 @@ public sealed partial class ReasonTests
         ["DropReason"] = "Dropped packets are counted but not explained.",
         ["GossipFault"] = "It is reported as a DatagramDropReason.",
         ["NotificationCode"] = "It is a protocol field that is shown with the names from RFC 4271 and related RFCs.",
+        ["SampleFailure"] = "Only the comparison of proxies uses it. Users see the error of the connection.",
         ["SessionCloseCause"] = "Only the code uses it. Users see a detail text that quotes the peer or the kernel.",
         ["StopReason"] = "It is not a problem, so it has no fix.",
         ["TransferCause"] = "It only selects a log message, which explains the cause.",

@@ -5,10 +5,10 @@ namespace Clarion.Migration.Verification;
 /// <summary>A response in a form that can be compared: without random values and insignificant formatting.</summary>
 internal sealed partial class Observation
 {
-    private readonly SiteRequest request;
+    private readonly SampleRequest request;
     private readonly Uri? location;
 
-    public Observation(SiteRequest request, SiteResponse response)
+    public Observation(SampleRequest request, SampleResponse response)
     {
         this.request = request;
         Response = response;
@@ -20,7 +20,7 @@ internal sealed partial class Observation
             : header;
     }
 
-    public SiteResponse Response { get; }
+    public SampleResponse Response { get; }
 
     public int Status => Response.Status;
 
@@ -50,7 +50,7 @@ internal sealed partial class Observation
         || (location is not null && !IsSelfRedirect && LoginMarks.IsMatch(location.OriginalString));
 
     /// <summary>Whether the result is typical of an access control. nginx uses 400 for client certificates.</summary>
-    public bool IsDenied => IsLogin || Status is 400 or 403 or 495 or 496 || Response.Failure == SiteFailure.Rejected;
+    public bool IsDenied => IsLogin || Status is 400 or 403 or 495 or 496 || Response.Failure == SampleFailure.Rejected;
 
     /// <summary>Whether the response shows that the proxy has a working route for the host.</summary>
     public bool IsRouted => !IsAbsent && !IsHttpsUpgrade && Status is not (400 or >= 500);
@@ -96,7 +96,7 @@ internal sealed partial class Observation
 
     public override string ToString()
     {
-        if (Response.Failure != SiteFailure.None)
+        if (Response.Failure != SampleFailure.None)
             return $"no response ({Response.Error})";
         return Target is null ? $"{Status}" : $"{Status} to {Target}";
     }

@@ -1,7 +1,7 @@
 namespace Clarion.Migration.Verification;
 
 /// <summary>Collects the attempts for one request, and separates lasting differences from flaky ones.</summary>
-public sealed class RequestComparison(SiteRequest request)
+public sealed class RequestComparison(SampleRequest request)
 {
     /// <summary>The number of times that a request with a difference is sent to each proxy.</summary>
     public const int MaxAttempts = 3;
@@ -9,7 +9,7 @@ public sealed class RequestComparison(SiteRequest request)
     private readonly List<(Observation Old, Observation New)> attempts = [];
     private readonly List<ResponseDifference> observed = [];
 
-    public SiteRequest Request => request;
+    public SampleRequest Request => request;
 
     public int AttemptCount => attempts.Count;
 
@@ -24,7 +24,7 @@ public sealed class RequestComparison(SiteRequest request)
 
     internal IEnumerable<Observation> Observations => attempts.SelectMany(pair => new[] { pair.Old, pair.New });
 
-    public void AddAttempt(SiteResponse oldResponse, SiteResponse newResponse)
+    public void AddAttempt(SampleResponse oldResponse, SampleResponse newResponse)
     {
         var old = new Observation(request, oldResponse);
         var clarion = new Observation(request, newResponse);

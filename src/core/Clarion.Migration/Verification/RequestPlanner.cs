@@ -4,7 +4,7 @@ using Clarion.Schemas;
 namespace Clarion.Migration.Verification;
 
 /// <summary>The requests to send, and the parts of the input that they do not cover.</summary>
-public sealed record RequestPlan(IReadOnlyList<SiteRequest> Requests, IReadOnlyList<UncoveredPart> Gaps);
+public sealed record RequestPlan(IReadOnlyList<SampleRequest> Requests, IReadOnlyList<UncoveredPart> Gaps);
 
 /// <summary>Derives requests for each rule, and for the hosts and paths just inside and outside of it.</summary>
 public sealed partial class RequestPlanner
@@ -23,7 +23,7 @@ public sealed partial class RequestPlanner
 
     private readonly RequestFilter filter;
     private readonly SiteRuleReader reader;
-    private readonly List<SiteRequest> targets = [];
+    private readonly List<SampleRequest> targets = [];
     private readonly List<UncoveredPart> gaps = [];
 
     private RequestPlanner(IReadOnlyList<InputObject> objects, RequestFilter filter)
@@ -100,7 +100,7 @@ public sealed partial class RequestPlanner
         }
     }
 
-    private IEnumerable<SiteRequest> CreateTargets(InputObject item, SiteRule rule)
+    private IEnumerable<SampleRequest> CreateTargets(InputObject item, SiteRule rule)
     {
         var hosts = GetHosts(rule.Host.ToLowerInvariant()).Where(host => filter.IncludesHost(host.Name)).ToList();
         if (hosts.Count == 0 || filter.ExcludesPath(rule.Path.TrimStart('^')))
@@ -125,7 +125,7 @@ public sealed partial class RequestPlanner
                from path in paths
                let encoded = ReservedText.Replace(path, match => Uri.EscapeDataString(match.Value))
                where GetNeighborPaths(encoded).Append(encoded).Any(filter.IncludesPath)
-               select new SiteRequest(item.Title, host.Name, encoded, UsesTls: false)
+               select new SampleRequest(item.Title, host.Name, encoded, UsesTls: false)
                {
                    IsHead = rule.IsHead,
                    IsUnknownHost = host.IsUnknown,
@@ -146,13 +146,13 @@ public sealed partial class RequestPlanner
         return selected.Append((Marker + pattern[1..], false)).Append(($"a.{Marker}{pattern[1..]}", true));
     }
 
-    private List<SiteRequest> CreateRequests()
+    private List<SampleRequest> CreateRequests()
     {
         if (targets.Count == 0)
             return [];
         var neighbors = targets.SelectMany(
             target => GetNeighborPaths(target.Path), (target, path) => target with { Path = path });
-        var unknown = new SiteRequest("Unknown host", UnknownHost, "/", UsesTls: false) { IsUnknownHost = true };
+        var unknown = new SampleRequest("Unknown host", UnknownHost, "/", UsesTls: false) { IsUnknownHost = true };
 
         // The targets come first, so that a duplicate is attributed to the object that names its path.
         return targets.Concat(neighbors).Append(unknown)
@@ -162,7 +162,7 @@ public sealed partial class RequestPlanner
             .ToList();
     }
 
-    private void AddFilterGaps(List<SiteRequest> requests)
+    private void AddFilterGaps(List<SampleRequest> requests)
     {
         var unusedHosts = filter.Hosts.Where(host => !requests.Any(item => RequestFilter.MatchesHost(host, item.Host)));
         var unusedPaths = filter.Paths.Where(path => !requests.Any(item => RequestFilter.MatchesPath(path, item.Path)));

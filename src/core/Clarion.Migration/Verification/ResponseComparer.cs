@@ -31,7 +31,7 @@ internal static class ResponseComparer
         "access-control-allow-credentials", "x-robots-tag",
     ];
 
-    public static List<ResponseDifference> Compare(SiteRequest request, Observation old, Observation clarion)
+    public static List<ResponseDifference> Compare(SampleRequest request, Observation old, Observation clarion)
     {
         if (request.IsUnknownHost && old.IsAbsent && clarion.IsAbsent)
             return [];
@@ -52,7 +52,7 @@ internal static class ResponseComparer
         return differences;
     }
 
-    private static (DifferenceKind, string) Classify(SiteRequest request, Observation old, Observation clarion)
+    private static (DifferenceKind, string) Classify(SampleRequest request, Observation old, Observation clarion)
     {
         if (FindExposure(old, clarion) is { } exposure)
             return (DifferenceKind.Exposed, exposure);
@@ -63,7 +63,7 @@ internal static class ResponseComparer
         }
 
         var worked = old.IsSuccess || old.IsRedirect || old.IsLogin;
-        if (worked && clarion.Response.Failure != SiteFailure.None)
+        if (worked && clarion.Response.Failure != SampleFailure.None)
         {
             return (DifferenceKind.Broken, request.UsesTls
                 ? "Clarion does not respond over HTTPS. Check that the host has a listener and a certificate."
@@ -97,7 +97,7 @@ internal static class ResponseComparer
                 "The old proxy redirects, possibly to a login.",
             { IsHttpsUpgrade: true } when clarion.IsSuccess => "The old proxy requires HTTPS.",
             { IsRedirect: true } => null,
-            { Response.Failure: SiteFailure.Rejected } =>
+            { Response.Failure: SampleFailure.Rejected } =>
                 "The old proxy ends the TLS handshake or the connection. It may require a client certificate.",
             { Status: 0 } => "The old proxy does not respond.",
             _ => $"The old proxy responds with {old.Status}.",

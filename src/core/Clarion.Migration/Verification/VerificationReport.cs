@@ -32,7 +32,7 @@ public sealed class VerificationReport
     public int ComparedCount { get; }
 
     /// <summary>The confirmed differences, starting with the most serious kind.</summary>
-    public IReadOnlyList<(SiteRequest Request, ResponseDifference Difference)> Differences { get; }
+    public IReadOnlyList<(SampleRequest Request, ResponseDifference Difference)> Differences { get; }
 
     public IReadOnlyList<UncoveredPart> Gaps { get; }
 
@@ -88,7 +88,7 @@ public sealed class VerificationReport
         var responses = comparison.Observations.Select(observation => observation.Response).ToList();
         if (responses.Any(response => response.Status is > 0 and < 500))
             yield break;
-        if (responses.Any(response => response.Status >= 500 || response.Failure == SiteFailure.Timeout))
+        if (responses.Any(response => response.Status >= 500 || response.Failure == SampleFailure.Timeout))
         {
             yield return new UncoveredPart(
                 subject, "The request failed on both proxies. Repair the application, or use --exclude-path.",

@@ -23,7 +23,7 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
     };
 
     /// <summary>The ports that were closed at the start. Each further attempt could take the full timeout.</summary>
-    private readonly Dictionary<int, SiteResponse> closedPorts = [];
+    private readonly Dictionary<int, SampleResponse> closedPorts = [];
 
     public ProxyAddress Address => address;
 
@@ -49,7 +49,7 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
         return Endpoints.Count == 0 ? closedPorts[address.HttpsPort].Error : null;
     }
 
-    public async Task<SiteResponse> SendAsync(SiteRequest request, CancellationToken cancellationToken)
+    public async Task<SampleResponse> SendAsync(SampleRequest request, CancellationToken cancellationToken)
     {
         var port = address.GetPort(request.UsesTls);
         if (closedPorts.TryGetValue(port, out var closed))
@@ -108,10 +108,10 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
             certificate.Subject, certificate.GetCertHashString(HashAlgorithmName.SHA256), problems);
     }
 
-    private static SiteResponse Fail(SiteFailure failure, string error) =>
+    private static SampleResponse Fail(SampleFailure failure, string error) =>
         new(0) { Failure = failure, Error = error.TrimEnd('.') };
 
-    private async Task<SiteResponse?> ConnectAsync(Socket socket, int port, CancellationToken cancellationToken)
+    private async Task<SampleResponse?> ConnectAsync(Socket socket, int port, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -122,16 +122,16 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
         }
         catch (Exception exception) when (exception is SocketException or NotSupportedException)
         {
-            return Fail(SiteFailure.Unreachable, exception.Message);
+            return Fail(SampleFailure.Unreachable, exception.Message);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Fail(SiteFailure.Unreachable, "Connection timed out");
+            return Fail(SampleFailure.Unreachable, "Connection timed out");
         }
     }
 
-    private async Task<SiteResponse> ExchangeAsync(
-        SocketsHttpHandler handler, SiteRequest request, CancellationToken cancellationToken)
+    private async Task<SampleResponse> ExchangeAsync(
+        SocketsHttpHandler handler, SampleRequest request, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -146,15 +146,15 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
             var headers = from header in response.Headers.NonValidated
                           from value in header.Value
                           select (header.Key.ToLowerInvariant(), value);
-            return new SiteResponse((int)response.StatusCode) { Headers = [.. headers] };
+            return new SampleResponse((int)response.StatusCode) { Headers = [.. headers] };
         }
         catch (HttpRequestException exception)
         {
-            return Fail(SiteFailure.Rejected, exception.GetBaseException().Message);
+            return Fail(SampleFailure.Rejected, exception.GetBaseException().Message);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Fail(SiteFailure.Timeout, $"Timed out after {Timeout.TotalSeconds:0} s");
+            return Fail(SampleFailure.Timeout, $"Timed out after {Timeout.TotalSeconds:0} s");
         }
     }
 }

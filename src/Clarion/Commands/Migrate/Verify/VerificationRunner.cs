@@ -44,7 +44,7 @@ internal sealed class VerificationRunner(
         {
             // In a fixed order, an application that fails every second request would always fail for the same proxy.
             ProxyClient[] order = comparison.AttemptCount % 2 == 0 ? [oldProxy, newProxy] : [newProxy, oldProxy];
-            Dictionary<ProxyClient, SiteResponse> responses = [];
+            Dictionary<ProxyClient, SampleResponse> responses = [];
             foreach (var proxy in order)
             {
                 await Task.Delay(TimeSpan.FromSeconds(1) / requestsPerSecond, invocation.Time, cancellationToken);
@@ -58,7 +58,7 @@ internal sealed class VerificationRunner(
         }
     }
 
-    private string? FindStopReason(ProxyClient proxy, SiteRequest request, SiteResponse response)
+    private string? FindStopReason(ProxyClient proxy, SampleRequest request, SampleResponse response)
     {
         var name = proxy == oldProxy ? "The old proxy" : "Clarion";
         if (response.Status == (int)HttpStatusCode.TooManyRequests)

@@ -4,7 +4,7 @@ namespace Clarion.Migration.Verification;
 /// <param name="Object">The title of the object from which the request was derived.</param>
 /// <param name="Host">A valid hostname, for SNI and the Host header.</param>
 /// <param name="Path">A percent-encoded path that starts with a slash.</param>
-public sealed record SiteRequest(string Object, string Host, string Path, bool UsesTls)
+public sealed record SampleRequest(string Object, string Host, string Path, bool UsesTls)
 {
     /// <summary>Whether the method is HEAD instead of GET.</summary>
     public bool IsHead { get; init; }

@@ -1,10 +1,10 @@
 namespace Clarion.Migration.Verification;
 
-/// <summary>The result of sending a <see cref="SiteRequest"/> to one proxy. The content is untrusted.</summary>
+/// <summary>The result of sending a <see cref="SampleRequest"/> to one proxy. The content is untrusted.</summary>
 /// <param name="Status">The status code, or 0 if there is a <see cref="Failure"/>.</param>
-public sealed record SiteResponse(int Status)
+public sealed record SampleResponse(int Status)
 {
-    public SiteFailure Failure { get; init; }
+    public SampleFailure Failure { get; init; }
 
     /// <summary>The cause of the failure, or null.</summary>
     public string? Error { get; init; }
@@ -19,7 +19,7 @@ public sealed record SiteResponse(int Status)
 }
 
 /// <summary>The stage at which a request failed.</summary>
-public enum SiteFailure
+public enum SampleFailure
 {
     None,
 
