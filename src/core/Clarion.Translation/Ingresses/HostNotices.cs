@@ -30,7 +30,8 @@ internal sealed class HostNotices
             canConsent
                 ? $"Use another host, or have the owner add {request.Namespace} to annotation "
                     + $"{Annotations.ShareHostsWith} of Ingress {authority.OwnerIngress!.Key}."
-                : "Use another host, or have the cluster operator assign it with the Helm value ingress.hostOwners.");
+                : "Use another host, or have the cluster operator assign it with the annotation "
+                    + $"{IngressClassAnnotations.HostOwners} of the IngressClass that serves it.");
     }
 
     /// <summary>Replaces the notices of a host. Either verdict can be null.</summary>

@@ -65,8 +65,8 @@ internal sealed class IngressAuthUrl
 
     public static string GetTrustRemedy(ObjectKey service) =>
         $"If you trust namespace {service.Namespace} to allow or deny every request, ask the cluster operator to add "
-        + $"{service} to the Helm value ingress.authServices (annotation "
-        + $"{IngressClassAnnotations.AuthServices} of the IngressClass).";
+        + $"{service} to the Helm value ingress.authServices or, for an IngressClass that the chart did not create, "
+        + $"to its annotation {IngressClassAnnotations.AuthServices}.";
 
     /// <summary>Returns the server for <see cref="Backend"/>, or null if there is none.</summary>
     public AuthServer? CreateDirectServer() => Backend is { Name: not null } backend

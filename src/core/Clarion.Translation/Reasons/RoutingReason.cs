@@ -140,7 +140,7 @@ public static class RoutingReasons
         RoutingReason.HostShared => (
             "Another namespace has added paths to a host of this Ingress, which the class nginx allows by default.",
             "If you trust that namespace, add it to the annotation clarion-lb.dev/share-hosts-with. Otherwise, use "
-                + "another class or the Helm value ingress.shareHosts=false."),
+                + "another class, or set ingress.clarion-lb.dev/share-hosts=false on the IngressClass that serves it."),
         RoutingReason.HostOwnerNotRecorded => (
             "A HostOwnership cannot be written, so a restart of the gateway controller can change a host's owner.",
             "Install the CRD hostownerships.clarion-lb.dev, and check the permissions of the gateway controller."),

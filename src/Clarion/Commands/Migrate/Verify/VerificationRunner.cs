@@ -11,6 +11,7 @@ internal sealed class VerificationRunner(
     /// <summary>The number of requests between two lines of progress if standard error is not a terminal.</summary>
     private const int ProgressInterval = 50;
 
+    private readonly HashSet<ProxyClient> responsiveProxies = [];
     private string? stopReason;
 
     /// <summary>Runs the plan. After a cancellation, the report has the results so far.</summary>
@@ -61,6 +62,10 @@ internal sealed class VerificationRunner(
     private string? FindStopReason(ProxyClient proxy, SampleRequest request, SampleResponse response)
     {
         var name = proxy == oldProxy ? "The old proxy" : "Clarion";
+        if (response.Status > 0)
+            responsiveProxies.Add(proxy);
+        if (response.Failure == SampleFailure.Timeout && !responsiveProxies.Contains(proxy))
+            return $"{name} has sent no response, and {request} timed out. Check the proxy, or use --exclude-host.";
         if (response.Status == (int)HttpStatusCode.TooManyRequests)
             return $"{name} responded to {request} with 429. Lower --rate, or use --exclude-host.";
         return proxy.ConnectionError is { } error

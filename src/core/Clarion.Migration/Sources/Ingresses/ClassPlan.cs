@@ -185,7 +185,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         {
             AddPolicy(report);
             report.Lose("", $"{Describe(existing)}, but without the converted policy {Policy.Key}.",
-                "Apply the policy, and name it in spec.parameters or the Helm value ingress.defaultPolicy.",
+                "Apply the policy, and name it in spec.parameters (ingress.defaultPolicy for the chart's class).",
                 LossImpact.AccessControl);
         }
     }
@@ -211,7 +211,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
                 && existing.Metadata.Annotations?.GetValueOrDefault(annotation) != value)
             {
                 report.Lose("", $"{subject}, but does not have {annotation}: {value}.",
-                    $"Set that annotation or the Helm value {helmValue} when you switch to Clarion.", impact);
+                    $"Set that annotation ({helmValue} for the chart's class) when you switch to Clarion.", impact);
             }
         }
     }

@@ -157,6 +157,17 @@ public sealed class MigratePlanTests : IDisposable
         Assert.Equal(Pool, Read("values.yaml"));
     }
 
+    [Fact]
+    public async Task Second_run_never_drops_an_object_from_the_manifest()
+    {
+        await CliRun.RunAsync(["migrate", "-", "--output-dir", folder], Pool);
+
+        var run = await CliRun.RunAsync(["migrate", "-", "--output-dir", folder], CreateIngress(1, "app-root: /a"));
+
+        Assert.Equal(ExitCode.UsageError, run.ExitCode);
+        Assert.Contains("kind: IPAddressPool", Read("resources.yaml"), StringComparison.Ordinal);
+    }
+
     private string GetPath(string name) => Path.Combine(folder, name);
 
     private string Read(string name) => File.ReadAllText(GetPath(name));

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Testing.Network;
@@ -198,6 +200,20 @@ public sealed class VerifyNginxTests : IAsyncDisposable
         var requests = await nginx.ReadRequestsAsync();
         Assert.Equal($"GET {Encoded} - -", requests[0]);
         Assert.Equal(requests[0], requests[^1]);
+    }
+
+    [Fact]
+    public async Task A_proxy_that_hangs_ends_the_run_as_inconclusive()
+    {
+        await nginx.StartAsync("", "");
+        var ports = FreePorts.Take(2);
+        using var listener = new TcpListener(IPAddress.Loopback, ports[1]);
+        listener.Start();
+
+        var run = await CliRun.RunAsync(
+            GetArguments("--yes -o json --path /api-keys", old: $"127.0.0.1:{ports[0]},{ports[1]}"));
+
+        run.AssertExitCode(4, "has sent no response");
     }
 
     private Task<CliRun> RunAsync(string filter = "--path /api-keys") =>
