@@ -1,6 +1,6 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Linux.Links;
 using Clarion.Primitives;
-using Clarion.Speaker.Layer2;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Benchmarks.ArpRoundTrip;

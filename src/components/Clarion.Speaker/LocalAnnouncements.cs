@@ -1,6 +1,6 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Model.Services;
 using Clarion.Placement.Layer2;
-using Clarion.Speaker.Layer2;
 
 namespace Clarion.Speaker;
 

@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Api.Reports;
 using Clarion.Inputs.Reporting;
 using Clarion.Kubernetes.Client;

@@ -1,3 +1,4 @@
+using Clarion.Announcing.Gossip;
 using Clarion.Inputs;
 using Clarion.Membership;
 using Clarion.Placement.Bgp;
@@ -94,4 +95,6 @@ public sealed record SpeakerOptions(NodeName Node, string Pod, string Namespace)
     /// (<c>--gratuitous-arp-interval</c>).
     /// </summary>
     public TimeSpan? RefreshInterval { get; init; }
+
+    internal GossipOptions Gossip => new(Node, GossipPort, Timing) { Namespace = Namespace };
 }

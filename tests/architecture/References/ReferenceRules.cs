@@ -47,6 +47,11 @@ internal static class ReferenceRules
     {
         ["Clarion.Hosting"] = ["Clarion.Primitives", "Clarion.Api"],
         ["Clarion.Distribution"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Routing", "Clarion.Hosting"],
+        ["Clarion.Announcing"] =
+        [
+            "Clarion.Primitives", "Clarion.Flows", "Clarion.Membership", "Clarion.Neighbors", "Clarion.Linux",
+            "Clarion.Hosting",
+        ],
         ["Clarion.Inputs"] =
         [
             "Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Ipam", "Clarion.Membership",

@@ -1,7 +1,7 @@
+using Clarion.Announcing.Gossip;
 using Clarion.Linux.Namespaces;
 using Clarion.Membership;
 using Clarion.Primitives;
-using Clarion.Speaker.Gossip;
 using Clarion.Tests.Network.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
+using Clarion.Announcing.Layer2;
 using Clarion.Api.Reports;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
-using Clarion.Speaker.Layer2;
 using Clarion.Speaker.Layer2.Reporting;
 using Microsoft.Extensions.Logging;
 

@@ -1,9 +1,9 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Linux.Packets;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Spreading;
-using Clarion.Speaker.Layer2;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Flows;

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Announcing.Gossip;
 using Clarion.Membership;
 
 namespace Clarion.Speaker.Gossip;

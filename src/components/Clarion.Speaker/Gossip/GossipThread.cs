@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Announcing.Gossip;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Membership;
@@ -64,7 +65,7 @@ internal sealed class GossipThread(
 
     private void Run(SocketPoller poller, CancellationToken cancellationToken)
     {
-        using var gossip = new GossipLoop(options, Statistics, poller, KernelAddressTable.Read, time, logger)
+        using var gossip = new GossipLoop(options.Gossip, Statistics, poller, KernelAddressTable.Read, time, logger)
         {
             GetLinks = GetLinks,
         };

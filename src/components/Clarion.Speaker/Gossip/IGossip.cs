@@ -1,3 +1,4 @@
+using Clarion.Announcing.Gossip;
 using Clarion.Membership;
 
 namespace Clarion.Speaker.Gossip;

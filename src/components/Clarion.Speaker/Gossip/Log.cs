@@ -1,4 +1,3 @@
-using Clarion.Linux.Interop;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Gossip;
@@ -27,9 +26,6 @@ internal static partial class Log
     [LoggerMessage(1313, LogLevel.Information, "Node {Node} is reachable again")]
     public static partial void NodeRecovered(ILogger logger, NodeName node);
 
-    [LoggerMessage(1314, LogLevel.Warning, "Cannot open an {Family} socket for gossip or pings: {Failure}")]
-    public static partial void SocketOpenFailed(ILogger logger, IpFamily family, LinuxFailure failure);
-
     [LoggerMessage(1320, LogLevel.Warning,
         "ICMP echo from node {LocalNode} to node {Node} gets no reply although the speaker on {Node} is reachable, so "
         + "a failover from that node takes 6s instead of 0.5s. Allow ICMP echo between nodes in the firewall")]
@@ -38,36 +34,6 @@ internal static partial class Log
     [LoggerMessage(1321, LogLevel.Warning,
         "Node {Node} replies to pings, but its speaker is unreachable. Check the speaker pod on that node")]
     public static partial void SpeakerDead(ILogger logger, NodeName node);
-
-    [LoggerMessage(1322, LogLevel.Warning,
-        "Gossip is unavailable because no key was found in Secret memberlist or clarion-gossip in namespace "
-        + "{Namespace}. Check that the controller is running, or create the Secret memberlist")]
-    public static partial void MissingKey(ILogger logger, string @namespace);
-
-    [LoggerMessage(1323, LogLevel.Warning,
-        "Dropping datagrams on the gossip port that are not from Clarion (first sender: {From}). The sender may be a "
-        + "MetalLB speaker or another program that uses this port")]
-    public static partial void ForeignDatagram(ILogger logger, IpAddress from);
-
-    [LoggerMessage(1324, LogLevel.Warning,
-        "Dropping gossip datagrams that are encrypted with an unknown key (first sender: {From}). If the sender is a "
-        + "node of this cluster, its speaker has read a different version of Secret memberlist or clarion-gossip")]
-    public static partial void WrongKey(ILogger logger, IpAddress from);
-
-    [LoggerMessage(1325, LogLevel.Warning,
-        "Dropping malformed gossip messages (first sender: {From}). This is a bug in Clarion. Please report it with "
-        + "the versions of both speakers")]
-    public static partial void MalformedMessage(ILogger logger, IpAddress from);
-
-    [LoggerMessage(1326, LogLevel.Warning,
-        "The speaker at {From} uses an incompatible gossip protocol version, so its messages are dropped. Finish the "
-        + "upgrade so that all nodes run the same version of Clarion")]
-    public static partial void IncompatibleVersion(ILogger logger, IpAddress from);
-
-    [LoggerMessage(1327, LogLevel.Warning,
-        "Ignoring the speaker at {From} because it uses this speaker's node name {Node}. Set --node-name or "
-        + "METALLB_NODE_NAME to the name of the node that each speaker runs on")]
-    public static partial void DuplicateNodeName(ILogger logger, IpAddress from, NodeName node);
 
     [LoggerMessage(1328, LogLevel.Warning,
         "Node {Node} is reachable again after {Seconds:0.0}s, during which other nodes took over its IPs. If it was "
@@ -108,7 +74,4 @@ internal static partial class Log
         "Frames from interface {PeerInterface} of node {Node} no longer arrive on {Interface}, although that node is "
         + "reachable on the cluster network. Check the switch ports and VLANs of both interfaces")]
     public static partial void LinkSilent(ILogger logger, string peerInterface, NodeName node, string @interface);
-
-    [LoggerMessage(1347, LogLevel.Warning, "Cannot open a packet socket for gossip on {Interface}: {Failure}")]
-    public static partial void FrameSocketOpenFailed(ILogger logger, string @interface, LinuxFailure failure);
 }

@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Hosting.Loops;
 using Clarion.Neighbors.Interfaces;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Announcing.Layer2;
 
 namespace Clarion.Speaker.Layer2;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Clarion.Announcing.Layer2;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Views;
 using Clarion.Hosting.Loops;

@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Api.Views;
 
 namespace Clarion.Speaker.Layer2;

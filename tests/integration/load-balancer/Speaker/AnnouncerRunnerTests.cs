@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Clarion.Announcing.Layer2;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
 using Clarion.Speaker.Layer2;

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using Clarion.Announcing.Layer2;
+using Clarion.Announcing.Layer2.Conflicts;
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
-using Clarion.Speaker.Layer2;
-using Clarion.Speaker.Layer2.Conflicts;
-using Clarion.Speaker.Layer2.Responders;
 
 namespace Clarion.Tests.Integration.Speaker;
 

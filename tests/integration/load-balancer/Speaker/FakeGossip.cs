@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Clarion.Announcing.Gossip;
 using Clarion.Membership;
 using Clarion.Primitives;
 using Clarion.Speaker.Gossip;

@@ -1,7 +1,7 @@
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Neighbors.Frames;
 using Clarion.Primitives;
 using Clarion.Speaker.Layer2.Reporting;
-using Clarion.Speaker.Layer2.Responders;
 using Clarion.Testing.Logging;
 
 namespace Clarion.Tests.Integration.Speaker;

@@ -1,6 +1,6 @@
+using Clarion.Announcing.Gossip;
 using Clarion.Membership;
 using Clarion.Placement.Layer2;
-using Clarion.Speaker.Gossip;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Speaker;

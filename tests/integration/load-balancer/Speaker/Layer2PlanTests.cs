@@ -1,7 +1,7 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
-using Clarion.Speaker.Layer2;
 
 namespace Clarion.Tests.Integration.Speaker;
 

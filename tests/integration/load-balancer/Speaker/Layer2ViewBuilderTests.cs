@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Model.Services;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Placement.Reasons;

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
+using Clarion.Announcing.Layer2;
+using Clarion.Announcing.Layer2.Conflicts;
 using Clarion.Model.Services;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
 using Clarion.Speaker;
-using Clarion.Speaker.Layer2;
-using Clarion.Speaker.Layer2.Conflicts;
 using Clarion.Speaker.Layer2.Reporting;
 
 namespace Clarion.Tests.Integration.Speaker;

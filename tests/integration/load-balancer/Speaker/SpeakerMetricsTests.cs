@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using Clarion.Announcing.Layer2;
 using Clarion.Neighbors.Frames;
 using Clarion.Primitives;
-using Clarion.Speaker.Layer2;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Speaker;

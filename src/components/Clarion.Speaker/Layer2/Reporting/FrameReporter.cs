@@ -1,5 +1,5 @@
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Neighbors.Frames;
-using Clarion.Speaker.Layer2.Responders;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Layer2.Reporting;

@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Api.Reports;
 using Clarion.Hosting.Loops;
 using Clarion.Linux.Interop;

@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Api.Reports;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Interfaces;

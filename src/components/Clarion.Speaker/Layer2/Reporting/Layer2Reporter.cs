@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.MetalLb;

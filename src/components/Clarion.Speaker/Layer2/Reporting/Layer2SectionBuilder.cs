@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Api.Reports;
 
 namespace Clarion.Speaker.Layer2.Reporting;

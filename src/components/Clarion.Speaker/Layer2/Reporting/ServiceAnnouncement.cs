@@ -1,6 +1,7 @@
+using Clarion.Announcing.Layer2;
+using Clarion.Announcing.Layer2.Conflicts;
 using Clarion.Neighbors.Interfaces;
 using Clarion.Placement.Layer2;
-using Clarion.Speaker.Layer2.Conflicts;
 
 namespace Clarion.Speaker.Layer2.Reporting;
 

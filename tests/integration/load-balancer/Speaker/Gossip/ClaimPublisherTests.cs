@@ -1,3 +1,4 @@
+using Clarion.Announcing.Gossip;
 using Clarion.Membership;
 using Clarion.Placement.Ownership;
 using Clarion.Primitives;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.Text;
+using Clarion.Announcing.Gossip;
 using Clarion.Hosting.Metrics;
 using Clarion.Membership;
 using Clarion.Speaker.Gossip;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
+using Clarion.Announcing.Gossip;
 using Clarion.Membership.Claims;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
-using Clarion.Speaker.Gossip;
 
 namespace Clarion.Tests.Integration.Speaker.Gossip;
 

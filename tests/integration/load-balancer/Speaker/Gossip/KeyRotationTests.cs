@@ -1,8 +1,8 @@
+using Clarion.Announcing.Gossip;
 using Clarion.Membership;
 using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
-using Clarion.Speaker.Gossip;
 
 namespace Clarion.Tests.Integration.Speaker.Gossip;
 

@@ -1,8 +1,8 @@
+using Clarion.Announcing.Layer2.Conflicts;
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Linux.Interop;
-using Clarion.Speaker.Layer2.Conflicts;
-using Clarion.Speaker.Layer2.Responders;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>An interface with open ARP and NDP sockets. The responder thread closes the sockets.</summary>
 internal sealed class ActiveInterface

@@ -1,4 +1,4 @@
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>
 /// The counters of one address across all interfaces, with the same meaning as MetalLB's <c>metallb_layer2_*</c>

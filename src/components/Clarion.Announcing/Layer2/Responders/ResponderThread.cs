@@ -2,7 +2,7 @@ using Clarion.Linux.Interop;
 using Clarion.Linux.Packets;
 using Clarion.Linux.Processes;
 
-namespace Clarion.Speaker.Layer2.Responders;
+namespace Clarion.Announcing.Layer2.Responders;
 
 /// <summary>
 /// A dedicated thread that replies on all responder sockets, so that neither a busy thread pool nor a slow system call

@@ -2,7 +2,7 @@ using Clarion.Linux.Multicast;
 using Clarion.Neighbors.Ndp;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>
 /// Joins the solicited-node multicast group of every announced IPv6 address on each interface. A switch with MLD

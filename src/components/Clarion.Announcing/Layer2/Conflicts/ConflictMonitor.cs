@@ -2,10 +2,9 @@ using Clarion.Linux.Links;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
-using Clarion.Speaker.Layer2.Reporting;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Layer2.Conflicts;
+namespace Clarion.Announcing.Layer2.Conflicts;
 
 /// <summary>
 /// Connects <see cref="ConflictDetector"/> to the sockets, and chooses the interfaces on which an address is probed.

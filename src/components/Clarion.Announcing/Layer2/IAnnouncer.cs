@@ -1,7 +1,7 @@
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Neighbors.Interfaces;
-using Clarion.Speaker.Layer2.Responders;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>Announces load balancer IPs on the local network with ARP and NDP.</summary>
 internal interface IAnnouncer

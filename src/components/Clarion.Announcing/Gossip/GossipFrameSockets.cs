@@ -4,7 +4,7 @@ using Clarion.Membership;
 using Clarion.Membership.Wire;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Sends and receives gossip datagrams in Ethernet frames (<see cref="GossipFrame"/>), with one packet socket for each

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
+using Clarion.Announcing.Layer2.Conflicts;
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Hosting.Loops;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Interfaces;
-using Clarion.Speaker.Layer2.Conflicts;
-using Clarion.Speaker.Layer2.Responders;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>
 /// Announces this node's load balancer IPs on every usable interface. It replies to ARP and NDP requests, and sends

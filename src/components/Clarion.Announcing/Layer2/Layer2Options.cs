@@ -1,9 +1,8 @@
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
-using Clarion.Speaker.Layer2.Reporting;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>The settings of <see cref="Layer2Announcer"/>.</summary>
 public sealed record Layer2Options

@@ -3,7 +3,7 @@ using Clarion.Linux.Links;
 using Clarion.Linux.Routes;
 using Clarion.Neighbors.Interfaces;
 
-namespace Clarion.Speaker.Layer2.Reporting;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>A snapshot of this node's interfaces, addresses and routes.</summary>
 public sealed class HostNetwork

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Encrypts and authenticates gossip messages with AES-256-GCM. A datagram consists of an algorithm byte, a random

@@ -2,7 +2,7 @@ using Clarion.Linux.Interop;
 using Clarion.Membership;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Holds the gossip counters for metrics and diagnostics. Any thread may read them, and the instance survives restarts

@@ -4,7 +4,7 @@ using Clarion.Linux.Interop;
 using Clarion.Membership;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Holds the ICMP and UDP sockets for one IP family. While the previous speaker on this node still holds the gossip

@@ -1,6 +1,6 @@
 using Clarion.Membership;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Counts the addresses that this node has claimed, by cause. The speaker loop writes the values, and any thread may

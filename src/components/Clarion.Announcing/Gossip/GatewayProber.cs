@@ -2,7 +2,7 @@ using Clarion.Linux.Links;
 using Clarion.Linux.Packets;
 using Clarion.Neighbors.Conflicts;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Probes this node's default gateways with ARP requests or Neighbor Solicitations, because a gateway replies to them

@@ -1,11 +1,11 @@
+using Clarion.Announcing.Layer2.Conflicts;
+using Clarion.Announcing.Layer2.Responders;
 using Clarion.Linux.Interop;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Frames;
-using Clarion.Speaker.Layer2.Conflicts;
-using Clarion.Speaker.Layer2.Responders;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>
 /// Applies a plan to the sockets, address tables and multicast groups of all interfaces, and produces the inputs for

@@ -1,7 +1,7 @@
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Interfaces;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>Describes how interfaces are stacked, such as a bridge on a VLAN on a bond of two ports.</summary>
 internal sealed class LinkStack(LinkSnapshot snapshot, InterfaceExclusion exclusion)

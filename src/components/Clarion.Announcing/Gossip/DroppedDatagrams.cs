@@ -2,7 +2,7 @@ using Clarion.Membership;
 using Clarion.Membership.Wire;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Counts the datagrams that were dropped on the gossip port. Each drop reason is logged once, and then not again until

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Clarion.Neighbors.Conflicts;
 
-namespace Clarion.Speaker.Layer2.Conflicts;
+namespace Clarion.Announcing.Layer2.Conflicts;
 
 /// <summary>Passes the IP-to-MAC bindings that the responder thread observes to the announcer loop.</summary>
 /// <param name="onEnqueued">Called on the responder thread after a binding is queued. It must not block.</param>

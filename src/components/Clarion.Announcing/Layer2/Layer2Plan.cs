@@ -1,7 +1,7 @@
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Interfaces;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>The interfaces on which this node can announce, given the links and the exclusion list.</summary>
 /// <param name="Interfaces">

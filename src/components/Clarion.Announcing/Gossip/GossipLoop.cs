@@ -9,7 +9,7 @@ using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Performs the I/O for the <see cref="MembershipProtocol"/>: pings, gateway probes, and encrypted messages over
@@ -30,7 +30,7 @@ internal sealed class GossipLoop : IDisposable
     /// </summary>
     private static readonly TimeSpan MissingKeyWarningDelay = TimeSpan.FromSeconds(30);
 
-    private readonly SpeakerOptions options;
+    private readonly GossipOptions options;
     private readonly GossipStatistics statistics;
     private readonly SocketPoller poller;
     private readonly TimeProvider time;
@@ -59,7 +59,7 @@ internal sealed class GossipLoop : IDisposable
     /// <param name="time">The clock.</param>
     /// <param name="logger">The logger for socket errors and a missing key.</param>
     public GossipLoop(
-        SpeakerOptions options,
+        GossipOptions options,
         GossipStatistics statistics,
         SocketPoller poller,
         Func<ImmutableArray<InterfaceSubnet>> readAddresses,

@@ -1,6 +1,6 @@
 using Clarion.Neighbors.Frames;
 
-namespace Clarion.Speaker.Layer2.Responders;
+namespace Clarion.Announcing.Layer2.Responders;
 
 /// <summary>
 /// Counts the frames that got no reply, by reason. The responder thread writes the counters, and any thread may read

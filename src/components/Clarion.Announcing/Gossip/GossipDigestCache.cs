@@ -1,7 +1,7 @@
 using Clarion.Membership;
 using Clarion.Membership.Wire;
 
-namespace Clarion.Speaker.Gossip;
+namespace Clarion.Announcing.Gossip;
 
 /// <summary>
 /// Caches the last decoded digest of each sender. An idle speaker sends the same digest every second, so the cache

@@ -1,7 +1,7 @@
+using Clarion.Announcing.Layer2.Conflicts;
 using Clarion.Neighbors.Interfaces;
-using Clarion.Speaker.Layer2.Conflicts;
 
-namespace Clarion.Speaker.Layer2;
+namespace Clarion.Announcing.Layer2;
 
 /// <summary>The result of trying to announce an address.</summary>
 /// <param name="Address">The load balancer IP.</param>

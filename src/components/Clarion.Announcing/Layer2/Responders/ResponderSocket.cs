@@ -1,12 +1,12 @@
+using Clarion.Announcing.Layer2.Conflicts;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Packets;
 using Clarion.Neighbors.Arp;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Frames;
 using Clarion.Neighbors.Ndp;
-using Clarion.Speaker.Layer2.Conflicts;
 
-namespace Clarion.Speaker.Layer2.Responders;
+namespace Clarion.Announcing.Layer2.Responders;
 
 /// <summary>
 /// A packet socket that replies to ARP or NDP requests on one interface. The announcer loop opens the socket, publishes
