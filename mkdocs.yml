@@ -136,6 +136,7 @@ nav:
           - Troubleshoot Gateways: guides/gateway-troubleshooting.md
       - Availability:
           - Drain a node for maintenance: guides/node-maintenance.md
+          - Virtual IP for the API server: guides/control-plane-vip.md
           - Remove dead endpoints: guides/dead-endpoints.md
           - Enable stable flows: guides/stable-flows.md
           - Spread a layer 2 IP across nodes: guides/spread-ip.md

@@ -82,7 +82,7 @@ internal static class CommandLineApp
         root.AddGroup("Migrate", new MigrateCommand(invocation) { new VerifyCommand(invocation) });
         root.AddGroup(
             "Components", new ControllerCommand(), new SpeakerCommand(), new GatewayControllerCommand(),
-            new GatewayProxyCommand());
+            new GatewayProxyCommand(), new VipCommand(invocation));
         root.AddGroup("Other", CreateVersionCommand(invocation), CompletionCommand.Create(invocation));
 
         // Hidden commands.

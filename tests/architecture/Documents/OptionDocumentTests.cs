@@ -33,7 +33,7 @@ public sealed partial class OptionDocumentTests
 
     /// <summary>Omits the commands for which the page refers to the generated CLI reference.</summary>
     private static IEnumerable<Command> Flatten(Command root) =>
-        root.Subcommands.Where(command => command.Name is not "migrate").SelectMany(Flatten).Prepend(root);
+        root.Subcommands.Where(command => command.Name is not ("migrate" or "vip")).SelectMany(Flatten).Prepend(root);
 
     private static IEnumerable<string> FindInPage(Regex pattern) =>
         pattern.Matches(File.ReadAllText(Repository.GetPath("docs/reference/configuration.md")))

@@ -36,6 +36,10 @@ public sealed class ProjectDependencyTests
     }
 
     [Fact]
+    public void Vip_agent_does_not_depend_on_the_Kubernetes_client() =>
+        Assert.DoesNotContain("Clarion.Kubernetes", GetComponentDependencies("Clarion.Vip"));
+
+    [Fact]
     public void Linux_does_not_depend_on_any_feature() =>
         Assert.Equal(["Clarion.Primitives"], GetDependencies("src/platform/Clarion.Linux/Clarion.Linux.csproj"));
 

@@ -60,7 +60,7 @@ internal static class ReferenceRules
     };
 
     public static readonly string[] Components =
-        ["Clarion.Controller", "Clarion.GatewayController", "Clarion.Proxy", "Clarion.Speaker"];
+        ["Clarion.Controller", "Clarion.GatewayController", "Clarion.Proxy", "Clarion.Speaker", "Clarion.Vip"];
 
     /// <summary>These assemblies are not part of an installation. They may reference every lower layer.</summary>
     public static readonly string[] Lab = ["Clarion.EmbeddedApiServer", "Clarion.Lab"];

@@ -88,6 +88,9 @@ internal sealed class GossipLoop : IDisposable
     /// <summary>Returns this node's current interfaces, or null if they are not known yet.</summary>
     public Func<LinkSnapshot?> GetLinks { get; init; } = () => null;
 
+    /// <summary>Receives the hello messages of <c>clarion vip</c>, whose senders need not be members.</summary>
+    public Action<GossipMessage.Hello, Instant>? OnHello { get; init; }
+
     /// <summary>How long the thread may sleep if no input arrives, from 0 to 1,000 ms.</summary>
     public int MillisecondsUntilDeadline
     {
@@ -139,6 +142,13 @@ internal sealed class GossipLoop : IDisposable
         statistics.Pings = Protocol.Pings;
         statistics.BindError = NodeSockets.BindError;
         FlushOutbox(now);
+    }
+
+    /// <summary>Broadcasts a message on a served interface, if there is a key.</summary>
+    public void Broadcast(GossipMessage message, string interfaceName)
+    {
+        if (cipher.HasKey)
+            frameSockets.SendBeacon(Encrypt(message), interfaceName);
     }
 
     public void Dispose()
@@ -234,7 +244,10 @@ internal sealed class GossipLoop : IDisposable
                 continue;
 
             port.LearnMac(message.Sender, header.Source, now);
-            Protocol.Handle(new MembershipInput.FrameReceived(message, port.Name), now, outbox);
+            if (message is GossipMessage.Hello hello)
+                OnHello?.Invoke(hello, now);
+            else
+                Protocol.Handle(new MembershipInput.FrameReceived(message, port.Name), now, outbox);
         }
     }
 
@@ -327,8 +340,8 @@ internal sealed class GossipLoop : IDisposable
                 case TransmissionKind.Message:
                     SendMessage(transmission.Message, transmission.Destination, now);
                     break;
-                case TransmissionKind.Beacon when cipher.HasKey && transmission.Message is GossipMessage.Beacon beacon:
-                    frameSockets.SendBeacon(Encrypt(beacon), beacon.Interface);
+                case TransmissionKind.Beacon when transmission.Message is GossipMessage.Beacon beacon:
+                    Broadcast(beacon, beacon.Interface);
                     break;
             }
         }

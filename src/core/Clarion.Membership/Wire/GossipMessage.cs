@@ -1,4 +1,5 @@
 using Clarion.Membership.Claims;
+using Clarion.Membership.ControlPlane;
 using Clarion.Membership.Interfaces;
 
 namespace Clarion.Membership.Wire;
@@ -202,6 +203,36 @@ public abstract record GossipMessage(NodeName Sender)
         internal override void WriteBody(ref GossipWriter writer) => writer.WriteText(Interface);
     }
 
+    /// <summary>Publishes the status of a <c>clarion vip</c> agent to all agents on the link.</summary>
+    /// <param name="Sender">The address of the agent's node.</param>
+    /// <param name="Session">A random number that identifies one run of the agent.</param>
+    /// <param name="Sequence">A number that increases with each message of the session.</param>
+    /// <param name="Status">The agent's health and its part in the ownership.</param>
+    public sealed record Hello(NodeName Sender, ulong Session, ulong Sequence, VipStatus Status) : GossipMessage(Sender)
+    {
+        /// <summary>A nonce that all recipients must echo, or 0.</summary>
+        public ulong Challenge { get; init; }
+
+        /// <summary>The <see cref="Challenge"/> to which this message responds, or 0.</summary>
+        public ulong Response { get; init; }
+
+        internal override GossipKind Kind => GossipKind.Hello;
+
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteByte((byte)Status.Health.Level);
+            writer.WriteByte(Convert.ToByte(Status.Health.IsStable));
+            writer.WriteByte(Convert.ToByte(Status.IsOwner));
+            writer.WriteByte(Convert.ToByte(Status.SeesOwner));
+            writer.WriteByte(Convert.ToByte(Status.IsInService));
+            writer.WriteUInt64(Status.Epoch);
+            writer.WriteUInt64(Session);
+            writer.WriteUInt64(Sequence);
+            writer.WriteUInt64(Challenge);
+            writer.WriteUInt64(Response);
+        }
+    }
+
     /// <summary>Reports that the sender no longer receives the recipient's beacons.</summary>
     /// <param name="Sender">The node that misses the beacons.</param>
     /// <param name="Interface">The name of the recipient's interface that used to send them.</param>
@@ -268,4 +299,5 @@ internal enum GossipKind : byte
     InterfaceQuery = 16,
     InterfaceReport = 17,
     BeaconsStopped = 20,
+    Hello = 21,
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 using Clarion.Membership.Claims;
+using Clarion.Membership.ControlPlane;
 using Clarion.Membership.Interfaces;
 
 namespace Clarion.Membership.Wire;
@@ -74,6 +75,8 @@ public ref struct GossipReader
                 return new GossipMessage.BeaconsStopped(sender, ReadText());
             case GossipKind.NodeIpUnreachable:
                 return new GossipMessage.NodeIpUnreachable(sender);
+            case GossipKind.Hello:
+                return ReadHello(sender);
             default:
                 // A truncated header is malformed, whatever its kind.
                 isUnknownKind = !reader.IsTruncated;
@@ -94,6 +97,25 @@ public ref struct GossipReader
             IsBroadcast = (flags & GossipMessage.Digest.BroadcastFlag) != 0,
             IsReportStale = (flags & GossipMessage.Digest.StaleReportFlag) != 0,
             IsRestarting = (flags & GossipMessage.Digest.RestartFlag) != 0,
+        };
+    }
+
+    private GossipMessage.Hello? ReadHello(NodeName sender)
+    {
+        var level = (ApiServerLevel)reader.ReadByte();
+        if (level > ApiServerLevel.Ready)
+            return null;
+        var status = new VipStatus(new ApiServerHealth(level, IsStable: reader.ReadByte() != 0))
+        {
+            IsOwner = reader.ReadByte() != 0,
+            SeesOwner = reader.ReadByte() != 0,
+            IsInService = reader.ReadByte() != 0,
+            Epoch = reader.ReadUInt64(),
+        };
+        return new GossipMessage.Hello(sender, Session: reader.ReadUInt64(), Sequence: reader.ReadUInt64(), status)
+        {
+            Challenge = reader.ReadUInt64(),
+            Response = reader.ReadUInt64(),
         };
     }
 

@@ -23,10 +23,11 @@ internal sealed record TcpSocketEntry(IpAddress Local, int LocalPort, int Remote
 /// Lists TCP connections through sock_diag(7), which requires no capability. Unlike /proc/net/tcp, sock_diag reports
 /// the device that a socket is bound to, and therefore its VRF.
 /// </summary>
-internal static class TcpSocketTable
+public static class TcpSocketTable
 {
     // <linux/sock_diag.h>, <linux/inet_diag.h>, <net/tcp_states.h>
     private const ushort SOCK_DIAG_BY_FAMILY = 20;
+    private const ushort SOCK_DESTROY = 21;
     private const ushort INET_DIAG_TOS = 5;
     private const ushort INET_DIAG_TCLASS = 6;
     private const int TCP_ESTABLISHED = 1;
@@ -35,6 +36,7 @@ internal static class TcpSocketTable
     // The layouts of struct inet_diag_req_v2 and struct inet_diag_msg.
     private const int RequestLength = 56;
     private const int MessageLength = 72;
+    private const int SocketIdLength = 48;
     private const int StateOffset = 1;
     private const int LocalPortOffset = 4;
     private const int RemotePortOffset = 6;
@@ -47,7 +49,7 @@ internal static class TcpSocketTable
 
     /// <summary>Lists the established connections with one remote address.</summary>
     /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
-    public static Errno Read(IpAddress remote, out List<TcpSocketEntry> connections)
+    internal static Errno Read(IpAddress remote, out List<TcpSocketEntry> connections)
     {
         var entries = new List<TcpSocketEntry>();
         var listeningPorts = new HashSet<int>();
@@ -62,16 +64,47 @@ internal static class TcpSocketTable
                 entries.Add(Parse(payload));
         }
 
-        var errno = NetlinkClient.Run(NetlinkSocket.NETLINK_SOCK_DIAG, client =>
-        {
-            // An IPv6 socket can have an IPv4 connection, as in GoBGP, so IPv6 sockets are always listed.
-            var ipv6Errno = client.SendRequest(CreateRequest(LibC.AF_INET6), OnMessage);
-            return remote.Family == IpFamily.IPv4
-                ? client.SendRequest(CreateRequest(LibC.AF_INET), OnMessage)
-                : ipv6Errno;
-        });
+        var errno = NetlinkClient.Run(
+            NetlinkSocket.NETLINK_SOCK_DIAG, client => Dump(client, remote.Family, OnMessage));
         connections = entries.ConvertAll(entry => entry with { IsIncoming = listeningPorts.Contains(entry.LocalPort) });
         return errno;
+    }
+
+    /// <summary>Resets the established connections of one local address. Requires CAP_NET_ADMIN.</summary>
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno ResetConnections(IpAddress local) =>
+        NetlinkClient.Run(NetlinkSocket.NETLINK_SOCK_DIAG, client => ResetConnections(client, local));
+
+    private static Errno ResetConnections(NetlinkClient client, IpAddress local)
+    {
+        var requests = new List<NetlinkRequest>();
+        var errno = Dump(client, local.Family, message =>
+        {
+            var payload = message.Payload;
+            if (payload.Length < MessageLength || payload[StateOffset] != TCP_ESTABLISHED
+                || ReadAddress(payload, LocalAddressOffset) != local)
+                return;
+            var header = new byte[RequestLength];
+            header[0] = payload[0];
+            header[1] = BgpSocketOptions.IPPROTO_TCP;
+            payload.Slice(LocalPortOffset, SocketIdLength).CopyTo(header.AsSpan(^SocketIdLength));
+            requests.Add(new NetlinkRequest(SOCK_DESTROY, 0, header));
+        });
+        foreach (var request in requests)
+        {
+            // ENOENT means that the connection has ended since the dump.
+            if (client.SendRequest(request) is not (Errno.None or Errno.ENOENT) and var failure)
+                errno = failure;
+        }
+
+        return errno;
+    }
+
+    private static Errno Dump(NetlinkClient client, IpFamily family, NetlinkClient.MessageHandler onMessage)
+    {
+        // An IPv6 socket can have an IPv4 connection, as in GoBGP, so IPv6 sockets are always listed.
+        var ipv6Errno = client.SendRequest(CreateRequest(LibC.AF_INET6), onMessage);
+        return family == IpFamily.IPv4 ? client.SendRequest(CreateRequest(LibC.AF_INET), onMessage) : ipv6Errno;
     }
 
     private static NetlinkRequest CreateRequest(int family)

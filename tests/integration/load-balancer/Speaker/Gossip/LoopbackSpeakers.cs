@@ -36,7 +36,7 @@ internal sealed class LoopbackSpeakers : IDisposable
             pollers.Add(poller!);
             var options = new SpeakerOptions(GetNodeName(i), $"speaker-{i}", "test") { GossipPort = (ushort)ports[i] };
             Statistics.Add(new GossipStatistics(options.Node, Log));
-            Loops.Add(new GossipLoop(options, Statistics[i], poller!, () => [], Time, Log));
+            Loops.Add(new GossipLoop(options.Gossip, Statistics[i], poller!, () => [], Time, Log));
             var peerIndexes = Enumerable.Range(0, count).Except([i]);
             Inputs.Add(
                 new ConcurrentQueue<MembershipInput>(

@@ -1,0 +1,59 @@
+using Clarion.Announcing.Layer2;
+using Clarion.Membership.ControlPlane;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Vip;
+
+/// <summary>Applies the decisions of <see cref="VipOwnership"/> to the kernel and to the announcer.</summary>
+internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2Announcer announcer, ILogger logger)
+{
+    private readonly List<VipAddress> addresses = [.. options.Addresses.Select(item => new VipAddress(item, logger))];
+    private SnapshotDictionary<IpAddress, AnnouncedAddress> announced =
+        SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
+    private bool wasSilenced;
+
+    public bool IsHolding => addresses.TrueForAll(address => address.IsHeld);
+
+    /// <inheritdoc cref="VipAddress.HasLocalConflict"/>
+    public bool HasLocalConflict(Instant now) => addresses.Exists(address => address.HasLocalConflict(now));
+
+    /// <summary>Stops announcing until the next call of <see cref="Apply"/>. Any thread may call it.</summary>
+    public void Silence()
+    {
+        announcer.Announce(SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty);
+        Volatile.Write(ref wasSilenced, true);
+    }
+
+    /// <param name="lifetime">The time after which the kernel removes an address that is not renewed.</param>
+    /// <exception cref="IOException">The kernel rejected a change.</exception>
+    public void Apply(VipOwnership ownership, TimeSpan lifetime, Instant now)
+    {
+        var previous = announced;
+        foreach (var item in addresses)
+        {
+            if (!ownership.Status.IsOwner || item.HasLocalConflict(now))
+            {
+                item.Release(ownership.Explanation);
+                announced = announced.Remove(item.Address);
+                continue;
+            }
+
+            // The announcer probes a new address first. The kernel must not reply for it before that has succeeded.
+            var isNew = !ownership.Status.IsInService && !options.IgnoresConflicts && !item.IsHeld;
+            var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
+            if (!isNew || item.ConfirmFree(outcome is { Interfaces.IsEmpty: false }, now))
+                item.Hold(lifetime, ownership.Explanation, now);
+            item.ReportConflict(outcome?.Conflicts.Select(conflict => (MacAddress?)conflict.Mac).FirstOrDefault());
+            if (announced.GetValueOrDefault(item.Address)?.IsNew != isNew)
+            {
+                announced = announced.SetItem(
+                    item.Address, new AnnouncedAddress(item.Address, [interfaceName]) { IsNew = isNew });
+            }
+        }
+
+        if (Interlocked.Exchange(ref wasSilenced, false) || announced != previous)
+            announcer.Announce(announced);
+        if (IsHolding)
+            ownership.PutInService();
+    }
+}

@@ -1,0 +1,54 @@
+using Clarion.Linux.Datagrams;
+using Clarion.Linux.Links;
+
+namespace Clarion.Vip;
+
+/// <summary>Checks that the agent can run on this node, without changing anything.</summary>
+internal static class VipPreflight
+{
+    private const AddressFlags Transient = AddressFlags.SecondaryOrTemporary | AddressFlags.Deprecated;
+
+    /// <param name="local">This node's own address in the subnet of the first VIP.</param>
+    /// <returns>The error, or null on success.</returns>
+    public static string? FindInterface(ImmutableArray<IpAddress> addresses, out InterfaceSubnet local)
+    {
+        local = default;
+        var table = KernelAddressTable.Read();
+        foreach (var address in addresses)
+        {
+            var candidates = table
+                .Where(entry => entry.Mac is not null && entry.Subnet.Contains(address) && entry.Address != address)
+                .OrderByDescending(entry => entry.Subnet.Length).ThenBy(entry => entry.Flags & Transient).ToList();
+            if (candidates is not [var found, ..])
+            {
+                return table.Any(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry))
+                    ? $"{address} is this node's own address. Set --address to an unused address."
+                    : $"No Ethernet interface is in the subnet of {address}. Choose an address in the node's subnet.";
+            }
+
+            if (address == found.Subnet.Network || address == found.Subnet.Last)
+                return $"{address} is the first or last address of {found.Subnet}. Choose another address.";
+            if (address == addresses[0])
+                local = found;
+            else if (found.Interface != local.Interface)
+                return $"The addresses belong to {local.Interface} and {found.Interface}. Choose them on one network.";
+        }
+
+        return null;
+    }
+
+    /// <returns>The error, or null on success.</returns>
+    public static string? CheckPermissionsAndPort(IpFamily family, ushort port)
+    {
+        var canPing = PingSocket.TryOpen(family, 0, out var pingSocket, out _);
+        pingSocket?.Dispose();
+        if (!canPing || !LoopbackAddresses.IsPermitted())
+            return "The agent needs the capabilities NET_ADMIN and NET_RAW. Run it as root.";
+
+        var isFree = DatagramSocket.TryOpen(family, port, out var socket, out var failure);
+        socket?.Dispose();
+        return isFree
+            ? null
+            : $"Cannot listen on UDP port {port} ({failure.Errno}). Stop the other agent, or change --gossip-port.";
+    }
+}

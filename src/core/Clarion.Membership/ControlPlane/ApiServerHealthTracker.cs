@@ -1,0 +1,50 @@
+namespace Clarion.Membership.ControlPlane;
+
+/// <summary>The result of one request for <c>/readyz</c>.</summary>
+public enum ReadyzResult
+{
+    Passed,
+
+    /// <summary>The request timed out or got an error.</summary>
+    Failed,
+
+    ConnectionRefused,
+}
+
+/// <summary>
+/// Derives the health of an API server from its checks. Short failures are tolerated, because moving the VIP during an
+/// overload resets every client and makes the overload worse.
+/// </summary>
+public sealed class ApiServerHealthTracker
+{
+    private static readonly TimeSpan DegradedAfter = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(10);
+
+    private ApiServerLevel level = ApiServerLevel.Down;
+    private ReadyzResult previous = ReadyzResult.ConnectionRefused;
+    private Instant passingSince;
+    private Instant lastPassedAt;
+
+    /// <summary>Records a check that has just ended, and returns the resulting health.</summary>
+    public ApiServerHealth Record(ReadyzResult result, Instant now)
+    {
+        if (result == ReadyzResult.Passed)
+        {
+            if (previous != ReadyzResult.Passed)
+                passingSince = now;
+            lastPassedAt = now;
+            level = ApiServerLevel.Ready;
+        }
+        else if (result == ReadyzResult.ConnectionRefused && previous == result)
+        {
+            level = ApiServerLevel.Down;
+        }
+        else if (level == ApiServerLevel.Down || now - lastPassedAt >= DegradedAfter)
+        {
+            level = ApiServerLevel.Degraded;
+        }
+
+        previous = result;
+        return new ApiServerHealth(level, IsStable: result == ReadyzResult.Passed && now - passingSince >= StableAfter);
+    }
+}

@@ -1,0 +1,137 @@
+using Clarion.Membership.Wire;
+
+namespace Clarion.Membership.ControlPlane;
+
+/// <summary>Exchanges hello messages with the other agents on the link, so that no peer list is needed.</summary>
+/// <remarks>
+/// Any host on the link can replay a message. A hello therefore counts only if it responds to a recent challenge, or
+/// if it continues the session of such a hello with a higher sequence number.
+/// </remarks>
+/// <param name="session">A random number that is different at each start.</param>
+internal sealed class VipDiscovery(NodeName self, ulong session)
+{
+    private const int MaxAgents = 64;
+
+    /// <summary>The number of sessions whose possibly replayed challenge gets one response per regular hello.</summary>
+    private const int MaxResponses = 32;
+
+    /// <summary>The number of times that a new status is sent in quick succession, in case a frame is lost.</summary>
+    private const int CopiesPerChange = 3;
+
+    private static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ChallengeInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan AgentLifetime = TimeSpan.FromHours(1);
+
+    private readonly NonceSource nonces = new(session);
+    private readonly Dictionary<NodeName, Entry> agents = [];
+    private readonly List<ulong> pendingResponses = [];
+    private readonly HashSet<ulong> challengers = [];
+    private MembershipState membership = MembershipState.Initial;
+    private VipStatus sentStatus;
+    private ulong sequence;
+    private ulong challenge;
+    private Instant challengedAt = Instant.Zero - HelloInterval;
+    private bool needsChallenge = true;
+    private Instant nextHelloAt;
+    private int copiesLeft;
+
+    /// <summary>The other agents that have sent a valid hello within the last hour.</summary>
+    public IReadOnlyCollection<NodeName> Nodes => agents.Keys;
+
+    /// <summary>Whether a peer was or may have been an owner before its latest hello. The caller resets it.</summary>
+    public bool MayPeerHaveAnnounced { get; set; }
+
+    public List<VipPeer> GetPeers(Instant now) =>
+    [
+        .. agents.Values.Where(entry => !entry.HasFailed)
+            .Select(entry => new VipPeer(entry.Hello.Sender, entry.Hello.Status, now - entry.ReceivedAt)),
+    ];
+
+    public void OnHello(GossipMessage.Hello hello, Instant now)
+    {
+        if (hello.Sender == self)
+            return;
+        var previous = agents.GetValueOrDefault(hello.Sender)?.Hello;
+        var isFresh = previous?.Session == hello.Session && hello.Sequence > previous.Sequence;
+        if (hello.Challenge != 0
+            && (isFresh || (challengers.Count < MaxResponses && challengers.Add(hello.Session))))
+            pendingResponses.Add(hello.Challenge);
+
+        if (previous?.Session == hello.Session)
+        {
+            if (isFresh)
+                Accept(hello, now);
+        }
+        else if (hello.Response != challenge || now - challengedAt >= HelloInterval)
+        {
+            needsChallenge = true;
+        }
+        else if (previous is not null || agents.Count < MaxAgents)
+        {
+            Accept(hello, now);
+        }
+    }
+
+    /// <summary>Applies the failure detector's new verdicts. An agent's next hello overrules a verdict.</summary>
+    public void Update(MembershipState current, Instant now)
+    {
+        foreach (var (node, entry) in agents)
+        {
+            entry.HasFailed |= current.Members.GetValueOrDefault(node) == MemberStatus.Gone
+                && membership.Members.GetValueOrDefault(node) != MemberStatus.Gone;
+            if (now - entry.ReceivedAt >= AgentLifetime)
+                agents.Remove(node);
+        }
+
+        membership = current;
+    }
+
+    /// <summary>Adds the hello messages that are due to the outbox.</summary>
+    public void Send(VipStatus status, Instant now, Outbox<GossipMessage.Hello> outbox)
+    {
+        GossipMessage.Hello CreateHello() => new(self, session, ++sequence, status);
+
+        foreach (var response in pendingResponses)
+            outbox.Add(CreateHello() with { Response = response });
+        pendingResponses.Clear();
+
+        if (needsChallenge && now - challengedAt >= ChallengeInterval)
+        {
+            needsChallenge = false;
+            challenge = nonces.Next();
+            challengedAt = now;
+            outbox.Add(CreateHello() with { Challenge = challenge });
+        }
+
+        if (status != sentStatus)
+            copiesLeft = CopiesPerChange;
+        else if (now < nextHelloAt)
+            return;
+        outbox.Add(CreateHello());
+        sentStatus = status;
+        challengers.Clear();
+        copiesLeft = Math.Max(copiesLeft - 1, 0);
+        nextHelloAt = now + (copiesLeft > 0 ? RepeatInterval : HelloInterval);
+    }
+
+    /// <summary>Sends the last status of an agent that stops, with all copies at once.</summary>
+    public void SendLast(VipStatus status, Outbox<GossipMessage.Hello> outbox)
+    {
+        for (var copy = 0; copy < CopiesPerChange; copy++)
+            outbox.Add(new GossipMessage.Hello(self, session, ++sequence, status));
+    }
+
+    private void Accept(GossipMessage.Hello hello, Instant now)
+    {
+        var previous = agents.GetValueOrDefault(hello.Sender)?.Hello;
+        var hasMissedMessages = previous?.Sequence != hello.Sequence - 1;
+        MayPeerHaveAnnounced |= hasMissedMessages || previous is { Status.IsOwner: true };
+        agents[hello.Sender] = new Entry(hello, now);
+    }
+
+    private sealed record Entry(GossipMessage.Hello Hello, Instant ReceivedAt)
+    {
+        public bool HasFailed { get; set; }
+    }
+}

@@ -1,0 +1,116 @@
+namespace Clarion.Membership.ControlPlane;
+
+/// <summary>Decides whether this node owns the virtual IP (VIP) of the API server.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>A node takes the VIP only if it has no owner. The healthiest node goes first, and a Down node never.</item>
+/// <item>An owner releases the VIP if it is Down and another node is not, or Degraded and another is stable.</item>
+/// <item>Of two owners, the one with the better level keeps the VIP, and then the one with the higher epoch.</item>
+/// </list>
+/// </remarks>
+/// <param name="isOwner">Whether an earlier agent on this node has left the VIP on the loopback interface.</param>
+public sealed class VipOwnership(NodeName self, bool isOwner)
+{
+    /// <summary>The time after which the kernel removes the address of an agent that no longer renews it.</summary>
+    public static readonly TimeSpan AddressLifetime = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// The silence after which an owner's kernel no longer has the address. The last renewal can follow the last hello
+    /// by a second, and the kernel can remove the address a second late.
+    /// </summary>
+    private static readonly TimeSpan OwnerTimeout = AddressLifetime + TimeSpan.FromSeconds(2.5);
+
+    /// <summary>The silence after which an agent is no candidate or witness. It tolerates one lost hello.</summary>
+    private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>The time that each better candidate gets to take the VIP.</summary>
+    private static readonly TimeSpan CandidateTimeout = TimeSpan.FromMilliseconds(500);
+
+    private Instant listeningUntil;
+    private Instant? vacantSince;
+    private ulong highestEpoch;
+    private NodeName? lastOwner;
+
+    public VipStatus Status { get; private set; } = new() { IsOwner = isOwner, IsInService = isOwner };
+
+    /// <summary>Why this node last took or released the VIP, as a clause for a log message.</summary>
+    public string Explanation { get; private set; } = "the previous agent on this node owned it";
+
+    /// <summary>Records that the VIP is announced, so that later owners do not wait for other hosts.</summary>
+    public void PutInService() => Status = Status with { IsInService = true };
+
+    /// <summary>Postpones a takeover, because this node may have missed the hello of an owner.</summary>
+    internal void Listen(Instant now) => listeningUntil = now + HelloTimeout;
+
+    internal bool IsListening(Instant now) => now < listeningUntil;
+
+    internal void Release(string explanation)
+    {
+        Status = Status with { IsOwner = false };
+        Explanation = explanation;
+    }
+
+    /// <param name="isIsolated">Whether no peer or gateway responds. A takeover then gets the lowest epoch.</param>
+    internal void Update(ApiServerHealth health, List<VipPeer> peers, bool isIsolated, Instant now)
+    {
+        var active = peers.FindAll(peer => peer.Silence < HelloTimeout);
+        var owners = active.FindAll(peer => peer.Status.IsOwner);
+        foreach (var owner in owners)
+        {
+            highestEpoch = Math.Max(highestEpoch, owner.Status.Epoch);
+            lastOwner = owner.Node;
+        }
+
+        Status = Status with
+        {
+            Health = health,
+            SeesOwner = owners.Count > 0,
+            IsInService = Status.IsInService || active.Exists(peer => peer.Status.IsInService),
+        };
+        var mayHaveOwner = Status.IsOwner
+            || peers.Exists(peer => peer.Status.IsOwner && peer.Silence < OwnerTimeout)
+            || active.Exists(peer => peer.Status.SeesOwner);
+        if (mayHaveOwner || IsListening(now) || health.Level == ApiServerLevel.Down)
+            vacantSince = null;
+        else
+            vacantSince ??= now;
+
+        if (Status.IsOwner)
+            ReleaseIfOutranked(active);
+        else if (now - vacantSince >= CandidateTimeout * active.Count(IsBetterCandidate))
+            Take(peers, isIsolated);
+    }
+
+    private void Take(List<VipPeer> peers, bool isIsolated)
+    {
+        Status = Status with { IsOwner = true, Epoch = isIsolated ? 0 : ++highestEpoch };
+        Explanation = peers.FindAll(peer => peer.Node == lastOwner) switch
+        {
+            _ when lastOwner is null => "no other agent owns it",
+            [] => $"node {lastOwner} is unreachable",
+            [{ Status.IsOwner: true }] => $"the agent on node {lastOwner} is silent",
+            _ => $"node {lastOwner} has released it",
+        };
+        lastOwner = null;
+    }
+
+    private void ReleaseIfOutranked(List<VipPeer> active)
+    {
+        foreach (var peer in active)
+        {
+            var health = peer.Status.Health;
+            var isHealthier = health.Level > Status.Health.Level
+                && (Status.Health.Level == ApiServerLevel.Down || health.IsStable);
+            if (peer.Status.IsOwner && IsBetterOwner(peer))
+                Release($"node {peer.Node} also owns it");
+            else if (isHealthier)
+                Release($"this node is {Status.Health.Level} and node {peer.Node} is {health.Level}");
+        }
+    }
+
+    private bool IsBetterOwner(VipPeer peer) => (peer.Status.Health.Level, peer.Status.Epoch, peer.Node)
+        .CompareTo((Status.Health.Level, Status.Epoch, self)) > 0;
+
+    private bool IsBetterCandidate(VipPeer peer) => (peer.Status.Health.Level, peer.Status.Health.IsStable, peer.Node)
+        .CompareTo((Status.Health.Level, Status.Health.IsStable, self)) > 0;
+}

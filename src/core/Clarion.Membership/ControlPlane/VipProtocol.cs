@@ -1,0 +1,98 @@
+using Clarion.Membership.Wire;
+
+namespace Clarion.Membership.ControlPlane;
+
+/// <summary>
+/// Runs the discovery and the ownership rule of one <c>clarion vip</c> agent. The caller also runs a
+/// <see cref="MembershipProtocol"/> as the failure detector, and calls <see cref="Update"/> after each of its steps.
+/// </summary>
+/// <param name="local">This node's address, which is also its name, and the gossip port of all agents.</param>
+/// <param name="seed">A random number that is different at each start.</param>
+/// <param name="isOwner">Whether an earlier agent on this node has left the VIP on the loopback interface.</param>
+public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
+{
+    /// <summary>The time between two updates after which this node's view of its peers is outdated.</summary>
+    private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
+
+    /// <summary>Shorter carrier losses are ignored, because no peer declares a node dead that quickly.</summary>
+    private static readonly TimeSpan CarrierLossDelay = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>It covers a restart of the agent. It is finite, because a partition can hide other agents.</summary>
+    private static readonly TimeSpan SoleMemberLifetime = TimeSpan.FromMinutes(1);
+
+    private readonly VipDiscovery discovery = new(GetNodeName(local.Address), seed);
+    private HashSet<NodeName>? monitoredNodes;
+    private Instant? updatedAt;
+    private Instant? carrierSeenAt;
+    private bool hasListened;
+
+    public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), isOwner);
+
+    /// <summary>The messages to broadcast, after the address has been added or removed. The caller clears it.</summary>
+    public Outbox<GossipMessage.Hello> Hellos { get; } = new();
+
+    /// <summary>The lifetime with which an owner renews the address.</summary>
+    public TimeSpan AddressLifetime => IsSoleMember ? SoleMemberLifetime : VipOwnership.AddressLifetime;
+
+    /// <summary>Whether discovery found no agent, so that nothing could take over an address that expires.</summary>
+    private bool IsSoleMember => discovery.Nodes.Count == 0 && hasListened;
+
+    /// <summary>Returns the name of a node. Unlike hostnames, addresses are unique on a link.</summary>
+    public static NodeName GetNodeName(IpAddress address) => new(address.ToString());
+
+    public void OnHello(GossipMessage.Hello hello, Instant now)
+    {
+        if (IpAddress.TryParse(hello.Sender.Value, out _))
+            discovery.OnHello(hello, now);
+    }
+
+    /// <summary>Returns the new member list for the failure detector, or null if it is unchanged.</summary>
+    public MembershipInput.MembersChanged? ConsumeMemberChange()
+    {
+        if (monitoredNodes?.SetEquals(discovery.Nodes) == true)
+            return null;
+        monitoredNodes = [.. discovery.Nodes];
+        var members = monitoredNodes.Order()
+            .Select(node => new Member(node, local with { Address = IpAddress.ParseOrThrow(node.Value) }));
+        return new MembershipInput.MembersChanged([.. members]);
+    }
+
+    /// <summary>
+    /// Returns whether this node must announce the VIP again, because clients may have cached another owner's MAC
+    /// address since the last call, as in a split brain.
+    /// </summary>
+    public bool ConsumeDispute()
+    {
+        var isDisputed = discovery.MayPeerHaveAnnounced && Ownership.Status.IsOwner;
+        discovery.MayPeerHaveAnnounced = false;
+        return isDisputed;
+    }
+
+    /// <summary>Applies the ownership rule, and adds the messages that are due to <see cref="Hellos"/>.</summary>
+    public void Update(ApiServerHealth health, bool hasCarrier, MembershipState membership, Instant now)
+    {
+        if (now - updatedAt >= VipOwnership.AddressLifetime && !IsSoleMember)
+            Ownership.Release("this agent was paused for longer than the lifetime of the address");
+        if (updatedAt is null || now - updatedAt >= StallThreshold || !hasCarrier)
+            Ownership.Listen(now);
+        updatedAt = now;
+        hasListened |= !Ownership.IsListening(now);
+        if (hasCarrier)
+            carrierSeenAt = now;
+        var hasLink = now - carrierSeenAt < CarrierLossDelay;
+
+        discovery.Update(membership, now);
+        Ownership.Update(
+            hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), discovery.GetPeers(now),
+            isIsolated: membership.Phase == MembershipPhase.Isolated, now);
+        discovery.Send(Ownership.Status, now, Hellos);
+    }
+
+    /// <summary>Hands the VIP over before the agent stops. A sole member keeps it for its own successor.</summary>
+    public void Leave()
+    {
+        if (!IsSoleMember)
+            Ownership.Release("this agent is stopping");
+        discovery.SendLast(new VipStatus { IsInService = Ownership.Status.IsInService }, Hellos);
+    }
+}

@@ -1,0 +1,37 @@
+namespace Clarion.Membership.ControlPlane;
+
+/// <summary>The health of a node's API server, from worst to best. The values are part of the wire format.</summary>
+public enum ApiServerLevel : byte
+{
+    /// <summary>The API server refuses connections, the node has no carrier, or the agent is stopping.</summary>
+    Down = 0,
+
+    /// <summary>The API server is still starting, or has failed its checks for 3 s.</summary>
+    Degraded = 1,
+
+    Ready = 2,
+}
+
+/// <summary>The health that an agent publishes.</summary>
+/// <param name="IsStable">Whether every check of the last 10 s has passed.</param>
+public readonly record struct ApiServerHealth(ApiServerLevel Level, bool IsStable = false);
+
+/// <summary>The state that an agent publishes in its hello messages.</summary>
+public readonly record struct VipStatus(ApiServerHealth Health)
+{
+    /// <summary>Whether the agent has the virtual IP (VIP), or takes it as soon as another host releases it.</summary>
+    public bool IsOwner { get; init; }
+
+    /// <summary>The number of the agent's last takeover. It decides between equally healthy owners.</summary>
+    public ulong Epoch { get; init; }
+
+    /// <summary>Whether the agent receives another owner's messages, which makes it a witness for that owner.</summary>
+    public bool SeesOwner { get; init; }
+
+    /// <summary>Whether any agent has announced the VIP. Until then, the agents yield it to other hosts.</summary>
+    public bool IsInService { get; init; }
+}
+
+/// <summary>Another agent whose node is not known to have failed.</summary>
+/// <param name="Silence">The time since its last hello message.</param>
+public readonly record struct VipPeer(NodeName Node, VipStatus Status, TimeSpan Silence);

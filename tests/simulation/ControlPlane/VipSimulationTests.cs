@@ -1,0 +1,255 @@
+using Clarion.Membership.ControlPlane;
+
+namespace Clarion.Tests.Simulation.ControlPlane;
+
+/// <summary>Tests the ownership of the API server's virtual IP. All durations are in virtual seconds.</summary>
+public sealed class VipSimulationTests
+{
+    private const int SeedCount = 100;
+
+    private static readonly Dictionary<string, Action<VirtualAgent>> Faults = new()
+    {
+        ["power loss"] = agent => agent.PowerOff(),
+        ["killed API server"] = agent => agent.ApiServer = ReadyzResult.ConnectionRefused,
+        ["frozen API server"] = agent => agent.ApiServer = ReadyzResult.Failed,
+        ["killed agent"] = agent => agent.Kill(),
+        ["frozen agent"] = agent => agent.IsFrozen = true,
+        ["stopped agent"] = agent => agent.Terminate(),
+    };
+
+    [Theory]
+    [InlineData("power loss", 0.7)]
+    [InlineData("killed API server", 0.7)]
+    [InlineData("frozen API server", 3.5)]
+    [InlineData("killed agent", 8)]
+    [InlineData("frozen agent", 8)]
+    [InlineData("stopped agent", 0.1)]
+    public void A_fault_of_the_owner_moves_the_VIP_once_without_a_second_owner(string fault, double seconds)
+    {
+        for (var seed = 0; seed < 20; seed++)
+        {
+            var network = new VirtualControlPlane(seed, nodeCount: 2 + (seed % 4));
+            network.Run(network.Random.NextDouble());
+            var owner = network.Owner;
+
+            Faults[fault](owner);
+            network.Run(seconds);
+            Assert.NotSame(owner, network.Owner);
+
+            Repair(owner);
+            network.Run(15);
+            Assert.Equal(1, network.Moves);
+            Assert.False(network.HadTwoOwners);
+        }
+    }
+
+    [Theory]
+    [InlineData(0.1, 0)]
+    [InlineData(0.3, 1)]
+    public void Only_a_lasting_loss_of_carrier_moves_the_VIP(double seconds, int moves)
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        owner.HasCarrier = false;
+        network.Run(seconds);
+        owner.HasCarrier = true;
+        network.Run(5);
+
+        Assert.Equal(moves, network.Moves);
+    }
+
+    [Fact]
+    public void An_owner_that_crashes_again_before_discovery_does_not_extend_the_lifetime()
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        owner.Start();
+        owner.Step();
+        owner.Kill();
+        network.Run(8);
+
+        Assert.NotSame(owner, network.Owner);
+    }
+
+    [Fact]
+    public void A_flood_of_replayed_challenges_does_not_hide_the_owner_from_a_new_agent()
+    {
+        var network = new VirtualControlPlane(nodeCount: 2);
+        var owner = network.Owner;
+        var other = network.Agents.Single(agent => agent != owner);
+        var recorded = network.SentHellos.First(entry => entry.From == other).Message;
+        other.Start();
+        for (var tick = 0; tick < 500; tick++)
+        {
+            for (var copy = 0; copy < 40; copy++)
+                owner.Receive(recorded, other.Endpoint);
+            network.Run(0.01);
+        }
+
+        Assert.False(network.HadTwoOwners);
+    }
+
+    [Fact]
+    public void Slow_API_servers_everywhere_move_nothing()
+    {
+        var network = new VirtualControlPlane();
+        for (var round = 0; round < 20; round++)
+        {
+            network.Agents.ForEach(agent => agent.ApiServer = ReadyzResult.Failed);
+            network.Run(4);
+            network.Agents[round % 3].ApiServer = ReadyzResult.Passed;
+            network.Run(8);
+        }
+
+        Assert.NotNull(network.Owner);
+        Assert.Equal(0, network.Moves);
+    }
+
+    [Fact]
+    public void The_last_owner_keeps_the_VIP_when_it_is_Down_and_a_Down_node_never_takes_it()
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        foreach (var agent in network.Agents.OrderBy(agent => agent == owner))
+        {
+            agent.ApiServer = ReadyzResult.ConnectionRefused;
+            network.Run(5);
+        }
+
+        Assert.Same(owner, network.Owner);
+        owner.PowerOff();
+        network.Run(20);
+        Assert.DoesNotContain(network.Agents, agent => agent.HasAddress);
+    }
+
+    [Fact]
+    public void A_witness_prevents_a_takeover_by_a_node_that_cannot_reach_the_owner()
+    {
+        var network = new VirtualControlPlane();
+        var other = network.Agents.First(agent => !agent.HasAddress);
+        network.Cuts.UnionWith([(network.Owner, other), (other, network.Owner)]);
+
+        network.Run(30);
+
+        Assert.False(network.HadTwoOwners);
+        Assert.Equal(0, network.Moves);
+    }
+
+    [Fact]
+    public void A_node_that_was_isolated_does_not_take_the_VIP_from_the_others()
+    {
+        var network = new VirtualControlPlane { HasGateway = false };
+        var owner = network.Owner;
+        network.Isolate(network.Agents.First(agent => agent != owner));
+        network.Run(30);
+        Assert.True(network.HadTwoOwners);
+
+        network.Cuts.Clear();
+        network.Run(1.1);
+
+        Assert.Same(owner, network.Owner);
+    }
+
+    [Fact]
+    public void After_a_partition_the_better_level_wins_against_the_higher_epoch()
+    {
+        var network = new VirtualControlPlane(nodeCount: 2);
+        var owner = network.Owner;
+        network.Isolate(owner);
+        network.Agents.Single(agent => agent != owner).ApiServer = ReadyzResult.Failed;
+        network.Run(10);
+        Assert.True(network.HadTwoOwners);
+
+        network.Cuts.Clear();
+        network.Run(5);
+
+        Assert.Same(owner, network.Owner);
+        Assert.Equal(0, network.Moves);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Replayed_hellos_of_a_dead_owner_do_not_prevent_a_takeover(bool restartsSurvivor)
+    {
+        var network = new VirtualControlPlane(nodeCount: 2);
+        var owner = network.Owner;
+        var survivor = network.Agents.Single(agent => agent != owner);
+        var recorded = network.SentHellos.FindAll(entry => entry.From == owner);
+        owner.PowerOff();
+        if (restartsSurvivor)
+            survivor.Start();
+
+        for (var i = 0; i < 30; i++)
+        {
+            recorded.ForEach(entry => survivor.Receive(entry.Message, owner.Endpoint));
+            network.Run(0.1);
+        }
+
+        Assert.Same(survivor, network.Owner);
+    }
+
+    [Fact]
+    public void Changes_of_health_move_the_VIP_only_to_a_healthier_node()
+    {
+        for (var seed = 0; seed < SeedCount; seed++)
+        {
+            var network = new VirtualControlPlane(seed);
+            for (var step = 0; step < 8; step++)
+            {
+                var owner = network.Owner;
+                network.Agents[network.Random.Next(3)].ApiServer = (ReadyzResult)network.Random.Next(3);
+                network.Run(11);
+                Assert.True(network.Owner == owner || network.Owner.Health.Level > owner.Health.Level, $"Seed {seed}");
+            }
+
+            Assert.False(network.HadTwoOwners, $"Seed {seed}");
+        }
+    }
+
+    [Fact]
+    public void After_random_faults_a_connected_network_has_one_owner_whose_API_server_is_ready()
+    {
+        for (var seed = 0; seed < SeedCount; seed++)
+        {
+            var network = new VirtualControlPlane(seed, nodeCount: 2 + (seed % 4)) { HasGateway = seed % 3 != 0 };
+            network.LossRate = network.Random.NextDouble() / 5;
+            for (var step = 0; step < 15; step++)
+            {
+                InjectRandomFault(network);
+                network.Run(network.Random.NextDouble() * 6);
+            }
+
+            network.Cuts.Clear();
+            network.LossRate = 0;
+            Repair(network.Agents[0]);
+
+            // An agent that started in isolation and then died leaves its address for a minute.
+            network.Run(62);
+            var owners = network.Agents.FindAll(agent => agent.HasAddress);
+            Assert.True(owners is [{ IsRunning: true, ApiServer: ReadyzResult.Passed }], $"Seed {seed}");
+        }
+    }
+
+    private static void InjectRandomFault(VirtualControlPlane network)
+    {
+        var agent = network.Agents[network.Random.Next(network.Agents.Count)];
+        var choice = network.Random.Next(Faults.Count + 2);
+        if (!agent.IsRunning)
+            Repair(agent);
+        else if (choice < Faults.Count)
+            Faults.Values.ElementAt(choice)(agent);
+        else if (choice == Faults.Count)
+            network.Isolate(agent);
+        else
+            network.Cuts.Add((agent, network.Agents[network.Random.Next(network.Agents.Count)]));
+    }
+
+    private static void Repair(VirtualAgent agent)
+    {
+        agent.ApiServer = ReadyzResult.Passed;
+        agent.IsFrozen = false;
+        if (!agent.IsRunning)
+            agent.Start();
+    }
+}
