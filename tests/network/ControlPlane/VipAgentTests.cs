@@ -33,6 +33,23 @@ public sealed class VipAgentTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_failure_detector_finds_a_pulled_cable_and_the_VIP_does_not_fail_back()
+    {
+        await lan.StartAsync(nodeCount: 2);
+        await lan.StartAgentsAsync();
+        var first = await WaitForServiceAsync(except: null);
+        var port = $"p{lan.Nodes.IndexOf(first) + 1}";
+
+        // The node keeps its carrier, as if a cable between two switches had been pulled.
+        await lan.Hub.RunIpAsync($"link set {port} nomaster");
+        await lan.WaitForLogAsync(lan.Nodes.Single(node => node != first), "is unreachable");
+        await lan.WaitForKubectlAsync(Vip);
+        await lan.Hub.RunIpAsync($"link set {port} master eth0");
+
+        await WaitForServiceAsync(except: first);
+    }
+
+    [Fact]
     public async Task A_frozen_agent_loses_the_address_before_a_peer_takes_it_and_a_frozen_API_server_moves_it_back()
     {
         await lan.StartAsync(nodeCount: 2);

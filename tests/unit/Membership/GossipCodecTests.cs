@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Clarion.Membership.Claims;
+using Clarion.Membership.ControlPlane;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
 using FsCheck.Fluent;
@@ -22,6 +23,7 @@ public sealed class GossipCodecTests
         new GossipMessage.Beacon(Sender, "eth1"),
         new GossipMessage.BeaconsMissing(Sender, "eth1", ReceivesOtherNodes: true),
         new GossipMessage.BeaconsStopped(Sender, "eth1"),
+        new GossipMessage.Hello(Sender, 1, 2, new VipStatus { IsOwner = true, Epoch = 3 }) { Challenge = 4 },
         new GossipMessage.NodeIpUnreachable(Sender),
         new GossipMessage.Digest(Sender, 0x0102030405060708),
         new GossipMessage.Pull(new NodeName(new string('n', 253)), 1),
