@@ -38,8 +38,23 @@ public sealed class ControllerApiServerFixture : ServerFixture
             Assert.Skip(TestTools.KubernetesSkipReason);
         var apiServer = await LocalApiServer.StartAsync(binariesFolder);
         await CustomResources.InstallAsync(apiServer, crd => RemoveValidations(crd["spec"]!["versions"]));
+        await WaitForWatchCachesAsync(apiServer);
         apiServer.IsShared = IsShared;
         return apiServer;
+    }
+
+    /// <summary>
+    /// Opens a watch for each custom resource. The server creates its cache on first use, and responds with 429 until
+    /// the cache is ready, which the first test's controller would log as a warning. kubectl retries that status.
+    /// </summary>
+    private static async Task WaitForWatchCachesAsync(LocalApiServer apiServer)
+    {
+        const string Template = "{range .items[*]}/apis/{.spec.group}/{.status.storedVersions[0]}/"
+            + "{.spec.names.plural} {end}";
+        var paths = await apiServer.RunKubectlAsync($"get crds -o 'jsonpath={Template}'", null, CancellationToken.None);
+        await Task.WhenAll(paths.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(path => apiServer.RunKubectlAsync(
+                $"get --raw '{path}?watch=true&timeoutSeconds=1'", null, CancellationToken.None)));
     }
 
     private static void RemoveValidations(JsonNode? node)
