@@ -1,85 +1,135 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Clarion.Linux.Interop;
+using Clarion.Linux.Streams;
 using Clarion.Membership.ControlPlane;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Vip;
 
-/// <summary>Checks <c>/readyz</c> of the local API server.</summary>
+/// <summary>The health of the local API server after a check.</summary>
+/// <param name="Detail">The result of that check, such as "status 500".</param>
+/// <param name="Problem">Why the check is incomplete and how to fix that, or null.</param>
+internal sealed record ReadyzState(ApiServerHealth Health, string Detail, string? Problem);
+
+/// <summary>Checks <c>/readyz</c> of the local API server, and the required ports.</summary>
 /// <remarks>
 /// The request goes to the loopback address, because a server that listens only on the node IP cannot serve the VIP.
 /// </remarks>
-internal sealed class ReadyzMonitor(int port, TimeProvider time, ILogger logger) : IDisposable
+internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private readonly Uri url = new($"https://127.0.0.1:{port}/readyz");
+    /// <summary>The age at which a connection is replaced, so that a renewed certificate takes effect.</summary>
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(10);
+
+    private readonly Uri url = new($"https://127.0.0.1:{options.ApiPort}/readyz");
     private readonly ApiServerHealthTracker tracker = new();
-    private readonly HttpClient client = new(new SocketsHttpHandler
-    {
-        UseProxy = false,
-        AllowAutoRedirect = false,
-        ConnectTimeout = TimeSpan.FromSeconds(5),
+    private volatile ReadyzState? state;
+    private volatile string? certificateError;
+    private bool isDenied;
 
-        // The request has no credentials and stays on this node, so the agent needs no CA.
-        SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null },
-    })
-    {
-        Timeout = TimeSpan.FromSeconds(1),
-    };
-
-    private volatile StrongBox<ApiServerHealth>? health;
-    private bool hasLoggedDenial;
-
-    /// <summary>The latest health, or null before the first check has ended. Any thread may read it.</summary>
-    public ApiServerHealth? Health => health?.Value;
+    /// <summary>The latest state, or null before the first check has ended. Any thread may read it.</summary>
+    public ReadyzState? State => state;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        using var handler = CreateHandler();
+        using var client = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(1) };
         using var timer = new PeriodicTimer(Interval, time);
-        var isFirstCheck = true;
         do
         {
-            var (result, detail) = await CheckAsync(cancellationToken);
+            var (result, detail) = await CheckAsync(client, cancellationToken);
 
             // The first check includes a TLS handshake, so one timeout must not make a restarted owner hand over.
-            if (isFirstCheck && result == ReadyzResult.Failed)
-                (result, detail) = await CheckAsync(cancellationToken);
-            isFirstCheck = false;
-            var current = tracker.Record(result, Instant.Now(time));
-            if (current.Level != Health?.Level)
-                Log.LevelChanged(logger, current.Level, url, detail);
-            health = new StrongBox<ApiServerHealth>(current);
+            if (state is null && result == ReadyzResult.Failed)
+                (result, detail) = await CheckAsync(client, cancellationToken);
+            var health = tracker.Record(result, Instant.Now(time));
+            if (health.Level != state?.Health.Level)
+                Log.LevelChanged(logger, health.Level, url, detail);
+            state = new ReadyzState(health, detail, DescribeProblem());
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 
-    public void Dispose() => client.Dispose();
-
-    private async Task<(ReadyzResult Result, string Detail)> CheckAsync(CancellationToken cancellationToken)
+    private SocketsHttpHandler CreateHandler() => new()
     {
+        UseProxy = false,
+        AllowAutoRedirect = false,
+        ConnectTimeout = TimeSpan.FromSeconds(5),
+        PooledConnectionLifetime = ConnectionLifetime,
+        SslOptions =
+        {
+            // The request stays on this node and reveals no secret, so the agent needs no CA.
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+            LocalCertificateSelectionCallback = (_, _, _, _, _) => LoadClientCertificate()!,
+            AllowTlsResume = false,
+        },
+    };
+
+    /// <summary>Reads the certificate for each connection, because it may be created after the agent starts.</summary>
+    private X509Certificate2? LoadClientCertificate()
+    {
+        if (options.ClientCertificateFile is not { } path)
+            return null;
+        try
+        {
+            var certificate = X509Certificate2.CreateFromPemFile(path, options.ClientKeyFile);
+            certificateError = null;
+            return certificate;
+        }
+        catch (Exception exception) when (exception
+            is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            certificateError = $"Cannot load the client certificate {path}: {exception.Message} Correct "
+                + "--client-certificate and --client-key.";
+            return null;
+        }
+    }
+
+    private string? DescribeProblem() => certificateError ?? (isDenied
+        ? $"{url} returns 401, so readiness is not checked, and the API server counts as Ready whenever it responds. "
+            + "Set --client-certificate and --client-key to the kubelet's files."
+        : null);
+
+    private async Task<(ReadyzResult Result, string Detail)> CheckAsync(
+        HttpClient client, CancellationToken cancellationToken)
+    {
+        if (CheckRequiredPorts() is { } portError)
+            return (ReadyzResult.ConnectionRefused, portError);
         try
         {
             using var response = await client.GetAsync(url, cancellationToken);
 
             // A server that is starting returns 403 until it has loaded RBAC, so only 401 is inconclusive.
-            var isDenied = response.StatusCode == HttpStatusCode.Unauthorized;
-            if (isDenied && !hasLoggedDenial)
-                Log.ReadyzDenied(logger, url);
-            hasLoggedDenial |= isDenied;
+            isDenied = response.StatusCode == HttpStatusCode.Unauthorized;
             var hasPassed = isDenied || response.StatusCode == HttpStatusCode.OK;
             return (hasPassed ? ReadyzResult.Passed : ReadyzResult.Failed, $"status {(int)response.StatusCode}");
         }
         catch (HttpRequestException exception)
         {
             var cause = exception.GetBaseException();
-            var isRefused = cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
-            return (isRefused ? ReadyzResult.ConnectionRefused : ReadyzResult.Failed, cause.Message);
+            return cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
+                ? (ReadyzResult.ConnectionRefused, $"nothing listens on {url.Authority}")
+                : (ReadyzResult.Failed, cause.Message);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return (ReadyzResult.Failed, "timeout");
         }
+    }
+
+    /// <summary>Queries the kernel, because a TLS server logs an error for each connection that just closes.</summary>
+    /// <returns>The error, or null if all ports are open.</returns>
+    private string? CheckRequiredPorts()
+    {
+        if (options.RequiredPorts.IsEmpty)
+            return null;
+        var errno = TcpSocketTable.ReadListeningPorts(out var ports);
+        return errno == Errno.None
+            ? options.RequiredPorts.Except(ports).Select(port => $"required port {port} is closed").FirstOrDefault()
+            : $"cannot list the listening ports: {errno}";
     }
 }

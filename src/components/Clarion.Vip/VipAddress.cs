@@ -17,8 +17,6 @@ internal sealed class VipAddress(IpAddress address, ILogger logger)
     private Instant renewAt;
     private TimeSpan appliedLifetime;
     private Instant localCheckAt;
-    private string? conflictingInterface;
-    private MacAddress? conflictingHost;
 
     public IpAddress Address => address;
 
@@ -26,21 +24,22 @@ internal sealed class VipAddress(IpAddress address, ILogger logger)
     public bool IsHeld { get; private set; } =
         KernelAddressTable.Read().Any(entry => entry.Address == address && LoopbackAddresses.IsManaged(entry));
 
+    /// <summary>The interface to which another program has added the address, or null.</summary>
+    public string? ConflictingInterface { get; private set; }
+
     /// <summary>Returns whether another program has added the address to this node, which ARP cannot show.</summary>
     public bool HasLocalConflict(Instant now)
     {
-        if (!IsHeld && now >= localCheckAt)
+        if (now >= localCheckAt)
         {
             localCheckAt = now + RenewalInterval;
-            var name = KernelAddressTable.Read()
+            ConflictingInterface = KernelAddressTable.Read()
                 .Where(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry))
                 .Select(entry => entry.Interface).FirstOrDefault();
-            if (name is not null && name != conflictingInterface)
-                Log.LocalConflict(logger, address, name);
-            conflictingInterface = name;
         }
 
-        return conflictingInterface is not null;
+        // An owner keeps serving, because the address works on this node either way.
+        return !IsHeld && ConflictingInterface is not null;
     }
 
     /// <summary>Records the result of conflict detection, and returns whether it shows an unused address.</summary>
@@ -50,23 +49,16 @@ internal sealed class VipAddress(IpAddress address, ILogger logger)
         return now - freeSince >= ProbationPeriod;
     }
 
-    /// <summary>Logs the host that also replies for the address, if that host has changed.</summary>
-    public void ReportConflict(MacAddress? host)
+    /// <summary>Resets the connections that an expired address has left, such as those of the local kubelet.</summary>
+    public void ResetOrphanedConnections(Instant now)
     {
-        if (host is { } mac && host != conflictingHost)
-        {
-            if (IsHeld)
-                Log.DuplicateAddress(logger, address, mac);
-            else
-                Log.WaitingForHost(logger, address, mac);
-        }
-
-        conflictingHost = host;
+        if (!IsHeld && !HasLocalConflict(now))
+            ResetConnections();
     }
 
     /// <summary>Adds the address, or renews it if that is due.</summary>
     /// <exception cref="IOException">The kernel rejected the address.</exception>
-    public void Hold(TimeSpan lifetime, string explanation, Instant now)
+    public void Hold(TimeSpan lifetime, string? explanation, Instant now)
     {
         if (IsHeld && now < renewAt && lifetime == appliedLifetime)
             return;
@@ -80,22 +72,30 @@ internal sealed class VipAddress(IpAddress address, ILogger logger)
 
     /// <summary>Resets the clients, whose idle watches would hang otherwise, and removes the address.</summary>
     /// <exception cref="IOException">The kernel did not remove the address.</exception>
-    public void Release(string explanation)
+    public void Release(string? explanation)
     {
         freeSince = null;
         if (!IsHeld)
             return;
 
+        ResetConnections();
+        ThrowIfFailed(LoopbackAddresses.Remove(address));
+
+        // Local clients can reconnect until the address is removed.
+        ResetConnections();
+        IsHeld = false;
+        renewAt = Instant.Zero;
+        Log.Released(logger, address, explanation);
+    }
+
+    private void ResetConnections()
+    {
         // The second pass resets the clients that reconnected to this node during the first.
         var errno = TcpSocketTable.ResetConnections(address);
         if (errno == Errno.None)
             errno = TcpSocketTable.ResetConnections(address);
         if (errno != Errno.None)
             Log.ResetFailed(logger, address, errno);
-        ThrowIfFailed(LoopbackAddresses.Remove(address));
-        IsHeld = false;
-        renewAt = Instant.Zero;
-        Log.Released(logger, address, explanation);
     }
 
     private void ThrowIfFailed(Errno errno)

@@ -10,7 +10,6 @@ using Clarion.Membership;
 using Clarion.Membership.ControlPlane;
 using Clarion.Membership.Paths;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Vip;
 
@@ -22,16 +21,20 @@ public sealed class VipAgent
 {
     private readonly VipOptions options;
     private readonly InterfaceSubnet local;
-    private readonly ImmutableArray<byte[]> keys;
     private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly LinkMonitor links;
     private readonly Layer2Announcer announcer;
     private readonly VipHolder holder;
     private readonly VipProtocol protocol;
+    private readonly ReadyzMonitor readyz;
+    private readonly VipNodeReader nodeReader;
+    private readonly StaleClientResetter resetter;
+    private readonly VipReporter reporter;
     private readonly SocketLoop loop;
     private readonly ConcurrentQueue<MembershipInput> inputs = new();
-    private bool hadCarrier = true;
+    private VipNodeSnapshot? sharedSnapshot;
+    private bool hasCarrier = true;
 
     private VipAgent(
         VipOptions options, InterfaceSubnet local, ImmutableArray<byte[]> keys, TimeProvider time,
@@ -39,18 +42,24 @@ public sealed class VipAgent
     {
         this.options = options;
         this.local = local;
-        this.keys = keys;
         this.time = time;
         logger = loggers.CreateLogger<VipAgent>();
         loop = new SocketLoop("vip", time);
         links = new LinkMonitor(time, loggers.CreateLogger<LinkMonitor>());
-
-        // The announcer's messages refer to address pools, so the agent logs the outcomes itself.
         announcer = new Layer2Announcer(
-            links, new Layer2Options(), time, NullLogger<Layer2Announcer>.Instance, _ => loop.Signal());
+            links, new Layer2Options { LogsConflicts = false }, time, loggers.CreateLogger<Layer2Announcer>(),
+            _ => loop.Signal());
         holder = new VipHolder(options, local.Interface, announcer, logger);
+        readyz = new ReadyzMonitor(options, time, logger);
+        nodeReader = new VipNodeReader(options, local, keys, time, logger);
+        resetter = new StaleClientResetter(options.Addresses, time, logger);
+        reporter = new VipReporter(options, VipProtocol.GetNodeName(local.Address), time, logger);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        protocol = new VipProtocol(new GossipEndpoint(local.Address, options.GossipPort), seed, holder.IsHolding);
+        protocol = new VipProtocol(new GossipEndpoint(local.Address, options.GossipPort), seed, holder.IsHolding)
+        {
+            Settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
+                + $"--gossip-port {options.GossipPort}",
+        };
     }
 
     /// <summary>Checks the options against this node, without changing anything on it.</summary>
@@ -61,29 +70,33 @@ public sealed class VipAgent
         InterfaceSubnet local = default;
         error = VipKeyFile.Read(options, out var keys)
             ?? VipPreflight.FindInterface(options.Addresses, out local)
-            ?? VipPreflight.CheckPermissionsAndPort(local.Address.Family, options.GossipPort);
+            ?? VipPreflight.CheckPermissionsAndPort(local.Address.Family, options.GossipPort)
+            ?? VipPreflight.CheckStatusPort(options.StatusPort);
         agent = error is null ? new VipAgent(options, local, keys, time, loggers) : null;
         return agent is not null;
     }
 
     /// <summary>Runs until canceled, and then hands the VIP over.</summary>
-    /// <exception cref="IOException">The kernel rejected a change. The peers take over from a silent agent.</exception>
+    /// <exception cref="IOException">The kernel rejected a change, or the node has a new address.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         Log.UsingInterface(logger, local.Address, local.Interface);
-        using var readyz = new ReadyzMonitor(options.ApiPort, time, logger);
+        holder.ResetOrphanedConnections(Instant.Now(time));
         using var stop = new CancellationTokenSource();
         HostedLoop[] loops =
         [
             new HostedLoop("links", links.RunAsync),
             new HostedLoop("announcer", announcer.RunAsync),
             new HostedLoop("readyz", readyz.RunAsync),
-            new HostedLoop("watchdog", RunWatchdogAsync),
+            new HostedLoop("node", nodeReader.RunAsync),
+            new HostedLoop("resets", resetter.RunAsync),
+            new HostedLoop("vip", RunWatchdogAsync) { LastIteration = () => loop.LastIteration },
         ];
-        var loopsTask = loops.RunAsync(time, logger, stop.Token);
+        var server = new HostedLoop("status", token => reporter.ServeAsync(() => loops.FindStuck(time), token));
+        var loopsTask = loops.Append(server).RunAsync(time, logger, stop.Token);
         try
         {
-            await loop.RunAsync((poller, token) => Run(readyz, poller, token), cancellationToken);
+            await loop.RunAsync(Run, cancellationToken);
         }
         finally
         {
@@ -103,7 +116,7 @@ public sealed class VipAgent
         }
     }
 
-    private void Run(ReadyzMonitor readyz, SocketPoller poller, CancellationToken cancellationToken)
+    private void Run(SocketPoller poller, CancellationToken cancellationToken)
     {
         var node = VipProtocol.GetNodeName(local.Address);
         using var gossip = new GossipLoop(
@@ -111,33 +124,36 @@ public sealed class VipAgent
             poller, KernelAddressTable.Read, time, logger)
         {
             GetLinks = () => links.Current,
-            OnHello = protocol.OnHello,
+            Intercept = protocol.TryHandle,
         };
         inputs.Enqueue(new MembershipInput.ServedInterfacesChanged(
             local.Address, [new ServedInterface(local.Interface, HasNodeAddress: true)]));
-        while (!cancellationToken.IsCancellationRequested)
+        while (!cancellationToken.IsCancellationRequested && !nodeReader.Current.IsRenumbered)
         {
             loop.BeginIteration();
-            gossip.RunIteration(keys, hadCarrier, inputs);
-            if (readyz.Health is { } health && !ReferenceEquals(announcer.View, AnnouncerView.Empty))
-                Decide(gossip, health);
+            gossip.RunIteration(nodeReader.Current.Keys, hasCarrier, inputs);
+            if (readyz.State is { } state && !ReferenceEquals(announcer.View, AnnouncerView.Empty))
+            {
+                var now = Instant.Now(time);
+                Decide(gossip, state.Health, now);
+                ShareClients(gossip, now);
+                Report(gossip.Protocol.State, state, now);
+            }
+
             poller.Wait(gossip.MillisecondsUntilDeadline);
         }
 
         protocol.Leave();
         holder.Apply(protocol.Ownership, protocol.AddressLifetime, Instant.Now(time));
         SendHellos(gossip);
+        if (!cancellationToken.IsCancellationRequested)
+            throw new IOException($"This node no longer has {local.Address} on {local.Interface}. Restart the agent.");
     }
 
-    private void Decide(GossipLoop gossip, ApiServerHealth health)
+    private void Decide(GossipLoop gossip, ApiServerHealth health, Instant now)
     {
-        var hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
-        if (hadCarrier && !hasCarrier)
-            Log.InterfaceUnusable(logger, local.Interface);
-        hadCarrier = hasCarrier;
-
-        var now = Instant.Now(time);
-        if (protocol.Ownership.Status.IsInService && holder.HasLocalConflict(now))
+        hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
+        if (holder.HasLocalConflict(now) && protocol.Ownership.Status.IsInService)
             health = new ApiServerHealth(ApiServerLevel.Down);
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
         holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
@@ -151,6 +167,35 @@ public sealed class VipAgent
             var names = string.Join(", ", change.OtherMembers.Select(item => item.Node.Value).DefaultIfEmpty("none"));
             Log.MembersChanged(logger, names);
         }
+    }
+
+    /// <summary>Resets the clients of the previous owner, and sends each new list of clients to the peers.</summary>
+    private void ShareClients(GossipLoop gossip, Instant now)
+    {
+        if (!holder.IsHolding)
+            return;
+        resetter.Post(protocol.Clients.ConsumeConnections());
+        if (ReferenceEquals(nodeReader.Current, sharedSnapshot))
+            return;
+        sharedSnapshot = nodeReader.Current;
+        var peers = protocol.GetPeerEndpoints(now);
+        foreach (var message in protocol.Clients.CreateMessages(sharedSnapshot.Connections))
+            peers.ForEach(peer => gossip.SendMessage(message, peer, now));
+    }
+
+    private void Report(MembershipState membership, ReadyzState state, Instant now)
+    {
+        List<string> problems = [.. holder.DescribeConflicts(), .. nodeReader.Current.Problems];
+        problems.AddRange(membership.Reachability
+            .Select(path => VipProblems.DescribePath(path, options.GossipPort)).Append(state.Problem).OfType<string>());
+        if (!hasCarrier)
+        {
+            problems.Add($"Cannot announce on {local.Interface}, so this node counts as Down. Check that the interface "
+                + "is up, has a carrier and is not a container bridge.");
+        }
+
+        protocol.HasProblem = problems.Count > 0;
+        reporter.Publish(protocol, problems, state.Detail, nodeReader.Current.Keys, now);
     }
 
     private void SendHellos(GossipLoop gossip)

@@ -17,6 +17,31 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
     /// <inheritdoc cref="VipAddress.HasLocalConflict"/>
     public bool HasLocalConflict(Instant now) => addresses.Exists(address => address.HasLocalConflict(now));
 
+    /// <inheritdoc cref="VipAddress.ResetOrphanedConnections"/>
+    public void ResetOrphanedConnections(Instant now) => addresses.ForEach(item => item.ResetOrphanedConnections(now));
+
+    /// <summary>Describes the other programs and hosts that use the VIP.</summary>
+    public IEnumerable<string> DescribeConflicts()
+    {
+        foreach (var item in addresses)
+        {
+            if (item.ConflictingInterface is { } name)
+            {
+                yield return $"The agent cannot control {item.Address}, which another program has added to {name}. "
+                    + "Stop that program, and remove the address.";
+            }
+
+            var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
+            if (options.IgnoresConflicts || outcome?.Conflicts is not [var conflict, ..])
+                continue;
+            var problem = item.IsHeld
+                ? $"Another host ({conflict.Mac}) also uses {item.Address}, so clients may reach either host."
+                : $"Waiting for {item.Address}, which another host ({conflict.Mac}) is using.";
+            yield return $"{problem} Remove it from that host, or give its agent the same key. If the reply comes "
+                + "from proxy ARP, use --ignore-conflicts.";
+        }
+    }
+
     /// <summary>Stops announcing until the next call of <see cref="Apply"/>. Any thread may call it.</summary>
     public void Silence()
     {
@@ -33,7 +58,7 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
         {
             if (!ownership.Status.IsOwner || item.HasLocalConflict(now))
             {
-                item.Release(ownership.Explanation);
+                item.Release(ownership.Status.Explanation);
                 announced = announced.Remove(item.Address);
                 continue;
             }
@@ -42,8 +67,7 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             var isNew = !ownership.Status.IsInService && !options.IgnoresConflicts && !item.IsHeld;
             var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
             if (!isNew || item.ConfirmFree(outcome is { Interfaces.IsEmpty: false }, now))
-                item.Hold(lifetime, ownership.Explanation, now);
-            item.ReportConflict(outcome?.Conflicts.Select(conflict => (MacAddress?)conflict.Mac).FirstOrDefault());
+                item.Hold(lifetime, ownership.Status.Explanation, now);
             if (announced.GetValueOrDefault(item.Address)?.IsNew != isNew)
             {
                 announced = announced.SetItem(

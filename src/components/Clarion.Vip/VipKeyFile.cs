@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Clarion.Vip;
@@ -41,6 +42,9 @@ internal static class VipKeyFile
         keys = [.. lines.Select(line => Encoding.UTF8.GetBytes($"vip {options.Addresses[0]} {line}"))];
         return null;
     }
+
+    /// <summary>Returns a short fingerprint, with which an operator can compare the keys of two agents.</summary>
+    public static string GetKeyId(byte[] key) => Convert.ToHexStringLower(SHA256.HashData(key), 0, 4);
 
     private static bool IsBase64Character(char character) =>
         char.IsAsciiLetterOrDigit(character) || character is '+' or '/' or '=';

@@ -7,4 +7,20 @@ namespace Clarion.Vip;
 /// <param name="GossipPort">The UDP port of the agents.</param>
 /// <param name="IgnoresConflicts">Whether to take the VIP although another host replies for it.</param>
 public sealed record VipOptions(
-    ImmutableArray<IpAddress> Addresses, string KeyFile, int ApiPort, ushort GossipPort, bool IgnoresConflicts);
+    ImmutableArray<IpAddress> Addresses, string KeyFile, int ApiPort, ushort GossipPort, bool IgnoresConflicts)
+{
+    /// <summary>The default for both the gossip port (UDP) and the status port (TCP).</summary>
+    public const int DefaultPort = 7948;
+
+    /// <summary>The TCP port for probes, metrics and the <see cref="VipReport"/>.</summary>
+    public int StatusPort { get; init; } = DefaultPort;
+
+    /// <summary>The further TCP ports on which the node must listen. Otherwise, it is Down.</summary>
+    public ImmutableArray<int> RequiredPorts { get; init; } = [];
+
+    /// <summary>The path of a PEM client certificate for <c>/readyz</c>, or null for anonymous requests.</summary>
+    public string? ClientCertificateFile { get; init; }
+
+    /// <summary>The path of the certificate's PEM key, or null if the certificate's file contains the key.</summary>
+    public string? ClientKeyFile { get; init; }
+}

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Clarion.Linux.Datagrams;
 using Clarion.Linux.Links;
 
@@ -50,5 +51,20 @@ internal static class VipPreflight
         return isFree
             ? null
             : $"Cannot listen on UDP port {port} ({failure.Errno}). Stop the other agent, or change --gossip-port.";
+    }
+
+    /// <returns>The error, or null on success.</returns>
+    public static string? CheckStatusPort(int port)
+    {
+        try
+        {
+            using var listener = TcpListener.Create(port);
+            listener.Start();
+            return null;
+        }
+        catch (SocketException exception)
+        {
+            return $"Cannot listen on TCP port {port} ({exception.Message}). Change --status-port.";
+        }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class LocalMember(
     NodeName self, Peers peers, MembershipTiming timing, NonceSource nonces, Subprotocols subprotocols)
 {
     /// <summary>Shorter carrier losses are ignored, because no peer declares a node dead that quickly.</summary>
-    private static readonly TimeSpan CarrierLossDelay = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan CarrierLossDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
     /// The maximum duration of speaker discovery. A speaker that joined without reaching another speaker, for example

@@ -98,7 +98,7 @@ public sealed class VipAgentTests : IAsyncDisposable
         Assert.DoesNotContain("forever", await owner.RunIpAsync($"address show to {Vip6}"), StringComparison.Ordinal);
         lan.StartAgent(owner, $"--address {Vip6}");
 
-        await lan.WaitForLogAsync(owner, "the previous agent on this node owned it");
+        await lan.WaitForLogAsync(owner, "the previous agent on node 2001:db8::1 owned it");
         await lan.WaitForKubectlAsync($"[{Vip6}]");
         Assert.Contains(
             "src 2001:db8::1 ", await owner.RunIpAsync("route get 2001:db8::101"), StringComparison.Ordinal);
@@ -129,11 +129,11 @@ public sealed class VipAgentTests : IAsyncDisposable
 
         lan.StartAgent(lan.Nodes[0], $"--address {Vip} --ignore-conflicts");
 
-        await lan.WaitForLogAsync(await lan.WaitForOwnerAsync(), $"also uses {Vip}");
+        await lan.WaitForOwnerAsync();
     }
 
     [Theory]
-    [InlineData("env", "", "Specify both")]
+    [InlineData("env", "", "--address is missing")]
     [InlineData("env", "--address 10.9.0.100/24", "Invalid value")]
     [InlineData("env", "--address 10.9.0.100 --address 10.9.0.101", "one address per IP family")]
     [InlineData("env", "--address 10.9.0.1", "own address")]

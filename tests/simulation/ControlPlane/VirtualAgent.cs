@@ -62,9 +62,7 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public void Receive(GossipMessage message, GossipEndpoint from) => inbox.Enqueue(() =>
     {
-        if (message is GossipMessage.Hello hello)
-            protocol!.OnHello(hello, network.Now);
-        else
+        if (!protocol!.TryHandle(message, network.Now))
             membership.Handle(new MembershipInput.MessageReceived(message, from), network.Now, outbox);
     });
 

@@ -24,6 +24,7 @@ public sealed class GossipCodecTests
         new GossipMessage.BeaconsMissing(Sender, "eth1", ReceivesOtherNodes: true),
         new GossipMessage.BeaconsStopped(Sender, "eth1"),
         new GossipMessage.Hello(Sender, 1, 2, new VipStatus { IsOwner = true, Epoch = 3 }) { Challenge = 4 },
+        new GossipMessage.ClientList(Sender, 1, 2, [new VipConnection(IpAddress.ParseOrThrow("2001:db8::1"), 3, 4)]),
         new GossipMessage.NodeIpUnreachable(Sender),
         new GossipMessage.Digest(Sender, 0x0102030405060708),
         new GossipMessage.Pull(new NodeName(new string('n', 253)), 1),

@@ -88,8 +88,8 @@ internal sealed class GossipLoop : IDisposable
     /// <summary>Returns this node's current interfaces, or null if they are not known yet.</summary>
     public Func<LinkSnapshot?> GetLinks { get; init; } = () => null;
 
-    /// <summary>Receives the hello messages of <c>clarion vip</c>, whose senders need not be members.</summary>
-    public Action<GossipMessage.Hello, Instant>? OnHello { get; init; }
+    /// <summary>Receives each message first, and returns true to keep it from the <see cref="Protocol"/>.</summary>
+    public Func<GossipMessage, Instant, bool> Intercept { get; init; } = (_, _) => false;
 
     /// <summary>How long the thread may sleep if no input arrives, from 0 to 1,000 ms.</summary>
     public int MillisecondsUntilDeadline
@@ -149,6 +149,18 @@ internal sealed class GossipLoop : IDisposable
     {
         if (cipher.HasKey)
             frameSockets.SendBeacon(Encrypt(message), interfaceName);
+    }
+
+    /// <summary>Sends a message to one node, if there is a key.</summary>
+    public void SendMessage(GossipMessage message, GossipEndpoint destination, Instant now)
+    {
+        if (!cipher.HasKey)
+            return;
+
+        var datagram = Encrypt(message);
+        GetSockets(destination).Send(datagram, destination, now);
+        if (Protocol.SelectFrameRecipient(destination, now) is { } node)
+            frameSockets.Send(datagram, node, destination.Address, now);
     }
 
     public void Dispose()
@@ -244,9 +256,7 @@ internal sealed class GossipLoop : IDisposable
                 continue;
 
             port.LearnMac(message.Sender, header.Source, now);
-            if (message is GossipMessage.Hello hello)
-                OnHello?.Invoke(hello, now);
-            else
+            if (!Intercept(message, now))
                 Protocol.Handle(new MembershipInput.FrameReceived(message, port.Name), now, outbox);
         }
     }
@@ -267,7 +277,7 @@ internal sealed class GossipLoop : IDisposable
         {
             if (!sockets.TryReceive(datagramBuffer, out var length, out var sender))
                 return;
-            if (Decode(datagramBuffer.AsSpan(0, length), sender, now) is { } input)
+            if (Decode(datagramBuffer.AsSpan(0, length), sender, now) is { } input && !Intercept(input.Message, now))
                 Protocol.Handle(input, now, outbox);
         }
     }
@@ -347,17 +357,6 @@ internal sealed class GossipLoop : IDisposable
         }
 
         outbox.Clear();
-    }
-
-    private void SendMessage(GossipMessage message, GossipEndpoint destination, Instant now)
-    {
-        if (!cipher.HasKey)
-            return;
-
-        var datagram = Encrypt(message);
-        GetSockets(destination).Send(datagram, destination, now);
-        if (Protocol.SelectFrameRecipient(destination, now) is { } node)
-            frameSockets.Send(datagram, node, destination.Address, now);
     }
 
     private ReadOnlySpan<byte> Encrypt(GossipMessage message)

@@ -21,7 +21,8 @@ internal static partial class Log
 
     [LoggerMessage(1324, LogLevel.Warning,
         "Dropping gossip datagrams that are encrypted with an unknown key (first sender: {From}). If the sender is a "
-        + "node of this cluster, its speaker has read a different version of Secret memberlist or clarion-gossip")]
+        + "node of this cluster, it has read a different version of Secret memberlist or clarion-gossip, or of the "
+        + "key file of clarion vip")]
     public static partial void WrongKey(ILogger logger, IpAddress from);
 
     [LoggerMessage(1325, LogLevel.Warning,

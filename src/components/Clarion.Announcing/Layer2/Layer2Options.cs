@@ -20,6 +20,9 @@ public sealed record Layer2Options
     /// </summary>
     public ConflictContext Cluster { get; init; } = new();
 
+    /// <summary>Whether to log address conflicts. The messages suggest fixes that apply only to pools.</summary>
+    public bool LogsConflicts { get; init; } = true;
+
     /// <summary>Returns the node's addresses and routes, or <c>null</c> if unknown. It must not block.</summary>
     public Func<HostNetwork?> GetNetwork { get; init; } = () => null;
 }

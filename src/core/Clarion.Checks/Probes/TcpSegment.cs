@@ -68,11 +68,16 @@ public readonly record struct TcpSegment(
     {
         var etherType = Source.Family == IpFamily.IPv4 ? IPv4EtherType : EthernetHeader.IPv6EtherType;
         new EthernetHeader(destinationMac, sourceMac, etherType).Write(frame);
+        return EthernetHeader.Length + WritePacket(frame[EthernetHeader.Length..]);
+    }
+
+    /// <summary>Writes the segment with its IP header, and returns the packet length in bytes.</summary>
+    public int WritePacket(Span<byte> packet)
+    {
         var length = HeaderLength + PaddingBytes;
-        var offset = EthernetHeader.Length
-            + IpPacket.WriteHeader(Source, Destination, IpPacket.Tcp, length, frame[EthernetHeader.Length..]);
-        frame.Slice(offset, length).Clear();
-        var header = frame.Slice(offset, HeaderLength);
+        var offset = IpPacket.WriteHeader(Source, Destination, IpPacket.Tcp, length, packet);
+        packet.Slice(offset, length).Clear();
+        var header = packet.Slice(offset, HeaderLength);
         BinaryPrimitives.WriteUInt16BigEndian(header, SourcePort);
         BinaryPrimitives.WriteUInt16BigEndian(header[2..], DestinationPort);
         BinaryPrimitives.WriteUInt32BigEndian(header[4..], Sequence);
@@ -83,7 +88,7 @@ public readonly record struct TcpSegment(
 
         // The checksum covers a pseudo-header of the addresses, the protocol and the length. In both IP versions, the
         // addresses directly precede the TCP header. The padding adds nothing to the sum.
-        var addressesAndHeader = frame[(offset - (2 * Source.ByteCount))..(offset + HeaderLength)];
+        var addressesAndHeader = packet[(offset - (2 * Source.ByteCount))..(offset + HeaderLength)];
         BinaryPrimitives.WriteUInt16BigEndian(
             header[16..], IpPacket.ComputeChecksum(addressesAndHeader, (uint)(IpPacket.Tcp + length)));
         return offset + length;

@@ -44,9 +44,15 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
 
     public List<VipPeer> GetPeers(Instant now) =>
     [
-        .. agents.Values.Where(entry => !entry.HasFailed)
-            .Select(entry => new VipPeer(entry.Hello.Sender, entry.Hello.Status, now - entry.ReceivedAt)),
+        .. agents.Values.Select(entry => new VipPeer(entry.Hello.Sender, entry.Hello.Status, now - entry.ReceivedAt)
+        {
+            HasFailed = entry.HasFailed,
+        }),
     ];
+
+    /// <summary>Returns whether a session is the current one of an agent that owns the VIP.</summary>
+    public bool IsOwnerSession(NodeName node, ulong peerSession) =>
+        agents.GetValueOrDefault(node)?.Hello is { Status.IsOwner: true } hello && hello.Session == peerSession;
 
     public void OnHello(GossipMessage.Hello hello, Instant now)
     {

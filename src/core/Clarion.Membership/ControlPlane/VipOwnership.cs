@@ -21,7 +21,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
     private static readonly TimeSpan OwnerTimeout = AddressLifetime + TimeSpan.FromSeconds(2.5);
 
     /// <summary>The silence after which an agent is no candidate or witness. It tolerates one lost hello.</summary>
-    private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(2.5);
+    internal static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(2.5);
 
     /// <summary>The time that each better candidate gets to take the VIP.</summary>
     private static readonly TimeSpan CandidateTimeout = TimeSpan.FromMilliseconds(500);
@@ -31,10 +31,12 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
     private ulong highestEpoch;
     private NodeName? lastOwner;
 
-    public VipStatus Status { get; private set; } = new() { IsOwner = isOwner, IsInService = isOwner };
-
-    /// <summary>Why this node last took or released the VIP, as a clause for a log message.</summary>
-    public string Explanation { get; private set; } = "the previous agent on this node owned it";
+    public VipStatus Status { get; private set; } = new()
+    {
+        IsOwner = isOwner,
+        IsInService = isOwner,
+        Explanation = isOwner ? $"the previous agent on node {self} owned it" : null,
+    };
 
     /// <summary>Records that the VIP is announced, so that later owners do not wait for other hosts.</summary>
     public void PutInService() => Status = Status with { IsInService = true };
@@ -46,14 +48,14 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
 
     internal void Release(string explanation)
     {
-        Status = Status with { IsOwner = false };
-        Explanation = explanation;
+        if (Status.IsOwner)
+            Status = Status with { IsOwner = false, Explanation = explanation };
     }
 
     /// <param name="isIsolated">Whether no peer or gateway responds. A takeover then gets the lowest epoch.</param>
     internal void Update(ApiServerHealth health, List<VipPeer> peers, bool isIsolated, Instant now)
     {
-        var active = peers.FindAll(peer => peer.Silence < HelloTimeout);
+        var active = peers.FindAll(peer => peer.IsActive);
         var owners = active.FindAll(peer => peer.Status.IsOwner);
         foreach (var owner in owners)
         {
@@ -68,7 +70,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
             IsInService = Status.IsInService || active.Exists(peer => peer.Status.IsInService),
         };
         var mayHaveOwner = Status.IsOwner
-            || peers.Exists(peer => peer.Status.IsOwner && peer.Silence < OwnerTimeout)
+            || peers.Exists(peer => peer.Status.IsOwner && !peer.HasFailed && peer.Silence < OwnerTimeout)
             || active.Exists(peer => peer.Status.SeesOwner);
         if (mayHaveOwner || IsListening(now) || health.Level == ApiServerLevel.Down)
             vacantSince = null;
@@ -83,14 +85,15 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
 
     private void Take(List<VipPeer> peers, bool isIsolated)
     {
-        Status = Status with { IsOwner = true, Epoch = isIsolated ? 0 : ++highestEpoch };
-        Explanation = peers.FindAll(peer => peer.Node == lastOwner) switch
+        var explanation = peers.FindAll(peer => peer.Node == lastOwner) switch
         {
-            _ when lastOwner is null => "no other agent owns it",
-            [] => $"node {lastOwner} is unreachable",
+            [] => "no other agent owns it",
+            [{ HasFailed: true }] => $"node {lastOwner} is unreachable",
             [{ Status.IsOwner: true }] => $"the agent on node {lastOwner} is silent",
-            _ => $"node {lastOwner} has released it",
+            [{ Status.Explanation: { } reasonForRelease }] => reasonForRelease,
+            _ => $"the agent on node {lastOwner} was restarted",
         };
+        Status = Status with { IsOwner = true, Epoch = isIsolated ? 0 : ++highestEpoch, Explanation = explanation };
         lastOwner = null;
     }
 
@@ -104,7 +107,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
             if (peer.Status.IsOwner && IsBetterOwner(peer))
                 Release($"node {peer.Node} also owns it");
             else if (isHealthier)
-                Release($"this node is {Status.Health.Level} and node {peer.Node} is {health.Level}");
+                Release($"node {self} is {Status.Health.Level} and node {peer.Node} is {health.Level}");
         }
     }
 

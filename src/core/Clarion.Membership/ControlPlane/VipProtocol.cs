@@ -14,19 +14,27 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
     /// <summary>The time between two updates after which this node's view of its peers is outdated.</summary>
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
 
-    /// <summary>Shorter carrier losses are ignored, because no peer declares a node dead that quickly.</summary>
-    private static readonly TimeSpan CarrierLossDelay = TimeSpan.FromMilliseconds(200);
-
     /// <summary>It covers a restart of the agent. It is finite, because a partition can hide other agents.</summary>
     private static readonly TimeSpan SoleMemberLifetime = TimeSpan.FromMinutes(1);
 
+    private readonly NodeName self = GetNodeName(local.Address);
     private readonly VipDiscovery discovery = new(GetNodeName(local.Address), seed);
     private HashSet<NodeName>? monitoredNodes;
     private Instant? updatedAt;
     private Instant? carrierSeenAt;
-    private bool hasListened;
 
     public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), isOwner);
+
+    public VipClientTracker Clients { get; } = new(GetNodeName(local.Address), seed);
+
+    /// <inheritdoc cref="VipStatus.Settings"/>
+    public string? Settings { get; init; }
+
+    /// <inheritdoc cref="VipStatus.HasProblem"/>
+    public bool HasProblem { get; set; }
+
+    /// <summary>Whether this agent has listened for long enough to have discovered the other agents.</summary>
+    public bool HasListened { get; private set; }
 
     /// <summary>The messages to broadcast, after the address has been added or removed. The caller clears it.</summary>
     public Outbox<GossipMessage.Hello> Hellos { get; } = new();
@@ -35,16 +43,31 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
     public TimeSpan AddressLifetime => IsSoleMember ? SoleMemberLifetime : VipOwnership.AddressLifetime;
 
     /// <summary>Whether discovery found no agent, so that nothing could take over an address that expires.</summary>
-    private bool IsSoleMember => discovery.Nodes.Count == 0 && hasListened;
+    private bool IsSoleMember => discovery.Nodes.Count == 0 && HasListened;
+
+    private VipStatus Status => Ownership.Status with { Settings = Settings, HasProblem = HasProblem };
 
     /// <summary>Returns the name of a node. Unlike hostnames, addresses are unique on a link.</summary>
     public static NodeName GetNodeName(IpAddress address) => new(address.ToString());
 
-    public void OnHello(GossipMessage.Hello hello, Instant now)
+    /// <summary>Processes an authenticated message, which may be a replay.</summary>
+    /// <returns>False if the message is for the failure detector.</returns>
+    public bool TryHandle(GossipMessage message, Instant now)
     {
-        if (IpAddress.TryParse(hello.Sender.Value, out _))
+        if (message is GossipMessage.Hello hello && IpAddress.TryParse(hello.Sender.Value, out _))
             discovery.OnHello(hello, now);
+        else if (message is GossipMessage.ClientList list && discovery.IsOwnerSession(list.Sender, list.Session))
+            Clients.OnClientList(list);
+        return message is GossipMessage.Hello or GossipMessage.ClientList;
     }
+
+    /// <summary>Returns this agent and all agents that were running within the last hour, sorted by name.</summary>
+    public List<VipPeer> GetMembers(Instant now) =>
+        [.. discovery.GetPeers(now).Append(new VipPeer(self, Status, TimeSpan.Zero)).OrderBy(member => member.Node)];
+
+    /// <summary>Returns the UDP endpoints of the other agents that are running.</summary>
+    public List<GossipEndpoint> GetPeerEndpoints(Instant now) =>
+        [.. discovery.GetPeers(now).Where(peer => peer.IsActive).Select(peer => GetEndpoint(peer.Node))];
 
     /// <summary>Returns the new member list for the failure detector, or null if it is unchanged.</summary>
     public MembershipInput.MembersChanged? ConsumeMemberChange()
@@ -52,8 +75,7 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
         if (monitoredNodes?.SetEquals(discovery.Nodes) == true)
             return null;
         monitoredNodes = [.. discovery.Nodes];
-        var members = monitoredNodes.Order()
-            .Select(node => new Member(node, local with { Address = IpAddress.ParseOrThrow(node.Value) }));
+        var members = monitoredNodes.Order().Select(node => new Member(node, GetEndpoint(node)));
         return new MembershipInput.MembersChanged([.. members]);
     }
 
@@ -72,27 +94,29 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
     public void Update(ApiServerHealth health, bool hasCarrier, MembershipState membership, Instant now)
     {
         if (now - updatedAt >= VipOwnership.AddressLifetime && !IsSoleMember)
-            Ownership.Release("this agent was paused for longer than the lifetime of the address");
+            Ownership.Release($"the agent on node {self} was paused for longer than the lifetime of the address");
         if (updatedAt is null || now - updatedAt >= StallThreshold || !hasCarrier)
             Ownership.Listen(now);
         updatedAt = now;
-        hasListened |= !Ownership.IsListening(now);
+        HasListened |= !Ownership.IsListening(now);
         if (hasCarrier)
             carrierSeenAt = now;
-        var hasLink = now - carrierSeenAt < CarrierLossDelay;
+        var hasLink = now - carrierSeenAt < LocalMember.CarrierLossDelay;
 
         discovery.Update(membership, now);
         Ownership.Update(
             hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), discovery.GetPeers(now),
             isIsolated: membership.Phase == MembershipPhase.Isolated, now);
-        discovery.Send(Ownership.Status, now, Hellos);
+        discovery.Send(Status, now, Hellos);
     }
 
     /// <summary>Hands the VIP over before the agent stops. A sole member keeps it for its own successor.</summary>
     public void Leave()
     {
         if (!IsSoleMember)
-            Ownership.Release("this agent is stopping");
-        discovery.SendLast(new VipStatus { IsInService = Ownership.Status.IsInService }, Hellos);
+            Ownership.Release($"the agent on node {self} was stopped");
+        discovery.SendLast(new VipStatus { IsStopped = true, Explanation = Status.Explanation }, Hellos);
     }
+
+    private GossipEndpoint GetEndpoint(NodeName node) => local with { Address = IpAddress.ParseOrThrow(node.Value) };
 }

@@ -30,8 +30,33 @@ public readonly record struct VipStatus(ApiServerHealth Health)
 
     /// <summary>Whether any agent has announced the VIP. Until then, the agents yield it to other hosts.</summary>
     public bool IsInService { get; init; }
+
+    /// <summary>Whether this is the last status of an agent that was stopped.</summary>
+    public bool IsStopped { get; init; }
+
+    /// <summary>Whether the agent has a problem that only it can observe, such as an address conflict.</summary>
+    public bool HasProblem { get; init; }
+
+    /// <summary>Why the agent last took or released the VIP, as a clause for people, or null if it never did.</summary>
+    public string? Explanation { get; init; }
+
+    /// <summary>The options that must be the same on all nodes, in at most 255 bytes.</summary>
+    public string? Settings { get; init; }
 }
 
-/// <summary>Another agent whose node is not known to have failed.</summary>
+/// <summary>An agent and its latest status.</summary>
 /// <param name="Silence">The time since its last hello message.</param>
-public readonly record struct VipPeer(NodeName Node, VipStatus Status, TimeSpan Silence);
+public readonly record struct VipPeer(NodeName Node, VipStatus Status, TimeSpan Silence)
+{
+    /// <summary>Whether the failure detector has declared the node dead since its last hello message.</summary>
+    public bool HasFailed { get; init; }
+
+    /// <summary>Whether the status is current.</summary>
+    public bool IsActive => !HasFailed && !Status.IsStopped && Silence < VipOwnership.HelloTimeout;
+
+    /// <summary>Whether the agent has the VIP, and is not just waiting for another host to release it.</summary>
+    public bool IsServing => IsActive && Status is { IsOwner: true, IsInService: true };
+}
+
+/// <summary>A TCP connection to the address of the VIP that has the client's IP family.</summary>
+public readonly record struct VipConnection(IpAddress Client, ushort ClientPort, ushort ServerPort);

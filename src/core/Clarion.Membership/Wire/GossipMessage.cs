@@ -225,11 +225,42 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteByte(Convert.ToByte(Status.IsOwner));
             writer.WriteByte(Convert.ToByte(Status.SeesOwner));
             writer.WriteByte(Convert.ToByte(Status.IsInService));
+            writer.WriteByte(Convert.ToByte(Status.IsStopped));
+            writer.WriteByte(Convert.ToByte(Status.HasProblem));
             writer.WriteUInt64(Status.Epoch);
+            writer.WriteOptionalText(Status.Explanation);
+            writer.WriteOptionalText(Status.Settings);
             writer.WriteUInt64(Session);
             writer.WriteUInt64(Sequence);
             writer.WriteUInt64(Challenge);
             writer.WriteUInt64(Response);
+        }
+    }
+
+    /// <summary>Lists some of the connections to the virtual IP, so that the next owner can reset them.</summary>
+    /// <param name="Sender">The address of the owner's node.</param>
+    /// <param name="Session">The session of the owner's <see cref="Hello"/> messages.</param>
+    /// <param name="Round">An increasing number that the parts of one complete list share.</param>
+    /// <param name="Connections">At most <see cref="MaxConnections"/> connections.</param>
+    public sealed record ClientList(NodeName Sender, ulong Session, ulong Round, ValueArray<VipConnection> Connections)
+        : GossipMessage(Sender)
+    {
+        /// <summary>The number of IPv6 connections that fit into one message.</summary>
+        public const int MaxConnections = 50;
+
+        internal override GossipKind Kind => GossipKind.ClientList;
+
+        internal override void WriteBody(ref GossipWriter writer)
+        {
+            writer.WriteUInt64(Session);
+            writer.WriteUInt64(Round);
+            writer.WriteByte((byte)Connections.Length);
+            foreach (var connection in Connections)
+            {
+                writer.WriteAddress(connection.Client);
+                writer.WriteUInt16(connection.ClientPort);
+                writer.WriteUInt16(connection.ServerPort);
+            }
         }
     }
 
@@ -300,4 +331,5 @@ internal enum GossipKind : byte
     InterfaceReport = 17,
     BeaconsStopped = 20,
     Hello = 21,
+    ClientList = 22,
 }

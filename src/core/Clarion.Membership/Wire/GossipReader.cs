@@ -77,6 +77,8 @@ public ref struct GossipReader
                 return new GossipMessage.NodeIpUnreachable(sender);
             case GossipKind.Hello:
                 return ReadHello(sender);
+            case GossipKind.ClientList:
+                return ReadClientList(sender);
             default:
                 // A truncated header is malformed, whatever its kind.
                 isUnknownKind = !reader.IsTruncated;
@@ -110,13 +112,27 @@ public ref struct GossipReader
             IsOwner = reader.ReadByte() != 0,
             SeesOwner = reader.ReadByte() != 0,
             IsInService = reader.ReadByte() != 0,
+            IsStopped = reader.ReadByte() != 0,
+            HasProblem = reader.ReadByte() != 0,
             Epoch = reader.ReadUInt64(),
+            Explanation = ReadOptionalText(),
+            Settings = ReadOptionalText(),
         };
         return new GossipMessage.Hello(sender, Session: reader.ReadUInt64(), Sequence: reader.ReadUInt64(), status)
         {
             Challenge = reader.ReadUInt64(),
             Response = reader.ReadUInt64(),
         };
+    }
+
+    private GossipMessage.ClientList ReadClientList(NodeName sender)
+    {
+        var session = reader.ReadUInt64();
+        var round = reader.ReadUInt64();
+        var connections = new VipConnection[reader.ReadByte()];
+        for (var i = 0; i < connections.Length; i++)
+            connections[i] = new VipConnection(ReadAddress(), reader.ReadUInt16(), reader.ReadUInt16());
+        return new GossipMessage.ClientList(sender, session, round, [.. connections]);
     }
 
     private ImmutableArray<ulong> ReadHashes()
@@ -199,6 +215,8 @@ public ref struct GossipReader
     }
 
     private NodeName ReadName() => new(ReadText());
+
+    private string? ReadOptionalText() => reader.ReadByte() == 0 ? null : ReadText();
 
     private string ReadText()
     {

@@ -133,6 +133,13 @@ public ref struct GossipWriter
 
     internal void WriteName(NodeName name) => WriteText(name.Value);
 
+    internal void WriteOptionalText(string? text)
+    {
+        WriteByte(Convert.ToByte(text is not null));
+        if (text is not null)
+            WriteText(text);
+    }
+
     internal void WriteText(string text)
     {
         var length = Encoding.UTF8.GetBytes(text, destination[(position + 1)..]);
@@ -146,7 +153,7 @@ public ref struct GossipWriter
     private static int GetRunHeaderLength(NodeName owner) =>
         1 + Encoding.UTF8.GetByteCount(owner.Value) + sizeof(ulong) + sizeof(byte) + sizeof(ushort);
 
-    private void WriteAddress(IpAddress address)
+    internal void WriteAddress(IpAddress address)
     {
         WriteByte((byte)address.Family);
         address.WriteBytes(destination[position..]);

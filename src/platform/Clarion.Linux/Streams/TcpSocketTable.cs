@@ -7,8 +7,11 @@ namespace Clarion.Linux.Streams;
 
 /// <summary>An established TCP connection of any process in this network namespace.</summary>
 /// <param name="Inode">The inode that identifies the socket, or 0 if no process has accepted the connection.</param>
-internal sealed record TcpSocketEntry(IpAddress Local, int LocalPort, int RemotePort, uint Inode)
+public sealed record TcpSocketEntry(IpAddress Local, int LocalPort, int RemotePort, uint Inode)
 {
+    /// <summary>The address of the other side.</summary>
+    public IpAddress Remote { get; init; }
+
     /// <summary>The index of the interface or VRF that the socket is bound to, or 0 if there is none.</summary>
     public int Device { get; init; }
 
@@ -32,6 +35,8 @@ public static class TcpSocketTable
     private const ushort INET_DIAG_TCLASS = 6;
     private const int TCP_ESTABLISHED = 1;
     private const int TCP_LISTEN = 10;
+    private const int TCPF_ESTABLISHED = 1 << TCP_ESTABLISHED;
+    private const int TCPF_LISTEN = 1 << TCP_LISTEN;
 
     // The layouts of struct inet_diag_req_v2 and struct inet_diag_msg.
     private const int RequestLength = 56;
@@ -49,7 +54,36 @@ public static class TcpSocketTable
 
     /// <summary>Lists the established connections with one remote address.</summary>
     /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
-    internal static Errno Read(IpAddress remote, out List<TcpSocketEntry> connections)
+    internal static Errno Read(IpAddress remote, out List<TcpSocketEntry> connections) =>
+        Read(RemoteAddressOffset, remote, out connections);
+
+    /// <summary>Lists the established connections of one local address.</summary>
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno ReadLocal(IpAddress local, out List<TcpSocketEntry> connections) =>
+        Read(LocalAddressOffset, local, out connections);
+
+    /// <summary>Lists the ports on which a socket listens.</summary>
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno ReadListeningPorts(out HashSet<int> ports)
+    {
+        var found = new HashSet<int>();
+        void OnMessage(NetlinkMessage message)
+        {
+            if (message.Payload.Length >= MessageLength)
+                found.Add(BinaryPrimitives.ReadUInt16BigEndian(message.Payload[LocalPortOffset..]));
+        }
+
+        ports = found;
+        return NetlinkClient.Run(
+            NetlinkSocket.NETLINK_SOCK_DIAG, client => Dump(client, IpFamily.IPv4, TCPF_LISTEN, OnMessage));
+    }
+
+    /// <summary>Resets the established connections of one local address. Requires CAP_NET_ADMIN.</summary>
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno ResetConnections(IpAddress local) =>
+        NetlinkClient.Run(NetlinkSocket.NETLINK_SOCK_DIAG, client => ResetConnections(client, local));
+
+    private static Errno Read(int addressOffset, IpAddress address, out List<TcpSocketEntry> connections)
     {
         var entries = new List<TcpSocketEntry>();
         var listeningPorts = new HashSet<int>();
@@ -60,29 +94,24 @@ public static class TcpSocketTable
                 return;
             if (payload[StateOffset] == TCP_LISTEN)
                 listeningPorts.Add(BinaryPrimitives.ReadUInt16BigEndian(payload[LocalPortOffset..]));
-            else if (ReadAddress(payload, RemoteAddressOffset) == remote)
+            else if (ReadAddress(payload, addressOffset) == address)
                 entries.Add(Parse(payload));
         }
 
         var errno = NetlinkClient.Run(
-            NetlinkSocket.NETLINK_SOCK_DIAG, client => Dump(client, remote.Family, OnMessage));
+            NetlinkSocket.NETLINK_SOCK_DIAG,
+            client => Dump(client, address.Family, TCPF_ESTABLISHED | TCPF_LISTEN, OnMessage));
         connections = entries.ConvertAll(entry => entry with { IsIncoming = listeningPorts.Contains(entry.LocalPort) });
         return errno;
     }
 
-    /// <summary>Resets the established connections of one local address. Requires CAP_NET_ADMIN.</summary>
-    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
-    public static Errno ResetConnections(IpAddress local) =>
-        NetlinkClient.Run(NetlinkSocket.NETLINK_SOCK_DIAG, client => ResetConnections(client, local));
-
     private static Errno ResetConnections(NetlinkClient client, IpAddress local)
     {
         var requests = new List<NetlinkRequest>();
-        var errno = Dump(client, local.Family, message =>
+        var errno = Dump(client, local.Family, TCPF_ESTABLISHED, message =>
         {
             var payload = message.Payload;
-            if (payload.Length < MessageLength || payload[StateOffset] != TCP_ESTABLISHED
-                || ReadAddress(payload, LocalAddressOffset) != local)
+            if (payload.Length < MessageLength || ReadAddress(payload, LocalAddressOffset) != local)
                 return;
             var header = new byte[RequestLength];
             header[0] = payload[0];
@@ -100,20 +129,20 @@ public static class TcpSocketTable
         return errno;
     }
 
-    private static Errno Dump(NetlinkClient client, IpFamily family, NetlinkClient.MessageHandler onMessage)
+    private static Errno Dump(NetlinkClient client, IpFamily family, int states, NetlinkClient.MessageHandler onMessage)
     {
         // An IPv6 socket can have an IPv4 connection, as in GoBGP, so IPv6 sockets are always listed.
-        var ipv6Errno = client.SendRequest(CreateRequest(LibC.AF_INET6), onMessage);
-        return family == IpFamily.IPv4 ? client.SendRequest(CreateRequest(LibC.AF_INET), onMessage) : ipv6Errno;
+        var ipv6Errno = client.SendRequest(CreateRequest(LibC.AF_INET6, states), onMessage);
+        return family == IpFamily.IPv4 ? client.SendRequest(CreateRequest(LibC.AF_INET, states), onMessage) : ipv6Errno;
     }
 
-    private static NetlinkRequest CreateRequest(int family)
+    private static NetlinkRequest CreateRequest(int family, int states)
     {
         var header = new byte[RequestLength];
         header[0] = (byte)family;
         header[1] = BgpSocketOptions.IPPROTO_TCP;
         header[2] = (1 << (INET_DIAG_TOS - 1)) | (1 << (INET_DIAG_TCLASS - 1));
-        MemoryMarshal.Write(header.AsSpan(4), (1 << TCP_ESTABLISHED) | (1 << TCP_LISTEN));
+        MemoryMarshal.Write(header.AsSpan(4), states);
         return new NetlinkRequest(SOCK_DIAG_BY_FAMILY, NetlinkMessage.NLM_F_DUMP, header);
     }
 
@@ -127,6 +156,7 @@ public static class TcpSocketTable
             BinaryPrimitives.ReadUInt16BigEndian(payload[RemotePortOffset..]),
             MemoryMarshal.Read<uint>(payload[InodeOffset..]))
         {
+            Remote = ReadAddress(payload, RemoteAddressOffset),
             Device = MemoryMarshal.Read<int>(payload[DeviceOffset..]),
             IsNetworkControl = !trafficClass.IsEmpty && (trafficClass[0] & DscpMask) == KernelSocket.Cs6TrafficClass,
         };

@@ -111,7 +111,8 @@ internal sealed class ConflictMonitor(
             conflicts.Add(conflict with { IsDefended = verdict.IsDefended });
         }
 
-        LogChanges(address, previous?.Conflicts ?? [], conflicts);
+        if (options.LogsConflicts)
+            LogChanges(address, previous?.Conflicts ?? [], conflicts);
         var outcome = planned with
         {
             Interfaces = [.. planned.Interfaces.Where(name => IsAllowed(indexesByName[name], address))],

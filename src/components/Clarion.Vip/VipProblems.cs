@@ -1,0 +1,65 @@
+using Clarion.Membership.ControlPlane;
+using Clarion.Membership.Paths;
+
+namespace Clarion.Vip;
+
+/// <summary>Describes what threatens the VIP or its next failover.</summary>
+internal static class VipProblems
+{
+    /// <summary>Describes the problems that follow from the agents' hello messages.</summary>
+    /// <param name="readyzDetail">The result of the latest local check.</param>
+    public static IEnumerable<string> DescribeGroup(NodeName self, List<VipPeer> members, string readyzDetail)
+    {
+        var owners = members.FindAll(member => member.IsServing);
+        if (owners.Count == 0)
+        {
+            yield return "No agent has the VIP. An agent takes it a few seconds after its API server has started, "
+                + "unless another host uses the address.";
+        }
+        else if (owners.Count > 1)
+        {
+            yield return $"Nodes {string.Join(" and ", owners.Select(owner => owner.Node))} have the VIP at the same "
+                + "time. Check the network between them.";
+        }
+
+        var local = members.Find(member => member.Node == self).Status;
+        if (local.Health.Level != ApiServerLevel.Ready)
+            yield return $"Node {self} is {local.Health.Level} (last check: {readyzDetail}). Check its API server.";
+
+        var peers = members.FindAll(member => member.Node != self);
+        foreach (var problem in peers.Select(peer => DescribePeer(peer, local)).OfType<string>())
+            yield return problem;
+        if (peers.Count > 0 && peers.TrueForAll(peer => peer.Status.IsStopped))
+            yield return $"All agents except the one on {self} are stopped, so the VIP cannot fail over. Start them.";
+    }
+
+    /// <summary>Describes the traffic from a peer that does not arrive, or returns null if there is none.</summary>
+    public static string? DescribePath(PeerReachability path, ushort gossipPort) => path switch
+    {
+        { Gossip: GossipReachability.WrongKey } =>
+            $"The agent on node {path.Node} encrypts with an unknown key. Give all agents the same key file.",
+        { Icmp: IcmpReachability.Blocked } =>
+            $"Node {path.Node} does not reply to pings, which delays a failover. Allow ICMP echo between the nodes.",
+        { Gossip: GossipReachability.Blocked } =>
+            $"Gossip from node {path.Node} does not arrive over UDP. Allow UDP port {gossipPort} between the nodes.",
+        _ => null,
+    };
+
+    private static string? DescribePeer(VipPeer peer, VipStatus local)
+    {
+        var fix = $"Run \"clarion vip status --node {peer.Node}\" for details.";
+        return peer switch
+        {
+            { Status.IsStopped: true } => null,
+            { HasFailed: true } =>
+                $"Node {peer.Node} is unreachable. Repair it, or wait an hour if you have removed it.",
+            { IsActive: false } => $"The agent on node {peer.Node} is silent. Check its log and its key.",
+            { Status.Health.Level: not ApiServerLevel.Ready and var level } => $"Node {peer.Node} is {level}. {fix}",
+            _ when peer.Status.Settings != local.Settings =>
+                $"The agent on node {peer.Node} has \"{peer.Status.Settings}\" instead of \"{local.Settings}\". Use "
+                + "the same options on all nodes.",
+            { Status.HasProblem: true } => $"The agent on node {peer.Node} reports a problem. {fix}",
+            _ => null,
+        };
+    }
+}

@@ -1,0 +1,75 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Clarion.Membership.ControlPlane;
+
+namespace Clarion.Vip;
+
+/// <summary>One agent's view of the virtual IP (VIP). The agent serves it as JSON on its status port.</summary>
+/// <param name="Node">The address of the agent's node.</param>
+/// <param name="Addresses">The addresses of the VIP.</param>
+/// <param name="ApiPort">The TCP port of the API servers.</param>
+/// <param name="Members">The agents that were running within the last hour, including this one.</param>
+/// <param name="Moves">The recent moves that this agent has observed, newest first.</param>
+/// <param name="KeyIds">The fingerprints of the keys. The first key encrypts.</param>
+/// <param name="Problems">The problems, each as complete sentences with a fix.</param>
+public sealed record VipReport(
+    string Node,
+    IReadOnlyList<string> Addresses,
+    int ApiPort,
+    IReadOnlyList<VipMember> Members,
+    IReadOnlyList<VipMove> Moves,
+    IReadOnlyList<string> KeyIds,
+    IReadOnlyList<string> Problems)
+{
+    /// <summary>The HTTP path of the report.</summary>
+    public const string Path = "/status";
+
+    /// <summary>The node that has the VIP, or null unless there is exactly one.</summary>
+    public string? Owner => Members.Where(member => member.IsOwner).ToList() is [var owner] ? owner.Node : null;
+
+    /// <summary>Parses a report. Returns null if the text is not a report.</summary>
+    public static VipReport? Parse(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, VipJson.Default.VipReport);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>An agent in a <see cref="VipReport"/>.</summary>
+/// <param name="Level">The health of its API server, or null if the agent is not running.</param>
+public sealed record VipMember(string Node, VipAgentState Agent, ApiServerLevel? Level, bool IsOwner);
+
+/// <summary>A change of the owner.</summary>
+/// <param name="From">The previous owner, or null if the agent has observed none.</param>
+/// <param name="Reason">The reason, as a clause.</param>
+public sealed record VipMove(DateTimeOffset Time, string? From, string To, string? Reason);
+
+/// <summary>The state of an agent, as another agent observes it.</summary>
+public enum VipAgentState
+{
+    Running,
+
+    /// <summary>The agent has reported that it stops.</summary>
+    Stopped,
+
+    /// <summary>No valid message arrives from the agent, but its node has not been declared dead.</summary>
+    Silent,
+
+    /// <summary>The failure detector has declared the node dead.</summary>
+    Unreachable,
+}
+
+/// <summary>Source-generated JSON serialization for <see cref="VipReport"/>.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(VipReport))]
+public sealed partial class VipJson : JsonSerializerContext;
