@@ -1,0 +1,1 @@
+"""Compares clarion vip with keepalived. docs/benchmarks/method.md describes the measurements."""
