@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Vip;
 
 /// <summary>Keeps one address of the VIP on the loopback interface while this node owns it.</summary>
-internal sealed class VipAddress(IpAddress address, ILogger logger)
+/// <param name="ignoresConflicts">Whether the address may also be on another interface, such as kube-ipvs0.</param>
+internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogger logger)
 {
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(1);
 
@@ -35,7 +36,7 @@ internal sealed class VipAddress(IpAddress address, ILogger logger)
             localCheckAt = now + RenewalInterval;
             ConflictingInterface = KernelAddressTable.Read()
                 .Where(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry))
-                .Select(entry => entry.Interface).FirstOrDefault();
+                .Select(entry => entry.Interface).FirstOrDefault(name => name == "lo" || !ignoresConflicts);
         }
 
         // An owner keeps serving, because the address works on this node either way.
@@ -50,9 +51,9 @@ internal sealed class VipAddress(IpAddress address, ILogger logger)
     }
 
     /// <summary>Resets the connections that an expired address has left, such as those of the local kubelet.</summary>
-    public void ResetOrphanedConnections(Instant now)
+    public void ResetOrphanedConnections()
     {
-        if (!IsHeld && !HasLocalConflict(now))
+        if (!KernelAddressTable.Read().Any(entry => entry.Address == address))
             ResetConnections();
     }
 

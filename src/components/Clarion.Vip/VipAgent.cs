@@ -81,7 +81,7 @@ public sealed class VipAgent
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         Log.UsingInterface(logger, local.Address, local.Interface);
-        holder.ResetOrphanedConnections(Instant.Now(time));
+        holder.ResetOrphanedConnections();
         using var stop = new CancellationTokenSource();
         HostedLoop[] loops =
         [
@@ -195,7 +195,7 @@ public sealed class VipAgent
         }
 
         protocol.HasProblem = problems.Count > 0;
-        reporter.Publish(protocol, problems, state.Detail, nodeReader.Current.Keys, now);
+        reporter.Publish(protocol, problems, state, nodeReader.Current.Keys, now);
     }
 
     private void SendHellos(GossipLoop gossip)

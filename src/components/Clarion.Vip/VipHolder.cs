@@ -7,7 +7,8 @@ namespace Clarion.Vip;
 /// <summary>Applies the decisions of <see cref="VipOwnership"/> to the kernel and to the announcer.</summary>
 internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2Announcer announcer, ILogger logger)
 {
-    private readonly List<VipAddress> addresses = [.. options.Addresses.Select(item => new VipAddress(item, logger))];
+    private readonly List<VipAddress> addresses =
+        [.. options.Addresses.Select(item => new VipAddress(item, options.IgnoresConflicts, logger))];
     private SnapshotDictionary<IpAddress, AnnouncedAddress> announced =
         SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
     private bool wasSilenced;
@@ -18,7 +19,7 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
     public bool HasLocalConflict(Instant now) => addresses.Exists(address => address.HasLocalConflict(now));
 
     /// <inheritdoc cref="VipAddress.ResetOrphanedConnections"/>
-    public void ResetOrphanedConnections(Instant now) => addresses.ForEach(item => item.ResetOrphanedConnections(now));
+    public void ResetOrphanedConnections() => addresses.ForEach(item => item.ResetOrphanedConnections());
 
     /// <summary>Describes the other programs and hosts that use the VIP.</summary>
     public IEnumerable<string> DescribeConflicts()

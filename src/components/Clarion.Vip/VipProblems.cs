@@ -7,14 +7,13 @@ namespace Clarion.Vip;
 internal static class VipProblems
 {
     /// <summary>Describes the problems that follow from the agents' hello messages.</summary>
-    /// <param name="readyzDetail">The result of the latest local check.</param>
-    public static IEnumerable<string> DescribeGroup(NodeName self, List<VipPeer> members, string readyzDetail)
+    public static IEnumerable<string> DescribeGroup(NodeName self, List<VipPeer> members)
     {
         var owners = members.FindAll(member => member.IsServing);
         if (owners.Count == 0)
         {
-            yield return "No agent has the VIP. An agent takes it a few seconds after its API server has started, "
-                + "unless another host uses the address.";
+            yield return "No reachable agent has the VIP. An agent takes it a few seconds after its API server has "
+                + "started, unless another host uses the address.";
         }
         else if (owners.Count > 1)
         {
@@ -23,14 +22,18 @@ internal static class VipProblems
         }
 
         var local = members.Find(member => member.Node == self).Status;
-        if (local.Health.Level != ApiServerLevel.Ready)
-            yield return $"Node {self} is {local.Health.Level} (last check: {readyzDetail}). Check its API server.";
-
         var peers = members.FindAll(member => member.Node != self);
         foreach (var problem in peers.Select(peer => DescribePeer(peer, local)).OfType<string>())
             yield return problem;
         if (peers.Count > 0 && peers.TrueForAll(peer => peer.Status.IsStopped))
             yield return $"All agents except the one on {self} are stopped, so the VIP cannot fail over. Start them.";
+    }
+
+    /// <summary>Describes why the local API server is not Ready, or returns nothing if it is.</summary>
+    public static IEnumerable<string> DescribeApiServer(NodeName self, ReadyzState state)
+    {
+        if (state.Health.Level != ApiServerLevel.Ready)
+            yield return $"The API server on node {self} is {state.Health.Level} ({state.Detail}). Check its log.";
     }
 
     /// <summary>Describes the traffic from a peer that does not arrive, or returns null if there is none.</summary>

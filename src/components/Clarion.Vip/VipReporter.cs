@@ -33,7 +33,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
 
     /// <param name="localProblems">The problems that only this agent can observe. New ones are logged.</param>
     public void Publish(
-        VipProtocol protocol, List<string> localProblems, string readyzDetail, ImmutableArray<byte[]> keys, Instant now)
+        VipProtocol protocol, List<string> localProblems, ReadyzState readyz, ImmutableArray<byte[]> keys, Instant now)
     {
         foreach (var problem in localProblems.Except(loggedProblems))
             Log.ProblemFound(logger, problem);
@@ -53,7 +53,10 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
         var report = new VipReport(
             self.Value, addresses, options.ApiPort, members.ConvertAll(ToMember), moves,
             [.. keys.Select(VipKeyFile.GetKeyId)],
-            [.. localProblems, .. VipProblems.DescribeGroup(self, members, readyzDetail)]);
+            [
+                .. localProblems, .. VipProblems.DescribeApiServer(self, readyz),
+                .. VipProblems.DescribeGroup(self, members),
+            ]);
         publication = new Publication(report, now);
     }
 

@@ -121,11 +121,13 @@ public sealed class VipAgentTests : IAsyncDisposable
         await WaitForServiceAsync(except: null);
     }
 
-    [Fact]
-    public async Task The_operator_can_override_a_conflict()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_operator_can_override_a_conflict(bool isOnNode)
     {
         await lan.StartAsync(nodeCount: 1);
-        await lan.Hub.RunIpAsync($"address add {Vip}/32 dev eth0");
+        await (isOnNode ? lan.Nodes[0] : lan.Hub).RunIpAsync($"address add {Vip}/32 dev eth0");
 
         lan.StartAgent(lan.Nodes[0], $"--address {Vip} --ignore-conflicts");
 
@@ -139,6 +141,10 @@ public sealed class VipAgentTests : IAsyncDisposable
     [InlineData("env", "--address 10.9.0.1", "own address")]
     [InlineData("env", "--address 10.9.0.255", "first or last address")]
     [InlineData("env", "--address 10.8.0.100", "No Ethernet interface")]
+    [InlineData("env", "--address 10.9.0.100 --require-port 70000", "for --require-port")]
+    [InlineData("env", "--address 10.9.0.100 --status-port 6443", "port of the control plane")]
+    [InlineData("env", "--address 10.9.0.100 --client-key kubelet.key", "Add --client-certificate")]
+    [InlineData("env", "status", "--key-file has no effect")]
     [InlineData("setpriv --bounding-set -net_admin", "--address 10.9.0.100", "NET_ADMIN")]
     [InlineData("env", "--address 10.9.0.100", "Cannot read the key file", "/nonexistent")]
     [InlineData("env", "--address 10.9.0.100", "Base64", "/dev/zero")]

@@ -18,13 +18,14 @@ public sealed class VipSimulationTests
     };
 
     [Theory]
-    [InlineData("power loss", 0.7)]
-    [InlineData("killed API server", 0.7)]
-    [InlineData("frozen API server", 3.5)]
-    [InlineData("killed agent", 8)]
-    [InlineData("frozen agent", 8)]
-    [InlineData("stopped agent", 0.1)]
-    public void A_fault_of_the_owner_moves_the_VIP_once_without_a_second_owner(string fault, double seconds)
+    [InlineData("power loss", 0.7, "is unreachable")]
+    [InlineData("killed API server", 0.7, "is Down")]
+    [InlineData("frozen API server", 3.5, "is Degraded")]
+    [InlineData("killed agent", 8, "is silent")]
+    [InlineData("frozen agent", 8, "is silent")]
+    [InlineData("stopped agent", 0.1, "was stopped")]
+    public void A_fault_of_the_owner_moves_the_VIP_once_without_a_second_owner(
+        string fault, double seconds, string reason)
     {
         for (var seed = 0; seed < 20; seed++)
         {
@@ -35,6 +36,9 @@ public sealed class VipSimulationTests
             Faults[fault](owner);
             network.Run(seconds);
             Assert.NotSame(owner, network.Owner);
+            Assert.Contains(
+                $"node {owner.Endpoint.Address} {reason}", network.Owner.Protocol.Ownership.Status.Explanation,
+                StringComparison.Ordinal);
 
             Repair(owner);
             network.Run(15);

@@ -18,6 +18,8 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public GossipEndpoint Endpoint { get; } = new(IpAddress.ParseOrThrow($"10.0.0.{number}"), 7948);
 
+    public VipProtocol Protocol => protocol!;
+
     public ReadyzResult ApiServer { get; set; }
 
     public ApiServerHealth Health { get; private set; }
