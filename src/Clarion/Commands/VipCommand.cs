@@ -21,6 +21,7 @@ internal sealed class VipCommand : DocumentedCommand
             + "on the local network, and need no API credentials and no other part of Clarion.",
         ];
         optionSet.AddTo(this);
+        Add(new VipManifestCommand(invocation));
         Add(new VipStatusCommand(invocation));
         foreach (var subcommand in Subcommands)
             subcommand.Validators.Add(RejectAgentOptions);

@@ -81,7 +81,8 @@ internal sealed class KubeVipSource : IMigrationSource
         if (report.Output.Count > 0)
         {
             report.Notes.Add("The output assumes kube-vip's ARP mode. For BGP mode, replace the L2Advertisements with "
-                + "BGPAdvertisements and BGPPeers. Keep kube-vip if it provides the control plane's IP.");
+                + "BGPAdvertisements and BGPPeers. If kube-vip provides the control plane's IP, keep it running "
+                + "until you have moved that IP to \"clarion vip\".");
         }
 
         return report;

@@ -195,7 +195,7 @@ Notes
   Document (products.yaml:1)
   - Remove configInline from the Helm values. The other values were not checked.
   ConfigMap/kube-system/kubevip (products.yaml:39)
-  - The output assumes kube-vip's ARP mode. For BGP mode, replace the L2Advertisements with BGPAdvertisements and BGPPeers. Keep kube-vip if it provides the control plane's IP.
+  - The output assumes kube-vip's ARP mode. For BGP mode, replace the L2Advertisements with BGPAdvertisements and BGPPeers. If kube-vip provides the control plane's IP, keep it running until you have moved that IP to "clarion vip".
   FRRConfiguration/frr-k8s-system/tor (products.yaml:48)
   - BGPPeer "tor-10-0-0-1" also receives the routes of every BGPAdvertisement without spec.peers.
   - Clarion advertises 203.0.113.0/24 only while a Service has an IP in it.
