@@ -2,7 +2,7 @@
 # Boots one node. This script runs as PID 1 of the node's namespaces, so killing it kills all of the node's containers.
 # The "join" stage enters the node's cgroups and restarts the script in a new cgroup namespace, at the "boot" stage.
 set -euo pipefail
-stage=$1 node=$2 cgroup_list=$3 state=$4 tools=$5 node_ips=$6
+stage=$1 node=$2 cgroup_list=$3 state=$4 tools=$5 node_ips=$6 init=$7
 folder=$state/node/$node
 
 if [ "$stage" = join ]; then
@@ -50,10 +50,55 @@ mount_disk() {
     mount --make-rshared /
 }
 
+# Gives the node private copies of the folders that kubeadm, systemd and an administrator write to.
+mount_system_folders() {
+    local target layers
+    for target in /etc /usr /var; do
+        layers=$folder/overlay$target
+        mkdir -p "$layers"/{upper,work}
+        mount -t overlay -o "lowerdir=$target,upperdir=$layers/upper,workdir=$layers/work" overlay "$target"
+    done
+    mount -t tmpfs -o mode=755 tmpfs /mnt
+    mkdir "/mnt${state#/run}"
+    mount --bind "$state" "/mnt${state#/run}"
+    mount --no-mtab --move /mnt /run
+    # systemd would otherwise reset the machine's console and raise its file limits.
+    [ ! -e /dev/console ] || mount --bind /dev/null /dev/console
+    mount --bind -o ro /proc/sys/fs /proc/sys/fs
+}
+
+# Does on the first boot what kubeadm's packages do, and hides the machine's own services and cluster.
+install_kubeadm() {
+    local files=${0%/*}/kubeadm-files
+    [ ! -d "$folder/home" ] || return 0
+    rm -rf /etc/systemd/system /etc/kubernetes /var/lib/etcd /etc/{machine-id,hostname,resolv.conf}
+    mkdir -p /etc/systemd /etc/kubernetes/manifests /etc/kubelet.d /usr/lib/modules "$folder/home"
+    cp -r "$files/units" /etc/systemd/system
+    cp -rL "$files/patches" /etc/kubeadm-patches
+    cp "$folder/kubelet.yaml" /etc/kubelet.d/test.conf
+    install "$files/kubeadm" /usr/local/bin
+    ln -sf "$tools/kubeadm/kubeadm" /usr/local/bin/kubeadm.real
+    ln -sf "$tools"/kubeadm/{kubectl,kubelet} /usr/local/bin
+    systemd-id128 new >/etc/machine-id
+    echo '127.0.0.1 localhost' >/etc/hosts
+    echo 'nameserver 127.0.0.1' >/etc/resolv.conf
+    # CoreDNS exits if its upstream server is a loopback address.
+    echo 'nameserver 192.0.2.1' >/etc/pod-resolv.conf
+}
+
 mount_sys
+hostname "$node"
+if [ "$init" = systemd ]; then
+    mount_system_folders
+    install_kubeadm
+    mount_disk
+    # These paths keep systemd from loading any unit or generator of the machine.
+    exec env --ignore-environment container=other SYSTEMD_UNIT_PATH=/etc/systemd/system:/run/systemd/transient \
+        SYSTEMD_GENERATOR_PATH=/nonexistent /lib/systemd/systemd --unit=multi-user.target --log-target=console
+fi
+
 delegate_cgroup_controllers
 mount_disk
-hostname "$node"
 
 containerd --config "$folder/containerd.toml" >>"$state/log/$node-containerd.log" 2>&1 &
 "$tools/kube-proxy" --config="$folder/kube-proxy.yaml" >>"$state/log/$node-kube-proxy.log" 2>&1 &

@@ -5,7 +5,7 @@ import os
 import shutil
 import sys
 
-from . import cgroups, control_plane, images, layout, network, node, registry, system
+from . import cgroups, control_plane, images, kubeadm, layout, network, node, registry, system
 from .system import ClusterError
 
 KUBERNETES_BINARIES = ["etcd", "coredns", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy",
@@ -33,7 +33,9 @@ def main():
 
 
 def up(options):
-    _check_prerequisites()
+    if options.kubeadm and (options.proxy or options.proxy_sync):
+        raise ClusterError("With --kubeadm, kubeadm configures kube-proxy. Remove --proxy and --proxy-sync.")
+    _check_prerequisites(options.kubeadm)
     if layout.STATE.exists():
         raise ClusterError(f"A cluster already exists in {layout.STATE}. Run `cluster down` first.")
 
@@ -42,19 +44,37 @@ def up(options):
     system.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", layout.STATE)
     layout.LOGS.mkdir()
     nodes = [f"n{index}" for index in range(1, options.nodes + 1)]
+    has_default_timeouts = options.default_node_timeouts or options.kubeadm
     settings = {
         "nodes": nodes,
-        "proxy_mode": options.proxy,
-        "proxy_sync_period": options.proxy_sync,
-        "node_timeouts": DEFAULT_NODE_TIMEOUTS if options.default_node_timeouts else SHORT_NODE_TIMEOUTS,
+        "kubeadm": options.kubeadm,
+        "proxy_mode": options.proxy or "nftables",
+        "proxy_sync_period": options.proxy_sync or "1s",
+        "node_timeouts": DEFAULT_NODE_TIMEOUTS if has_default_timeouts else SHORT_NODE_TIMEOUTS,
         "snapshotter": node.choose_snapshotter(),
     }
     system.write_file(layout.SETTINGS, json.dumps(settings))
 
-    print("cluster: starting the control plane", file=sys.stderr)
     network.create(nodes, options.snooping)
     images.push_pause_image()
     registry.start()
+    if options.kubeadm:
+        _start_kubeadm_nodes(nodes, settings)
+    else:
+        _start_kubernetes(nodes, settings)
+    status(options)
+
+
+def _start_kubeadm_nodes(nodes, settings):
+    print(f"cluster: building kubeadm's images and starting {', '.join(nodes)}", file=sys.stderr)
+    kubeadm.push_images()
+    for name in nodes:
+        node.power_on(name, settings)
+        kubeadm.wait_for_boot(name)
+
+
+def _start_kubernetes(nodes, settings):
+    print("cluster: starting the control plane", file=sys.stderr)
     control_plane.start(nodes, settings["node_timeouts"]["grace_period"])
 
     print(f"cluster: starting {', '.join(nodes)}", file=sys.stderr)
@@ -62,7 +82,6 @@ def up(options):
         node.power_on(name, settings)
     system.wait_until("all nodes are ready", lambda: control_plane.get_ready_nodes() == set(nodes), 180)
     system.wait_until("the default service account exists", control_plane.has_default_service_account, 60)
-    status(options)
 
 
 def down(_):
@@ -80,7 +99,8 @@ def status(_):
     for name in _read_settings()["nodes"]:
         power = "on" if node.is_running(name) else "off"
         print(f"{name}  {layout.lan_ipv4(name)}  {layout.lan_ipv6(name)}  powered {power}")
-    print(f"kubeconfig: {layout.ADMIN_KUBECONFIG}")
+    if layout.ADMIN_KUBECONFIG.exists():
+        print(f"kubeconfig: {layout.ADMIN_KUBECONFIG}")
     print(f"logs: {layout.LOGS}")
 
 
@@ -103,7 +123,10 @@ def power_off(options):
 def power_on(options):
     if node.is_running(_check_node(options.node)):
         raise ClusterError(f"Node {options.node} is already powered on. Run `cluster power-off {options.node}` first.")
-    node.power_on(options.node, _read_settings())
+    settings = _read_settings()
+    node.power_on(options.node, settings)
+    if settings["kubeadm"]:
+        kubeadm.wait_for_boot(options.node)
 
 
 def disconnect(options):
@@ -115,8 +138,11 @@ def reconnect(options):
 
 
 def run_kubectl(arguments):
-    _read_settings()
-    os.execv(layout.TOOLS / "kubectl", ["kubectl", f"--kubeconfig={layout.ADMIN_KUBECONFIG}", *arguments])
+    if _read_settings()["kubeadm"]:
+        kubeconfig = kubeadm.find_admin_kubeconfig()
+        run_on_host(["client", kubeadm.TOOLS / "kubectl", f"--kubeconfig={kubeconfig}", *arguments])
+    else:
+        os.execv(layout.TOOLS / "kubectl", ["kubectl", f"--kubeconfig={layout.ADMIN_KUBECONFIG}", *arguments])
 
 
 def run_on_host(arguments):
@@ -126,7 +152,7 @@ def run_on_host(arguments):
     if host not in hosts or not command:
         raise ClusterError(f"Expected `cluster run HOST COMMAND`, where HOST is one of {', '.join(hosts)}.")
     if host in nodes and node.is_running(host):
-        prefix = node.enter(host)
+        prefix = kubeadm.enter(host) if _read_settings()["kubeadm"] else node.enter(host)
     else:
         prefix = ["ip", "netns", "exec", layout.network_namespace(host)]
     os.execvp(prefix[0], [*prefix, *command])
@@ -137,12 +163,13 @@ def _require_root():
         raise ClusterError("The cluster creates namespaces and containers, which requires root. Use sudo.")
 
 
-def _check_prerequisites():
+def _check_prerequisites(uses_kubeadm):
     _require_root()
-    missing_packages = system.run(layout.REPOSITORY / "tests/tools/packages", "--list-missing", "cluster").split()
+    group = "kubeadm" if uses_kubeadm else "cluster"
+    missing_packages = system.run(layout.REPOSITORY / "tests/tools/packages", "--list-missing", group).split()
     if missing_packages:
-        raise ClusterError(f"Missing packages: {' '.join(missing_packages)}. Run `tests/tools/packages cluster`.")
-    for name in KUBERNETES_BINARIES:
+        raise ClusterError(f"Missing packages: {' '.join(missing_packages)}. Run `tests/tools/packages {group}`.")
+    for name in kubeadm.BINARIES if uses_kubeadm else KUBERNETES_BINARIES:
         if not (layout.TOOLS / name).exists():
             raise ClusterError(f"{name} not found in {layout.TOOLS}. Run `tests/tools/install`.")
 
@@ -173,8 +200,10 @@ def _create_parser():
 
     command = add_command("up", up, "Start the cluster.")
     command.add_argument("--nodes", type=int, choices=range(1, 40), default=3, metavar="COUNT", help="default: 3")
-    command.add_argument("--proxy", choices=["nftables", "iptables"], default="nftables", help="the kube-proxy mode")
-    command.add_argument("--proxy-sync", default="1s", metavar="DURATION", help="kube-proxy's minSyncPeriod")
+    command.add_argument("--kubeadm", action="store_true",
+                         help="start only empty nodes with systemd, containerd and kubeadm")
+    command.add_argument("--proxy", choices=["nftables", "iptables"], help="the kube-proxy mode (default: nftables)")
+    command.add_argument("--proxy-sync", metavar="DURATION", help="kube-proxy's minSyncPeriod (default: 1s)")
     command.add_argument("--default-node-timeouts", action="store_true",
                          help="mark an unresponsive node as NotReady after 50 s instead of 15 s")
     command.add_argument("--snooping", action="store_true", help="enable IGMP and MLD snooping on the LAN")

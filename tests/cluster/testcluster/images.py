@@ -17,13 +17,23 @@ CONFIG_TYPE = "application/vnd.oci.image.config.v1+json"
 LAYER_TYPE = "application/vnd.oci.image.layer.v1.tar"
 
 
-def push_pause_image():
+def push_pause_image(name=PAUSE_IMAGE):
     """Pushes the image of the container that holds a pod's namespaces."""
     with tempfile.TemporaryDirectory() as folder:
         sleep = shutil.which("sleep")
-        libraries = re.findall(r"(/\S+) \(0x", run("ldd", sleep, check=False))
-        run("cp", "--parents", "--dereference", sleep, *libraries, folder)
-        push_root_filesystem(PAUSE_IMAGE, folder, [sleep, "infinity"])
+        copy_programs([sleep], folder)
+        push_root_filesystem(name, folder, [sleep, "infinity"])
+
+
+def copy_programs(paths, folder):
+    """Copies executables and their shared libraries to the same paths in a root file system."""
+    run("cp", "--parents", "--dereference", *paths, folder)
+    copy_libraries(paths, folder)
+
+
+def copy_libraries(executables, folder):
+    for library in set(re.findall(r"(/\S+) \(0x", run("ldd", *executables, check=False))):
+        run("cp", "--parents", "--dereference", library, folder)
 
 
 def push_root_filesystem(name, folder, entrypoint):

@@ -41,10 +41,10 @@ def set_cable(node, connected):
 
 
 def clear_kernel_state(node):
-    """Removes the state that a real node would lose with its power: firewall rules, the pod bridge and neighbors."""
+    """Removes the state that a real node loses with its power: firewall rules, pod bridge, neighbors, VIPs."""
     run(*enter_host(node), "nft", "flush", "ruleset")
     run(*enter_host(node), "ip", "link", "delete", "cni0", check=False)
-    _configure(node, "neighbor flush all")
+    _configure(node, "neighbor flush all", "address flush dev lo", "link set lo down", "link set lo up")
 
 
 def _attach_to_lan(host):

@@ -13,7 +13,7 @@ def power_on(node, settings):
     start_process(node, node, [
         "unshare", "--mount", "--pid", "--uts", "--ipc", "--fork", "--kill-child", "--mount-proc",
         "bash", layout.PACKAGE / "boot-node.sh", "join", node, cgroups.create(node), layout.STATE, layout.TOOLS,
-        f"{layout.lan_ipv4(node)},{layout.lan_ipv6(node)}"])
+        f"{layout.lan_ipv4(node)},{layout.lan_ipv6(node)}", "systemd" if settings["kubeadm"] else "kubelet"])
 
 
 def power_off(node):
@@ -26,6 +26,11 @@ def power_off(node):
 
 def is_running(node):
     return find_process(node) is not None
+
+
+def has_init(node):
+    """Returns whether the first process of a running node has started, which is required to enter the node."""
+    return run("pgrep", "--parent", find_process(node), check=False) != ""
 
 
 def enter(node):
