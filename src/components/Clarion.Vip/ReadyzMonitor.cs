@@ -11,7 +11,7 @@ namespace Clarion.Vip;
 
 /// <summary>The health of the local API server after a check.</summary>
 /// <param name="Detail">The result of that check, such as "status 500".</param>
-/// <param name="Problem">Why the check is incomplete and how to fix that, or null.</param>
+/// <param name="Problem">A problem that the health does not show, with its fix, or null.</param>
 internal sealed record ReadyzState(ApiServerHealth Health, string Detail, string? Problem);
 
 /// <summary>Checks <c>/readyz</c> of the local API server, and the required ports.</summary>
@@ -89,10 +89,19 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
         }
     }
 
-    private string? DescribeProblem() => certificateError ?? (isDenied
-        ? $"{url} returns 401, so readiness is not checked, and the API server counts as Ready whenever it responds. "
-            + "Set --client-certificate and --client-key to the kubelet's files."
-        : null);
+    private string? DescribeProblem()
+    {
+        if (isDenied)
+        {
+            var fix = options.ClientCertificateFile is { } path
+                ? $"Replace {path} with a certificate that the API server accepts."
+                : "Set --client-certificate and --client-key to the kubelet's files.";
+            return $"{url} returns 401, so readiness is not checked, and the API server counts as Ready whenever it "
+                + $"responds. {certificateError ?? fix}";
+        }
+
+        return tracker.IsFlapping ? $"{url} fails every few seconds. Check the API server and etcd." : certificateError;
+    }
 
     private async Task<(ReadyzResult Result, string Detail)> CheckAsync(
         HttpClient client, CancellationToken cancellationToken)

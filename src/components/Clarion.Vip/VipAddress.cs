@@ -6,9 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Vip;
 
 /// <summary>Keeps one address of the VIP on the loopback interface while this node owns it.</summary>
-/// <param name="ignoresConflicts">Whether the address may also be on another interface, such as kube-ipvs0.</param>
+/// <param name="ignoresConflicts">Whether the address may also be on another interface.</param>
 internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogger logger)
 {
+    /// <summary>The interface to which kube-proxy adds the IPs of all Services in IPVS mode.</summary>
+    private const string IpvsInterface = "kube-ipvs0";
+
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The time in which the announcer confirms a conflict with a host that replies late.</summary>
@@ -28,19 +31,19 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     /// <summary>The interface to which another program has added the address, or null.</summary>
     public string? ConflictingInterface { get; private set; }
 
-    /// <summary>Returns whether another program has added the address to this node, which ARP cannot show.</summary>
-    public bool HasLocalConflict(Instant now)
-    {
-        if (now >= localCheckAt)
-        {
-            localCheckAt = now + RenewalInterval;
-            ConflictingInterface = KernelAddressTable.Read()
-                .Where(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry))
-                .Select(entry => entry.Interface).FirstOrDefault(name => name == "lo" || !ignoresConflicts);
-        }
+    /// <summary>Whether this node must wait for another program. A tenant's Service must not cause that.</summary>
+    public bool IsBlocked => !IsHeld && ConflictingInterface is not (null or IpvsInterface);
 
-        // An owner keeps serving, because the address works on this node either way.
-        return !IsHeld && ConflictingInterface is not null;
+    /// <summary>Checks whether another program has added the address to this node, which ARP cannot show.</summary>
+    public void CheckLocalConflict(Instant now)
+    {
+        if (now < localCheckAt)
+            return;
+        localCheckAt = now + RenewalInterval;
+        ConflictingInterface = KernelAddressTable.Read()
+            .Where(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry))
+            .Select(entry => entry.Interface).OrderBy(name => name == IpvsInterface)
+            .FirstOrDefault(name => name == "lo" || !ignoresConflicts);
     }
 
     /// <summary>Records the result of conflict detection, and returns whether it shows an unused address.</summary>
@@ -53,7 +56,7 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     /// <summary>Resets the connections that an expired address has left, such as those of the local kubelet.</summary>
     public void ResetOrphanedConnections()
     {
-        if (!KernelAddressTable.Read().Any(entry => entry.Address == address))
+        if (KernelAddressTable.Read() is { IsEmpty: false } table && table.All(entry => entry.Address != address))
             ResetConnections();
     }
 

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Clarion.Announcing.Gossip;
 using Clarion.Announcing.Layer2;
 using Clarion.Hosting.Loops;
+using Clarion.Linux.Datagrams;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Membership;
@@ -19,6 +20,9 @@ namespace Clarion.Vip;
 /// </summary>
 public sealed class VipAgent
 {
+    private static readonly IpAddress AllHostsV4 = IpAddress.ParseOrThrow("255.255.255.255");
+    private static readonly IpAddress AllHostsV6 = IpAddress.ParseOrThrow("ff02::1");
+
     private readonly VipOptions options;
     private readonly InterfaceSubnet local;
     private readonly TimeProvider time;
@@ -55,11 +59,10 @@ public sealed class VipAgent
         resetter = new StaleClientResetter(options.Addresses, time, logger);
         reporter = new VipReporter(options, VipProtocol.GetNodeName(local.Address), time, logger);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        protocol = new VipProtocol(new GossipEndpoint(local.Address, options.GossipPort), seed, holder.IsHolding)
-        {
-            Settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
-                + $"--gossip-port {options.GossipPort}",
-        };
+        var settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
+            + $"--gossip-port {options.GossipPort}";
+        var endpoint = new GossipEndpoint(local.Address, options.GossipPort);
+        protocol = new VipProtocol(endpoint, seed, holder.IsHolding, settings);
     }
 
     /// <summary>Checks the options against this node, without changing anything on it.</summary>
@@ -70,6 +73,7 @@ public sealed class VipAgent
         InterfaceSubnet local = default;
         error = VipKeyFile.Read(options, out var keys)
             ?? VipPreflight.FindInterface(options.Addresses, out local)
+            ?? VipPreflight.CheckLoopback(options.Addresses[^1])
             ?? VipPreflight.CheckPermissionsAndPort(local.Address.Family, options.GossipPort)
             ?? VipPreflight.CheckStatusPort(options.StatusPort);
         agent = error is null ? new VipAgent(options, local, keys, time, loggers) : null;
@@ -128,33 +132,52 @@ public sealed class VipAgent
         };
         inputs.Enqueue(new MembershipInput.ServedInterfacesChanged(
             local.Address, [new ServedInterface(local.Interface, HasNodeAddress: true)]));
-        while (!cancellationToken.IsCancellationRequested && !nodeReader.Current.IsRenumbered)
+        try
         {
-            loop.BeginIteration();
-            gossip.RunIteration(nodeReader.Current.Keys, hasCarrier, inputs);
-            if (readyz.State is { } state && !ReferenceEquals(announcer.View, AnnouncerView.Empty))
+            do
             {
-                var now = Instant.Now(time);
-                Decide(gossip, state.Health, now);
-                ShareClients(gossip, now);
-                Report(gossip.Protocol.State, state, now);
+                RunIteration(gossip);
+                poller.Wait(gossip.MillisecondsUntilDeadline);
             }
-
-            poller.Wait(gossip.MillisecondsUntilDeadline);
+            while (!cancellationToken.IsCancellationRequested);
         }
+        finally
+        {
+            protocol.Leave();
+            holder.Apply(protocol.Ownership, protocol.AddressLifetime, Instant.Now(time));
+            SendHellos(gossip);
+        }
+    }
 
-        protocol.Leave();
-        holder.Apply(protocol.Ownership, protocol.AddressLifetime, Instant.Now(time));
-        SendHellos(gossip);
-        if (!cancellationToken.IsCancellationRequested)
+    private void RunIteration(GossipLoop gossip)
+    {
+        loop.BeginIteration();
+        gossip.RunIteration(nodeReader.Current.Keys, hasCarrier, inputs);
+        if (nodeReader.Current.IsRenumbered)
             throw new IOException($"This node no longer has {local.Address} on {local.Interface}. Restart the agent.");
+        if (readyz.State is not { } state || ReferenceEquals(announcer.View, AnnouncerView.Empty))
+            return;
+
+        var now = Instant.Now(time);
+        holder.CheckLocalConflicts(now);
+        Decide(gossip, LimitHealth(state.Health), now);
+        ShareClients(gossip, now);
+        Report(gossip.Protocol.State, state, now);
+    }
+
+    /// <summary>Lowers the health of a node that could not serve the VIP although its API server works.</summary>
+    private ApiServerHealth LimitHealth(ApiServerHealth health)
+    {
+        if (holder.IsBlocked && protocol.Ownership.Status.IsInService)
+            return new ApiServerHealth(ApiServerLevel.Down);
+        return nodeReader.Current.HasLeftSubnet && health.Level == ApiServerLevel.Ready
+            ? new ApiServerHealth(ApiServerLevel.Degraded)
+            : health;
     }
 
     private void Decide(GossipLoop gossip, ApiServerHealth health, Instant now)
     {
         hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
-        if (holder.HasLocalConflict(now) && protocol.Ownership.Status.IsInService)
-            health = new ApiServerHealth(ApiServerLevel.Down);
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
         holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
         SendHellos(gossip);
@@ -198,10 +221,24 @@ public sealed class VipAgent
         reporter.Publish(protocol, problems, state, nodeReader.Current.Keys, now);
     }
 
+    /// <summary>
+    /// Broadcasts each hello as a frame and over UDP. A firewall may drop either, which would make every node an owner.
+    /// </summary>
     private void SendHellos(GossipLoop gossip)
     {
         foreach (var hello in protocol.Hellos.Items)
+        {
             gossip.Broadcast(hello, local.Interface);
+
+            // This fails while the interface or its address is missing, which is reported as a problem.
+            if (!DatagramSocket.TryOpen(local.Address, port: 0, maxHops: null, local.Interface, out var opened, out _))
+                continue;
+            using var socket = opened!;
+            socket.EnableBroadcast();
+            var allHosts = local.Address.Family == IpFamily.IPv4 ? AllHostsV4 : AllHostsV6;
+            _ = socket.TrySend(gossip.Encrypt(hello), allHosts, options.GossipPort);
+        }
+
         protocol.Hellos.Clear();
     }
 }

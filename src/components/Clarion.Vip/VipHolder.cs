@@ -15,8 +15,11 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
 
     public bool IsHolding => addresses.TrueForAll(address => address.IsHeld);
 
-    /// <inheritdoc cref="VipAddress.HasLocalConflict"/>
-    public bool HasLocalConflict(Instant now) => addresses.Exists(address => address.HasLocalConflict(now));
+    /// <inheritdoc cref="VipAddress.IsBlocked"/>
+    public bool IsBlocked => addresses.Exists(address => address.IsBlocked);
+
+    /// <inheritdoc cref="VipAddress.CheckLocalConflict"/>
+    public void CheckLocalConflicts(Instant now) => addresses.ForEach(address => address.CheckLocalConflict(now));
 
     /// <inheritdoc cref="VipAddress.ResetOrphanedConnections"/>
     public void ResetOrphanedConnections() => addresses.ForEach(item => item.ResetOrphanedConnections());
@@ -29,7 +32,7 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             if (item.ConflictingInterface is { } name)
             {
                 yield return $"The agent cannot control {item.Address}, which another program has added to {name}. "
-                    + "Stop that program, and remove the address.";
+                    + "Stop that program and remove the address, or remove it from the Service that uses it.";
             }
 
             var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
@@ -57,7 +60,7 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
         var previous = announced;
         foreach (var item in addresses)
         {
-            if (!ownership.Status.IsOwner || item.HasLocalConflict(now))
+            if (!ownership.Status.IsOwner || item.IsBlocked)
             {
                 item.Release(ownership.Status.Explanation);
                 announced = announced.Remove(item.Address);

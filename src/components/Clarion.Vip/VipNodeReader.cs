@@ -18,6 +18,9 @@ internal sealed record VipNodeSnapshot(ImmutableArray<byte[]> Keys)
 
     /// <summary>Whether the address or the interface with which the agent started has been replaced.</summary>
     public bool IsRenumbered { get; init; }
+
+    /// <summary>Whether the node has no address in the subnet of a VIP, as after its DHCP lease has ended.</summary>
+    public bool HasLeftSubnet { get; init; }
 }
 
 /// <summary>Takes a <see cref="VipNodeSnapshot"/> every second, so that a slow disk cannot delay a failover.</summary>
@@ -32,9 +35,19 @@ internal sealed class VipNodeReader(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
+        var wasInSubnet = true;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            var snapshot = new VipNodeSnapshot(ReadKeys(out var keyError)) { IsRenumbered = IsRenumbered() };
+            // One missing address is tolerated, because a network manager that restarts may add it again.
+            var isInSubnet = VipPreflight.FindInterface(options.Addresses, out var found) is null;
+            var snapshot = new VipNodeSnapshot(ReadKeys(out var keyError))
+            {
+                IsRenumbered = isInSubnet && !IsLocal(found) && !KernelAddressTable.Read().Any(IsLocal),
+                HasLeftSubnet = !isInSubnet && !wasInSubnet,
+            };
+            wasInSubnet = isInSubnet;
+            if (snapshot.HasLeftSubnet)
+                snapshot.Problems.Add($"{local.Interface} has lost its address in the subnet of the VIP. Restore it.");
             if (keyError is not null)
                 snapshot.Problems.Add($"{keyError} Until then, the agent keeps its keys but cannot restart.");
             foreach (var address in options.Addresses)
@@ -67,8 +80,5 @@ internal sealed class VipNodeReader(
         return keys;
     }
 
-    /// <summary>An address that is only missing does not count, because it usually returns with the carrier.</summary>
-    private bool IsRenumbered() =>
-        !KernelAddressTable.Read().Any(entry => entry.Address == local.Address && entry.Interface == local.Interface)
-        && VipPreflight.FindInterface(options.Addresses, out _) is null;
+    private bool IsLocal(InterfaceSubnet entry) => entry.Address == local.Address && entry.Interface == local.Interface;
 }

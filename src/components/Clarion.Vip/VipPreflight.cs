@@ -39,6 +39,12 @@ internal static class VipPreflight
     }
 
     /// <returns>The error, or null on success.</returns>
+    public static string? CheckLoopback(IpAddress address) =>
+        KernelAddressTable.Read().Any(entry => entry.Address.IsLoopback && entry.Address.Family == address.Family)
+            ? null
+            : $"Cannot add {address} to lo, which has no {address.Family} address. Enable {address.Family} on lo.";
+
+    /// <returns>The error, or null on success.</returns>
     public static string? CheckPermissionsAndPort(IpFamily family, ushort port)
     {
         var canPing = PingSocket.TryOpen(family, 0, out var pingSocket, out _);

@@ -7,7 +7,8 @@ namespace Clarion.Vip;
 internal static class VipProblems
 {
     /// <summary>Describes the problems that follow from the agents' hello messages.</summary>
-    public static IEnumerable<string> DescribeGroup(NodeName self, List<VipPeer> members)
+    /// <param name="hadPeers">Whether this agent has ever found another agent, which may have expired since.</param>
+    public static IEnumerable<string> DescribeGroup(NodeName self, List<VipPeer> members, bool hadPeers)
     {
         var owners = members.FindAll(member => member.IsServing);
         if (owners.Count == 0)
@@ -25,8 +26,11 @@ internal static class VipProblems
         var peers = members.FindAll(member => member.Node != self);
         foreach (var problem in peers.Select(peer => DescribePeer(peer, local)).OfType<string>())
             yield return problem;
-        if (peers.Count > 0 && peers.TrueForAll(peer => peer.Status.IsStopped))
-            yield return $"All agents except the one on {self} are stopped, so the VIP cannot fail over. Start them.";
+        if (hadPeers && peers.TrueForAll(peer => peer.Status.IsStopped))
+        {
+            yield return $"Only the agent on node {self} is left, so the VIP cannot fail over. Start the other agents, "
+                + "or restart this agent if you have removed them.";
+        }
     }
 
     /// <summary>Describes why the local API server is not Ready, or returns nothing if it is.</summary>

@@ -19,6 +19,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
     private ImmutableArray<VipMove> moves = [];
     private List<string> loggedProblems = [];
     private VipPeer? lastOwner;
+    private bool hadPeers;
     private volatile int takeovers;
     private volatile Publication? publication;
 
@@ -40,6 +41,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
         loggedProblems = localProblems;
 
         var members = protocol.GetMembers(now);
+        hadPeers |= members.Count > 1;
         if (members.FindAll(member => member.IsServing) is [var owner])
         {
             // The owner that an agent finds when it starts has taken the VIP at an unknown time.
@@ -55,7 +57,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
             [.. keys.Select(VipKeyFile.GetKeyId)],
             [
                 .. localProblems, .. VipProblems.DescribeApiServer(self, readyz),
-                .. VipProblems.DescribeGroup(self, members),
+                .. VipProblems.DescribeGroup(self, members, hadPeers),
             ]);
         publication = new Publication(report, now);
     }

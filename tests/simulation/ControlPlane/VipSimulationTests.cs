@@ -1,4 +1,5 @@
 using Clarion.Membership.ControlPlane;
+using Clarion.Primitives;
 
 namespace Clarion.Tests.Simulation.ControlPlane;
 
@@ -60,6 +61,55 @@ public sealed class VipSimulationTests
         network.Run(5);
 
         Assert.Equal(moves, network.Moves);
+    }
+
+    [Fact]
+    public void A_restart_of_the_switch_does_not_move_the_VIP()
+    {
+        var network = new VirtualControlPlane();
+        network.Agents[^1].Terminate();
+        network.Agents[^1].Start();
+        network.Run(15);
+        var owner = network.Owner;
+
+        network.Agents.ForEach(network.Isolate);
+        network.Agents.ForEach(agent => agent.HasCarrier = false);
+        network.Run(10);
+        network.Cuts.Clear();
+        network.Agents.ForEach(agent => agent.HasCarrier = true);
+        network.Run(5);
+
+        Assert.Same(owner, network.Owner);
+    }
+
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(61, true)]
+    public void The_last_agent_keeps_the_VIP_for_its_restart_unless_all_agents_stop_together(int seconds, bool keepsVip)
+    {
+        var network = new VirtualControlPlane(nodeCount: 2);
+        network.Owner.Terminate();
+        network.Run(seconds);
+        var last = network.Owner;
+
+        last.Terminate();
+
+        Assert.Equal(keepsVip, last.HasAddress);
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(15, false)]
+    public void An_API_server_that_fails_every_few_seconds_is_flapping(int period, bool isFlapping)
+    {
+        var tracker = new ApiServerHealthTracker();
+        for (var second = 0; second < 60; second++)
+        {
+            var result = second % period == 0 ? ReadyzResult.Failed : ReadyzResult.Passed;
+            tracker.Record(result, Instant.Zero + TimeSpan.FromSeconds(second));
+        }
+
+        Assert.Equal(isFlapping, tracker.IsFlapping);
     }
 
     [Fact]

@@ -37,7 +37,7 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
     public void Start()
     {
         var seed = (ulong)network.Random.NextInt64();
-        protocol = new VipProtocol(Endpoint, seed, HasAddress);
+        protocol = new VipProtocol(Endpoint, seed, HasAddress, "--address 10.0.0.100");
         membership = new MembershipProtocol(VipProtocol.GetNodeName(Endpoint.Address), new MembershipTiming(), seed, 0);
         tracker = new ApiServerHealthTracker();
         nextCheckAt = network.Now;

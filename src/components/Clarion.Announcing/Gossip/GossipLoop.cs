@@ -163,6 +163,14 @@ internal sealed class GossipLoop : IDisposable
             frameSockets.Send(datagram, node, destination.Address, now);
     }
 
+    /// <summary>Returns the datagram for a message, which is valid until the next call. It needs a key.</summary>
+    public ReadOnlySpan<byte> Encrypt(GossipMessage message)
+    {
+        var plaintextLength = GossipWriter.Write(message, plaintextBuffer);
+        var datagramLength = cipher.Encrypt(plaintextBuffer.AsSpan(0, plaintextLength), datagramBuffer);
+        return datagramBuffer.AsSpan(0, datagramLength);
+    }
+
     public void Dispose()
     {
         cipher.Dispose();
@@ -277,7 +285,7 @@ internal sealed class GossipLoop : IDisposable
         {
             if (!sockets.TryReceive(datagramBuffer, out var length, out var sender))
                 return;
-            if (Decode(datagramBuffer.AsSpan(0, length), sender, now) is { } input && !Intercept(input.Message, now))
+            if (Decode(datagramBuffer.AsSpan(0, length), sender, now) is { } input)
                 Protocol.Handle(input, now, outbox);
         }
     }
@@ -307,6 +315,8 @@ internal sealed class GossipLoop : IDisposable
             return null;
         }
 
+        if (Intercept(message!, now))
+            return null;
         if (message!.Sender == options.Node)
         {
             Drop(DatagramDropReason.SameName, sender, now);
@@ -357,13 +367,6 @@ internal sealed class GossipLoop : IDisposable
         }
 
         outbox.Clear();
-    }
-
-    private ReadOnlySpan<byte> Encrypt(GossipMessage message)
-    {
-        var plaintextLength = GossipWriter.Write(message, plaintextBuffer);
-        var datagramLength = cipher.Encrypt(plaintextBuffer.AsSpan(0, plaintextLength), datagramBuffer);
-        return datagramBuffer.AsSpan(0, datagramLength);
     }
 
     private GossipSockets GetSockets(GossipEndpoint destination) =>

@@ -19,11 +19,16 @@ public sealed class ApiServerHealthTracker
 {
     private static readonly TimeSpan DegradedAfter = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FlappingAfter = TimeSpan.FromSeconds(30);
 
     private ApiServerLevel level = ApiServerLevel.Down;
     private ReadyzResult previous = ReadyzResult.ConnectionRefused;
     private Instant passingSince;
     private Instant lastPassedAt;
+    private Instant? unstableSince;
+
+    /// <summary>Whether the API server has been Ready for 30 s without becoming stable.</summary>
+    public bool IsFlapping => lastPassedAt - unstableSince >= FlappingAfter;
 
     /// <summary>Records a check that has just ended, and returns the resulting health.</summary>
     public ApiServerHealth Record(ReadyzResult result, Instant now)
@@ -45,6 +50,8 @@ public sealed class ApiServerHealthTracker
         }
 
         previous = result;
-        return new ApiServerHealth(level, IsStable: result == ReadyzResult.Passed && now - passingSince >= StableAfter);
+        var isStable = result == ReadyzResult.Passed && now - passingSince >= StableAfter;
+        unstableSince = level == ApiServerLevel.Ready && !isStable ? unstableSince ?? now : null;
+        return new ApiServerHealth(level, isStable);
     }
 }

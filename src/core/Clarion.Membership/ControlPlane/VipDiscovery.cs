@@ -60,8 +60,7 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
             return;
         var previous = agents.GetValueOrDefault(hello.Sender)?.Hello;
         var isFresh = previous?.Session == hello.Session && hello.Sequence > previous.Sequence;
-        if (hello.Challenge != 0
-            && (isFresh || (challengers.Count < MaxResponses && challengers.Add(hello.Session))))
+        if (hello.Challenge != 0 && (isFresh || TryAddChallenger(hello.Session)))
             pendingResponses.Add(hello.Challenge);
 
         if (previous?.Session == hello.Session)
@@ -127,6 +126,8 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
         for (var copy = 0; copy < CopiesPerChange; copy++)
             outbox.Add(new GossipMessage.Hello(self, session, ++sequence, status));
     }
+
+    private bool TryAddChallenger(ulong challenger) => challengers.Count < MaxResponses && challengers.Add(challenger);
 
     private void Accept(GossipMessage.Hello hello, Instant now)
     {

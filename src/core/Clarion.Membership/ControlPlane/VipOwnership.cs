@@ -9,7 +9,8 @@ namespace Clarion.Membership.ControlPlane;
 /// </list>
 /// </remarks>
 /// <param name="isOwner">Whether an earlier agent on this node has left the VIP on the loopback interface.</param>
-public sealed class VipOwnership(NodeName self, bool isOwner)
+/// <param name="settings">See <see cref="VipStatus.Settings"/>.</param>
+public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
 {
     /// <summary>The time after which the kernel removes the address of an agent that no longer renews it.</summary>
     public static readonly TimeSpan AddressLifetime = TimeSpan.FromSeconds(5);
@@ -35,6 +36,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
     {
         IsOwner = isOwner,
         IsInService = isOwner,
+        Settings = settings,
         Explanation = isOwner ? $"the previous agent on node {self} owned it" : null,
     };
 
@@ -67,7 +69,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
         {
             Health = health,
             SeesOwner = owners.Count > 0,
-            IsInService = Status.IsInService || active.Exists(peer => peer.Status.IsInService),
+            IsInService = Status.IsInService
+                || active.Exists(peer => peer.Status.IsInService && peer.Status.Settings == Status.Settings),
         };
         var mayHaveOwner = Status.IsOwner
             || peers.Exists(peer => peer.Status.IsOwner && !peer.HasFailed && peer.Silence < OwnerTimeout)
@@ -114,6 +117,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner)
     private bool IsBetterOwner(VipPeer peer) => (peer.Status.Health.Level, peer.Status.Epoch, peer.Node)
         .CompareTo((Status.Health.Level, Status.Epoch, self)) > 0;
 
-    private bool IsBetterCandidate(VipPeer peer) => (peer.Status.Health.Level, peer.Status.Health.IsStable, peer.Node)
-        .CompareTo((Status.Health.Level, Status.Health.IsStable, self)) > 0;
+    /// <summary>The epoch returns the VIP to its last owner after all nodes have lost their link.</summary>
+    private bool IsBetterCandidate(VipPeer peer) =>
+        (peer.Status.Health.Level, peer.Status.Health.IsStable, peer.Status.Epoch, peer.Node)
+            .CompareTo((Status.Health.Level, Status.Health.IsStable, Status.Epoch, self)) > 0;
 }

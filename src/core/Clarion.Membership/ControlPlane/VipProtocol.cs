@@ -9,7 +9,8 @@ namespace Clarion.Membership.ControlPlane;
 /// <param name="local">This node's address, which is also its name, and the gossip port of all agents.</param>
 /// <param name="seed">A random number that is different at each start.</param>
 /// <param name="isOwner">Whether an earlier agent on this node has left the VIP on the loopback interface.</param>
-public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
+/// <param name="settings">See <see cref="VipStatus.Settings"/>.</param>
+public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, string settings)
 {
     /// <summary>The time between two updates after which this node's view of its peers is outdated.</summary>
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
@@ -17,18 +18,18 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
     /// <summary>It covers a restart of the agent. It is finite, because a partition can hide other agents.</summary>
     private static readonly TimeSpan SoleMemberLifetime = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time after which a stopped agent counts as removed, and not as restarting.</summary>
+    private static readonly TimeSpan RemovalDelay = TimeSpan.FromMinutes(1);
+
     private readonly NodeName self = GetNodeName(local.Address);
     private readonly VipDiscovery discovery = new(GetNodeName(local.Address), seed);
     private HashSet<NodeName>? monitoredNodes;
     private Instant? updatedAt;
     private Instant? carrierSeenAt;
 
-    public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), isOwner);
+    public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), isOwner, settings);
 
     public VipClientTracker Clients { get; } = new(GetNodeName(local.Address), seed);
-
-    /// <inheritdoc cref="VipStatus.Settings"/>
-    public string? Settings { get; init; }
 
     /// <inheritdoc cref="VipStatus.HasProblem"/>
     public bool HasProblem { get; set; }
@@ -42,10 +43,10 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
     /// <summary>The lifetime with which an owner renews the address.</summary>
     public TimeSpan AddressLifetime => IsSoleMember ? SoleMemberLifetime : VipOwnership.AddressLifetime;
 
-    /// <summary>Whether discovery found no agent, so that nothing could take over an address that expires.</summary>
-    private bool IsSoleMember => discovery.Nodes.Count == 0 && HasListened;
+    /// <summary>Whether no other agent could take over an address that expires.</summary>
+    private bool IsSoleMember { get; set; }
 
-    private VipStatus Status => Ownership.Status with { Settings = Settings, HasProblem = HasProblem };
+    private VipStatus Status => Ownership.Status with { HasProblem = HasProblem };
 
     /// <summary>Returns the name of a node. Unlike hostnames, addresses are unique on a link.</summary>
     public static NodeName GetNodeName(IpAddress address) => new(address.ToString());
@@ -104,8 +105,10 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner)
         var hasLink = now - carrierSeenAt < LocalMember.CarrierLossDelay;
 
         discovery.Update(membership, now);
+        var peers = discovery.GetPeers(now);
+        IsSoleMember = HasListened && peers.TrueForAll(peer => peer.Status.IsStopped && peer.Silence >= RemovalDelay);
         Ownership.Update(
-            hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), discovery.GetPeers(now),
+            hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), peers,
             isIsolated: membership.Phase == MembershipPhase.Isolated, now);
         discovery.Send(Status, now, Hellos);
     }

@@ -91,6 +91,9 @@ public sealed unsafe class DatagramSocket : KernelSocket
     /// <summary>Changes the maximum number of routers that a received datagram may have passed.</summary>
     public void SetTtlSecurity(IpFamily family, byte maxHops) => SetTtlSecurity(Handle, family, maxHops);
 
+    /// <summary>Permits sending to IPv4 broadcast addresses.</summary>
+    public void EnableBroadcast() => SetOption(Handle, LibC.SOL_SOCKET, LibC.SO_BROADCAST, 1);
+
     /// <summary>
     /// Receives the next datagram, if there is one. A datagram that is longer than the buffer is truncated.
     /// </summary>

@@ -5,8 +5,8 @@ using Clarion.Linux.Netlink;
 namespace Clarion.Linux.Links;
 
 /// <summary>
-/// Adds and removes addresses of the loopback interface, which requires CAP_NET_ADMIN. They have host scope and are
-/// deprecated, so that the kernel does not select them as source addresses (RFC 6724, section 5, rule 3).
+/// Adds and removes addresses of the loopback interface, which requires CAP_NET_ADMIN. The kernel does not select them
+/// as source addresses, because they have host scope in IPv4 and are deprecated in IPv6 (RFC 6724, section 5, rule 3).
 /// </summary>
 public static class LoopbackAddresses
 {
