@@ -131,3 +131,17 @@ routeFailing:
   annotations:
     description: "More than 5% of the requests to route {{ $labels.route }} fail with a 5xx status. Run `clarion warnings` for details."
     runbook_url: RUNBOOK#gateway-returns-404-or-5xx
+vipOwnerCount:
+  alert: ClarionVipOwnerCount
+  expr: sum by (address) (clarion_vip_owner) != 1
+  for: 1m
+  annotations:
+    description: "{{ $value }} agents hold the API server's virtual IP {{ $labels.address }} instead of one. Run `clarion vip status` on the control-plane nodes."
+    runbook_url: RUNBOOK#virtual-ip-of-the-api-server-is-not-healthy
+vipProblems:
+  alert: ClarionVipProblems
+  expr: clarion_vip_problems > 0
+  for: 5m
+  annotations:
+    description: "Agent {{ $labels.instance }} reports a problem with the API server's virtual IP {{ $labels.address }}. Run `clarion vip status` on its node."
+    runbook_url: RUNBOOK#virtual-ip-of-the-api-server-is-not-healthy

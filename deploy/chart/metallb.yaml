@@ -36,8 +36,8 @@ unsupported:
 # Templates cannot read values.schema.json, so a test compares these lists with that file.
 known:
   "":
-    [global, enabled, image, imagePullSecrets, loadBalancerClass, singleNode, controller, speaker, gateway, ingress,
-     crds, networkpolicies, prometheus, configInline, existingConfigMap, frr-k8s, frrk8s, fullnameOverride,
+    [global, enabled, image, imagePullSecrets, loadBalancerClass, singleNode, controller, vip, speaker, gateway,
+     ingress, crds, networkpolicies, prometheus, configInline, existingConfigMap, frr-k8s, frrk8s, fullnameOverride,
      nameOverride, psp, rbac, tls]
   image: [repository, tag, pullPolicy]
   controller:
@@ -69,7 +69,7 @@ known:
     [enabled, additionalLabels, annotations, runbookUrl, staleConfig, configNotLoaded, addressPoolExhausted,
      addressPoolUsage, bgpSessionDown, addressAnnouncedTwice, addressConflict, speakerGone, nodesUnheard, speakerLate,
      noController, servicesWaiting, servicesUnannounced, addressDown, addressDegraded, addressHealthUnknown,
-     stableFlowsInactive, proxyStale, routeFailing, extraAlerts]
+     stableFlowsInactive, proxyStale, routeFailing, vipOwnerCount, vipProblems, extraAlerts]
   prometheus.prometheusRule.staleConfig: &alert [enabled, labels, excludePools, thresholds]
   prometheus.prometheusRule.configNotLoaded: *alert
   prometheus.prometheusRule.addressPoolExhausted: *alert
@@ -89,4 +89,6 @@ known:
   prometheus.prometheusRule.stableFlowsInactive: *alert
   prometheus.prometheusRule.proxyStale: *alert
   prometheus.prometheusRule.routeFailing: *alert
+  prometheus.prometheusRule.vipOwnerCount: *alert
+  prometheus.prometheusRule.vipProblems: *alert
   rbac: [create]

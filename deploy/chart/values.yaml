@@ -75,6 +75,20 @@ controller:
   # Additional annotations for the controller pods.
   podAnnotations: {}
 
+# The virtual IP of the API server. The chart does not install its agents (`clarion vip`).
+vip:
+  # Virtual IPs that the controller never allocates, in addition to those of the agents' pods in `kube-system`. Set this
+  # for agents that run under systemd.
+  addresses: []
+  # Access to the agents' pods.
+  rbac:
+    # Allow the controller to list and watch the pods in `kube-system`. If disabled, the chart creates nothing there.
+    enabled: true
+  # Scraping of the agents' pods with the Prometheus Operator.
+  podMonitor:
+    # Create a PodMonitor with the labels, annotations, interval and relabelings of `prometheus.podMonitor`.
+    enabled: false
+
 # The speaker, which announces load balancer IPs in layer 2 mode and advertises them over BGP.
 speaker:
   # Run the speakers. Without them, Clarion announces no IPs.
@@ -404,5 +418,9 @@ prometheus:
     proxyStale: *warning
     # Alert `ClarionRouteFailing`: more than 5% of the requests to a Gateway route fail with a 5xx status.
     routeFailing: *warning
+    # Alert `ClarionVipOwnerCount`: the virtual IP of the API server has no owner or several owners.
+    vipOwnerCount: *critical
+    # Alert `ClarionVipProblems`: an agent of the virtual IP reports a problem.
+    vipProblems: *warning
     # Additional Prometheus alerting rules to include in the PrometheusRule.
     extraAlerts: []

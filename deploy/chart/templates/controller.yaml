@@ -211,6 +211,9 @@ spec:
             - --ingress
             {{- end }}
             {{- end }}
+            {{- with (.Values.vip | default dict).addresses }}
+            - {{ join "," . | printf "--vips=%s" | quote }}
+            {{- end }}
             {{- include "clarion.options" (list . .Values.controller) | nindent 12 }}
           env:
             - name: METALLB_NAMESPACE

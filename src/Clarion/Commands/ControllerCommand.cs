@@ -40,6 +40,15 @@ internal sealed class ControllerCommand : ComponentCommand
         "--ingress", null, "Include the backends of Clarion's Ingresses in --remove-dead-endpoints.",
         false, OptionParsers.ParseFlag);
 
+    private readonly Setting<ImmutableArray<IpAddress>> vips = new(
+        "--vips", null,
+        "Comma-separated virtual IPs of the API server, which no Service gets. The addresses of clarion vip pods in "
+        + "kube-system are reserved without this option.",
+        [], text => [.. text.Split(',').Select(ParseAddress)])
+    {
+        HelpName = "IPS",
+    };
+
     public ControllerCommand()
         : base(
             "controller",
@@ -59,6 +68,7 @@ internal sealed class ControllerCommand : ComponentCommand
         Add(removeDeadEndpoints);
         Add(gatewayNamespace);
         Add(ingress);
+        Add(vips);
     }
 
     protected override HostedComponent CreateComponent(
@@ -73,10 +83,15 @@ internal sealed class ControllerCommand : ComponentCommand
             WebhookPort = parsed.GetValue(webhookMode) == "enabled" ? parsed.GetValue(webhookPort) : null,
             ShouldRemoveDeadEndpoints = parsed.GetValue(removeDeadEndpoints),
             IsIngressEnabled = parsed.GetValue(ingress),
+            VipAddresses = parsed.GetValue(vips),
             GatewayNamespace = parsed.GetValue(gatewayNamespace) is { Length: > 0 } ns ? ns : null,
         };
         var component = new ControllerComponent(options, client, TimeProvider.System, loggers);
         return new HostedComponent(
             component.RunAsync, () => component.NotLiveReason, () => component.NotReadyReason, component.Meter);
     }
+
+    private static IpAddress ParseAddress(string text) => IpAddress.TryParse(text, out var address)
+        ? address
+        : throw new FormatException("Use IP addresses without prefix lengths, such as 192.0.2.5,2001:db8::5.");
 }

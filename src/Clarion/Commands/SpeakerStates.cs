@@ -7,6 +7,9 @@ namespace Clarion.Commands;
 /// <param name="Errors">One message for each speaker that could not be queried, with the cause.</param>
 internal sealed record SpeakerStates(Layer2QueryResult Layer2, IReadOnlyList<BgpView> Bgp, IReadOnlyList<string> Errors)
 {
+    /// <summary>The state of the virtual IP agents, which the dashboard queries together with the speakers.</summary>
+    public VipView Vips { get; init; } = VipView.Empty;
+
     public static async Task<SpeakerStates> QueryAsync(
         ClusterSession session, DryRun dryRun, CancellationToken cancellationToken)
     {

@@ -19,11 +19,14 @@ internal static class StatusCommand
             ["clarion status", "clarion status -w", "clarion status -o json"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(
             session,
-            async dryRun => Report(dryRun, await new GatewayReader(session, cancellationToken).ReadIfAnyAsync()),
+            async dryRun => Report(
+                dryRun,
+                await new GatewayReader(session, cancellationToken).ReadIfAnyAsync(),
+                await new VipReader(session, dryRun).ReadAsync(cancellationToken)),
             cancellationToken));
 
     /// <summary>Returns the summary lines for the components, Services, routing and configuration.</summary>
-    public static Fact[] GetSummaryFacts(DryRun dryRun, GatewayView gateways)
+    public static Fact[] GetSummaryFacts(DryRun dryRun, GatewayView gateways, VipView vips)
     {
         var speakers = dryRun.Pods.Where(pod => pod.IsSpeaker).ToList();
         List<Fact> facts =
@@ -34,6 +37,8 @@ internal static class StatusCommand
         ];
         if (dryRun.Health.Addresses.Count > 0)
             facts.Add(new Fact("IP health", "health", HealthCells.Summarize(dryRun.Health.Addresses.Values)));
+        if (vips.Addresses.Count > 0)
+            facts.Add(new Fact("API server VIP", "vips", SummarizeVips(vips)));
         if (gateways.Gateways.Count > 0)
             facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(dryRun, gateways)));
         if (gateways.IsIngressEnabled)
@@ -46,15 +51,16 @@ internal static class StatusCommand
         return [.. facts];
     }
 
-    private static CommandOutcome Report(DryRun dryRun, GatewayView gateways)
+    private static CommandOutcome Report(DryRun dryRun, GatewayView gateways, VipView vips)
     {
-        var findings = Finding.FindAll(dryRun, gateways);
-        var notChecked = dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors]);
+        var findings = Finding.FindAll(dryRun, gateways, vips);
+        var notChecked = dryRun.CreateNotCheckedSection(
+            [.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors, .. vips.Unchecked]);
         var problems = findings.Count(finding => finding.IsError);
         var isComplete = notChecked.IsEmpty;
         var summary = new FactsSection("summary",
         [
-            .. GetSummaryFacts(dryRun, gateways),
+            .. GetSummaryFacts(dryRun, gateways, vips),
             new Fact("Warnings", "warnings", SummarizeWarnings(problems, findings.Count - problems, isComplete)),
         ]);
         return CommandOutcome.FromDocument(
@@ -127,6 +133,25 @@ internal static class StatusCommand
         })
         {
             Tone = pending + unannounced > 0 ? Tone.Bad : Tone.Plain,
+        };
+    }
+
+    private static Cell SummarizeVips(VipView view)
+    {
+        var texts = view.Addresses.Select(vip => vip.Owners switch
+        {
+            null => $"{vip.Address} (owner not checked)",
+            [] => $"{vip.Address} (no owner)",
+            var owners => $"{vip.Address} on {string.Join(" and ", owners)}",
+        });
+        var values = view.Addresses.Select(vip => new JsonObject
+        {
+            ["address"] = vip.Address.ToString(),
+            ["owners"] = vip.Owners is null ? null : new JsonArray([.. vip.Owners]),
+        });
+        return new Cell(string.Join(", ", texts), new JsonArray([.. values]))
+        {
+            Tone = view.Findings.Count > 0 ? Tone.Bad : Tone.Plain,
         };
     }
 

@@ -19,7 +19,10 @@ internal static class WarningsCommand
             ["clarion warnings", "clarion warnings -o json", "clarion warnings -w"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(
             session,
-            async dryRun => CreateReport(dryRun, await new GatewayReader(session, cancellationToken).ReadIfAnyAsync()),
+            async dryRun => CreateReport(
+                dryRun,
+                await new GatewayReader(session, cancellationToken).ReadIfAnyAsync(),
+                await new VipReader(session, dryRun).ReadAsync(cancellationToken)),
             cancellationToken));
 
     /// <summary>Creates the table of findings. People see each cause once, and scripts get every finding.</summary>
@@ -30,10 +33,11 @@ internal static class WarningsCommand
             IdentityColumnCount = 3,
         };
 
-    private static CommandOutcome CreateReport(DryRun dryRun, GatewayView gateways)
+    private static CommandOutcome CreateReport(DryRun dryRun, GatewayView gateways, VipView vips)
     {
-        var findings = Finding.FindAll(dryRun, gateways);
-        var notChecked = dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors]);
+        var findings = Finding.FindAll(dryRun, gateways, vips);
+        var notChecked = dryRun.CreateNotCheckedSection(
+            [.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors, .. vips.Unchecked]);
         var table = CreateTable(findings) with
         {
             Limit = (MaxListedCauses, "use -o yaml"),

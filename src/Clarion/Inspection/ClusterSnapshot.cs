@@ -5,6 +5,7 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Reports;
+using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Inspection;
@@ -29,6 +30,17 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
     public ListResult<Namespace> Namespaces { get; init; } = ListResult<Namespace>.Empty;
 
     public ListResult<Pod> ClarionPods { get; init; } = ListResult<Pod>.Empty;
+
+    /// <summary>The pods of <c>clarion vip</c>.</summary>
+    public ListResult<Pod> VipAgents { get; init; } = ListResult<Pod>.Empty;
+
+    /// <summary>The addresses in the controllers' <c>--vips</c> option.</summary>
+    public ImmutableArray<IpAddress> ConfiguredVips => IpAddress.ParseDistinct(
+        ClarionPods.Items.SelectMany(pod => ComponentContainer.GetOption(pod, "--vips")?.Split(',') ?? []));
+
+    /// <summary>The sorted virtual IPs of the API server.</summary>
+    public ImmutableArray<IpAddress> Vips =>
+        [.. VipAgents.Items.SelectMany(VipPods.GetAddresses).Union(ConfiguredVips).Order()];
 
     public ListResult<IPAddressPool> Pools { get; init; } = ListResult<IPAddressPool>.Empty;
 

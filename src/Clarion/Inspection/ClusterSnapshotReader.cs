@@ -10,7 +10,7 @@ using Clarion.Model.Legacy;
 namespace Clarion.Inspection;
 
 /// <summary>
-/// Reads a <see cref="ClusterSnapshot"/> with 16 concurrent requests, plus one for the namespaces if a pool selects
+/// Reads a <see cref="ClusterSnapshot"/> with 17 concurrent requests, plus one for the namespaces if a pool selects
 /// them by label, and one for the Services of other types if a Service lacks an address. Configuration objects are
 /// listed in all namespaces to detect misplaced ones. If the user lacks permission for a cluster-wide list, only
 /// Clarion's namespace is listed.
@@ -38,6 +38,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         var nodes = ListAsync(Kinds.Node, AllNamespaces, cancellationToken);
         var pods = ListAsync(Kinds.Pod,
             ClarionNamespace with { LabelSelector = Labels.ControllerAndSpeakerPodSelector }, cancellationToken);
+        var vipAgents = ListAsync(Kinds.Pod, new ListQuery(VipPods.Namespace, VipPods.Selector), cancellationToken);
         var pools = ListConfigurationAsync(Kinds.IPAddressPool, cancellationToken);
         var l2Advertisements = ListConfigurationAsync(Kinds.L2Advertisement, cancellationToken);
         var bgpAdvertisements = ListConfigurationAsync(Kinds.BgpAdvertisement, cancellationToken);
@@ -56,6 +57,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             EndpointSlices = await slices,
             Nodes = await nodes,
             ClarionPods = await pods,
+            VipAgents = await vipAgents,
             Pools = await pools,
             L2Advertisements = await l2Advertisements,
             BgpAdvertisements = await bgpAdvertisements,

@@ -187,12 +187,16 @@ internal sealed class DryRun
     /// Creates the final output section, which lists the failed reads and queries so that partial results do not look
     /// complete.
     /// </summary>
-    public Section CreateNotCheckedSection(params IEnumerable<string> additionalErrors) => new TextSection(
-        "notChecked",
-        [.. Snapshot.ReadErrors.Concat(additionalErrors).Select(error => ((Cell)error).WithTone(Tone.Warning))])
+    public Section CreateNotCheckedSection(params IEnumerable<string> additionalErrors)
     {
-        Title = "Not checked",
-    };
+        var errors = Snapshot.ReadErrors.Concat(additionalErrors);
+        if (Snapshot.VipAgents.Error is { } vipError)
+            errors = errors.Append($"The API server's virtual IP, if any, was not checked: {vipError.Message}");
+        return new TextSection("notChecked", [.. errors.Select(error => ((Cell)error).WithTone(Tone.Warning))])
+        {
+            Title = "Not checked",
+        };
+    }
 
     /// <summary>Creates the line that states the limits of a report. It is empty if the report has a problem.</summary>
     public static Section CreateUntestedPathSection(bool hasProblem)
@@ -253,12 +257,12 @@ internal sealed class DryRun
         BfdProfiles = [.. Snapshot.BfdProfiles.Items],
         Legacy = Snapshot.LegacyConfigMaps.Single is { } configMap ? LegacyConfigMap.Read(configMap) : null,
         // Omit the API server's host, because the CLI may reach it at a different address than the components do.
-        HostAddresses = HostAddressReader.Read(
-            Snapshot.Nodes.Items,
-            Snapshot.EndpointSlices.Items.FirstOrDefault(
-                slice => slice.Metadata.Key == EndpointSlice.ApiServerSliceKey),
-            apiServerHost: null),
+        HostAddresses = HostAddressReader.AddVips(
+            HostAddressReader.Read(Snapshot.Nodes.Items, FindApiServerSlice(), apiServerHost: null), Snapshot.Vips),
     });
+
+    private EndpointSlice? FindApiServerSlice() =>
+        Snapshot.EndpointSlices.Items.FirstOrDefault(slice => slice.Metadata.Key == EndpointSlice.ApiServerSliceKey);
 
     private Dictionary<ServiceName, AllocationOutcome?> Allocate(
         IEnumerable<(Service Object, ServiceRequest Request)> services)

@@ -49,7 +49,7 @@ public sealed class ControllerComponent : IDisposable
         logger = loggers.CreateLogger("Clarion.Controller");
         var kubernetesLogger = loggers.CreateLogger("Clarion.Kubernetes");
         informers = new ControllerInformers(client, options.Namespace, time, kubernetesLogger);
-        configurations = new ConfigurationMonitor(informers.Configuration, time);
+        configurations = new ConfigurationMonitor(informers, options.VipAddresses, time);
         cacheSync = new CacheSync(informers.Services, client, time, logger);
         var election = new LeaderElectionOptions(
             new Api.Meta.ObjectKey(options.Namespace, LeaseNames.Controller), options.Pod)

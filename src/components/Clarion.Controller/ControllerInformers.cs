@@ -32,6 +32,8 @@ internal sealed class ControllerInformers
         SpeakerPods.SetTransform(new ObjectCompactor().Compact);
         ControllerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.ControllerPodSelector }, time, logger);
+        VipAgents = new Informer<Pod>(
+            client, Kinds.Pod, new InformerScope(VipPods.Namespace, VipPods.Selector), time, logger);
         SpeakerReports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, ownScope, time, logger);
         SpeakerReports.SetTransform(new ObjectCompactor().Compact);
         GossipSecret = new Informer<Secret>(
@@ -63,6 +65,9 @@ internal sealed class ControllerInformers
     /// <summary>Gets the informer for the controller pods. It runs only with dead endpoint removal.</summary>
     public Informer<Pod> ControllerPods { get; }
 
+    /// <summary>Gets the informer for the pods of <c>clarion vip</c>. The permission for it is optional.</summary>
+    public Informer<Pod> VipAgents { get; }
+
     /// <summary>
     /// Gets the informer for the speakers' reports. It never syncs if the CRD or the permission is missing, so nothing
     /// may wait for it without a timeout.
@@ -77,7 +82,8 @@ internal sealed class ControllerInformers
     public IEnumerable<IInformer> Required =>
         [Services, Namespaces, Nodes, Configuration.Hosts.EndpointSlices, .. Configuration.All];
 
-    public IEnumerable<IInformer> All => [.. Required, EndpointSlices, SpeakerPods, SpeakerReports, GossipSecret];
+    public IEnumerable<IInformer> All =>
+        [.. Required, EndpointSlices, SpeakerPods, VipAgents, SpeakerReports, GossipSecret];
 
     /// <summary>Returns the cached EndpointSlices of a Service.</summary>
     public IEnumerable<EndpointSlice> GetSlices(ServiceName service) =>

@@ -38,6 +38,9 @@ public sealed record ControllerOptions(string Pod, string Namespace)
     /// <summary>Gets whether dead endpoint removal covers the backends of Ingresses (<c>--ingress</c>).</summary>
     public bool IsIngressEnabled { get; init; }
 
+    /// <summary>Gets the virtual IPs to reserve in addition to those of the agents' pods (<c>--vips</c>).</summary>
+    public ImmutableArray<IpAddress> VipAddresses { get; init; } = [];
+
     /// <summary>
     /// Gets how long a Service must be Down before the controller reports it. The delay covers short gaps, such
     /// as while the Service's first pods start or a speaker is rescheduled. There is no command-line option for it.

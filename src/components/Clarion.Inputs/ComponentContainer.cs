@@ -17,18 +17,19 @@ public static class ComponentContainer
     /// Returns the value of an option given as <c>--name=value</c> or <c>--name value</c>. Returns an empty string if
     /// the option has no value and null if it is absent.
     /// </summary>
-    public static string? GetOption(Pod pod, string name)
+    public static string? GetOption(Pod pod, string name) => GetOptions(pod, name).FirstOrDefault();
+
+    /// <summary>Returns the value of each occurrence of an option, in the forms of <see cref="GetOption"/>.</summary>
+    public static IEnumerable<string> GetOptions(Pod pod, string name)
     {
         var arguments = Find(pod)?.Args ?? [];
         for (var i = 0; i < arguments.Count; i++)
         {
             if (arguments[i] == name)
-                return i + 1 < arguments.Count && !arguments[i + 1].StartsWith('-') ? arguments[i + 1] : "";
+                yield return i + 1 < arguments.Count && !arguments[i + 1].StartsWith('-') ? arguments[i + 1] : "";
             if (arguments[i].StartsWith(name + "=", StringComparison.Ordinal))
-                return arguments[i][(name.Length + 1)..];
+                yield return arguments[i][(name.Length + 1)..];
         }
-
-        return null;
     }
 
     /// <summary>Returns whether a Boolean option is present and not set to <c>false</c> or <c>0</c>.</summary>

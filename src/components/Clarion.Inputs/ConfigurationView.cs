@@ -14,6 +14,7 @@ public sealed class ConfigurationView : IDisposable
     private readonly ConfigurationInformers informers;
     private readonly ConfigurationTracker tracker = new();
     private readonly ChangeDetector changes;
+    private ImmutableArray<IpAddress> vips = [];
     private bool isStale = true;
 
     /// <param name="notify">Called when an object changes. It must not block.</param>
@@ -39,6 +40,13 @@ public sealed class ConfigurationView : IDisposable
     public bool IsSynced => informers.Hosts.Nodes.IsSynced && informers.Hosts.EndpointSlices.IsSynced
         && informers.All.All(informer => informer.IsSynced);
 
+    /// <summary>Sets the addresses of <c>clarion vip</c> for the next <see cref="Read"/>.</summary>
+    public void SetVips(ImmutableArray<IpAddress> addresses)
+    {
+        isStale |= !addresses.SequenceEqual(vips);
+        vips = addresses;
+    }
+
     /// <summary>
     /// Returns the active configuration, which is the same instance until something changes. Call this only after
     /// <see cref="IsSynced"/> is true.
@@ -48,7 +56,8 @@ public sealed class ConfigurationView : IDisposable
         isStale |= changes.ConsumeChanges();
         if (!isStale)
             return Current;
-        Current = tracker.Update(informers.ReadInput());
+        var input = informers.ReadInput();
+        Current = tracker.Update(input with { HostAddresses = HostAddressReader.AddVips(input.HostAddresses, vips) });
         // Clear the flag last, so that the next call recomputes the configuration if this one throws.
         isStale = false;
         return Current;

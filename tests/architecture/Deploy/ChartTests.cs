@@ -46,6 +46,8 @@ public sealed class ChartTests
     [InlineData("networkpolicies.enabled=true", "kind: NetworkPolicy")]
     [InlineData("prometheus.podMonitor.enabled=true", "kind: PodMonitor")]
     [InlineData("prometheus.prometheusRule.enabled=true", "kind: PrometheusRule")]
+    [InlineData("vip.addresses={192.0.2.5,fd00::}", "- \"--vips=192.0.2.5,fd00::\"")]
+    [InlineData("vip.podMonitor.enabled=true", "- port: status")]
     [InlineData("gateway.enabled=true", "kind: GatewayClass")]
     [InlineData("speaker.stableFlows.enabled=true", "- --stable-flows")]
     [InlineData("speaker.stableFlows.enabled=true", "add: [NET_RAW, NET_ADMIN]")]
@@ -78,6 +80,14 @@ public sealed class ChartTests
         Assert.Equal(
             ["- --webhook-mode=disabled"],
             GetTrimmedLines(manifest).Where(line => line.Contains("webhook", StringComparison.OrdinalIgnoreCase)));
+    }
+
+    [Fact]
+    public void Chart_creates_nothing_in_kube_system_without_the_Role_for_the_virtual_IP()
+    {
+        SkipIfHelmIsMissing();
+        var manifest = Helm.RenderTemplate(Repository.Root, "--set=vip.rbac.enabled=false");
+        Assert.DoesNotContain("namespace: kube-system", GetTrimmedLines(manifest));
     }
 
     [Fact]

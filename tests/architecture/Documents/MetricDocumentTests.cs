@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Clarion.Controller;
@@ -6,6 +7,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Proxy;
 using Clarion.Speaker;
+using Clarion.Vip;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Architecture.Documents;
@@ -33,9 +35,11 @@ public sealed partial class MetricDocumentTests
             "a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
         using var proxy = new GatewayProxy(
             new("a", 1), "", null, false, TimeProvider.System, NullLogger.Instance);
+        using var vip = new Meter("Clarion.Vip");
+        VipMetrics.AddTo(vip, () => new VipReport("a", ["b"], 1, [], [], [], []), () => 0);
 
         GeneratedPage.AssertIsCurrent(
-            Page, MetricPage.Render(controller.Meter, speaker.Meter, gateway.Meter, proxy.Meter));
+            Page, MetricPage.Render(controller.Meter, speaker.Meter, gateway.Meter, proxy.Meter, vip));
     }
 
     [Fact]

@@ -28,6 +28,7 @@ internal static class MetricPage
         ("clarion_services_unannounced", ["reason"]),
         ("clarion_takeovers_total", ["cause"]),
         ("clarion_unreadable_objects", ["resource"]),
+        ("clarion_vip_", ["address"]),
         ("metallb_allocator_", ["pool"]),
         ("metallb_bfd_", ["peer", "vrf"]),
         ("metallb_bgp_", ["peer", "vrf"]),
@@ -35,7 +36,8 @@ internal static class MetricPage
         ("metallb_speaker_announced", ["service", "protocol", "node", "ip"]),
     ];
 
-    public static string Render(Meter controllerMeter, Meter speakerMeter, Meter gatewayMeter, Meter proxyMeter)
+    public static string Render(
+        Meter controllerMeter, Meter speakerMeter, Meter gatewayMeter, Meter proxyMeter, Meter vipMeter)
     {
         var controller = GetMetrics(controllerMeter);
         var speaker = GetMetrics(speakerMeter);
@@ -50,6 +52,7 @@ internal static class MetricPage
         AppendSection(page, "Speaker", speaker.Except(inControllerAndSpeaker));
         AppendSection(page, "Gateway controller", GetMetrics(gatewayMeter).Except(inControllerAndSpeaker));
         AppendSection(page, "Gateway proxy", proxy.Except(inAllComponents));
+        AppendSection(page, "Virtual IP agent", GetMetrics(vipMeter));
         return page.ToString();
     }
 
@@ -69,7 +72,7 @@ internal static class MetricPage
 
     private static string GetMetricType(Instrument instrument) => instrument switch
     {
-        ObservableCounter<long> or ObservableCounter<double> => "counter",
+        ObservableCounter<int> or ObservableCounter<long> or ObservableCounter<double> => "counter",
         Histogram<double> => "histogram",
         _ => "gauge",
     };

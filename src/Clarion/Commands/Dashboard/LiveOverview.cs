@@ -83,7 +83,13 @@ internal sealed class LiveOverview : IAsyncDisposable
     private async Task<SpeakerStates> QuerySpeakersAfterDelayAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(RefreshInterval, session.Time, cancellationToken);
-        return await SpeakerStates.QueryAsync(session, dryRun!, cancellationToken);
+        return await QuerySpeakersAsync(dryRun!, cancellationToken);
+    }
+
+    private async Task<SpeakerStates> QuerySpeakersAsync(DryRun current, CancellationToken cancellationToken)
+    {
+        var states = await SpeakerStates.QueryAsync(session, current, cancellationToken);
+        return states with { Vips = await new VipReader(session, current).ReadAsync(cancellationToken) };
     }
 
     private async Task<ApiError?> RefreshAsync(CancellationToken cancellationToken)
@@ -98,7 +104,7 @@ internal sealed class LiveOverview : IAsyncDisposable
         var gateways = await new GatewayReader(session, cancellationToken).ReadIfAnyAsync();
         var events = await ListEventsAsync(cancellationToken);
         dryRun = new DryRun(snapshot);
-        speakers ??= await SpeakerStates.QueryAsync(session, dryRun, cancellationToken);
+        speakers ??= await QuerySpeakersAsync(dryRun, cancellationToken);
         Publish(Overview.Create(dryRun, speakers, gateways, events));
         return null;
     }

@@ -21,12 +21,14 @@ internal static class Overview
     public static PageContent Create(
         DryRun dryRun, SpeakerStates speakers, GatewayView gateways, ListResult<Event> events)
     {
-        var findings = Finding.FindAll(dryRun, gateways);
+        var findings = Finding.FindAll(dryRun, gateways, speakers.Vips);
         var notChecked = dryRun.CreateNotCheckedSection(
-            [.. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors)]);
+        [
+            .. dryRun.GetUncheckedHealth(), .. speakers.Errors.Union(gateways.ReadErrors), .. speakers.Vips.Unchecked,
+        ]);
         var sessions = GetTable(BgpCommand.ReportSessions(dryRun, speakers.Bgp, speakers.Errors));
         var document = new Document(
-            new FactsSection("summary", StatusCommand.GetSummaryFacts(dryRun, gateways)),
+            new FactsSection("summary", StatusCommand.GetSummaryFacts(dryRun, gateways, speakers.Vips)),
             WarningsCommand.CreateTable(findings) with { Title = "Findings" },
             notChecked,
             PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },

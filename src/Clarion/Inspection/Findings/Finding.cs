@@ -22,13 +22,14 @@ internal static class Finding
         .Concat(dryRun.Services.Select(ServiceFindings.CheckAssignedAddresses).OfType<Diagnostic>());
 
     /// <summary>Returns all findings, errors first.</summary>
-    public static List<Diagnostic> FindAll(DryRun dryRun, GatewayView gateways)
+    public static List<Diagnostic> FindAll(DryRun dryRun, GatewayView gateways, VipView vips)
     {
         // An Unknown verdict is listed among the checks that could not be made.
         var health = dryRun.Health.GetAllFindings().Where(finding => finding.Effect != DiagnosticEffect.Unknown);
         return
         [
             .. FindInObjects(dryRun).Concat(health.Select(finding => finding.Diagnostic).Distinct())
+                .Concat(vips.Findings)
                 .Concat(UnmanagedServiceFindings.Find(dryRun, gateways))
                 .Concat(GatewayFindings.Find(gateways))
                 .Concat(GatewayFindings.CheckDeadEndpointRemoval(dryRun.Snapshot, gateways))

@@ -15,6 +15,8 @@ internal enum FindingReason
     PoolExhausted,
     NoNodeSelected,
     KubeProxyDown,
+    VipProblem,
+    VipNotReserved,
     GatewayPodsNotReady,
     GatewayNotReconciled,
     UnknownCondition,
@@ -77,6 +79,12 @@ internal static class FindingReasons
         FindingReason.KubeProxyDown => (
             "kube-proxy is not Ready on the announcing node, so traffic that arrives there may be dropped.",
             "Run kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide."),
+        FindingReason.VipProblem => (
+            "The API server's virtual IP has no owner or several owners, or one of its agents has a problem.",
+            "Run clarion vip status on the control-plane nodes."),
+        FindingReason.VipNotReserved => (
+            "A pool contains the API server's virtual IP, and the controller cannot list the agents' pods.",
+            "Remove the address from the pool, or add it to the Helm value vip.addresses (controller option --vips)."),
         FindingReason.InputNotChecked => (
             "A part of the input of clarion migrate could not be read or has an unknown kind.",
             "Review that part by hand, or make it readable and run the command again."),

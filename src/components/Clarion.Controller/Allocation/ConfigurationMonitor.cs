@@ -12,12 +12,17 @@ internal sealed class ConfigurationMonitor : IDisposable
 {
     private readonly LoopSignal signal;
     private readonly ConfigurationView view;
+    private readonly VipSource vips;
+    private readonly TimeProvider time;
     private Configuration? current;
 
-    public ConfigurationMonitor(ConfigurationInformers informers, TimeProvider time)
+    public ConfigurationMonitor(
+        ControllerInformers informers, ImmutableArray<IpAddress> configuredVips, TimeProvider time)
     {
+        this.time = time;
         signal = new LoopSignal(time);
-        view = new ConfigurationView(informers, signal.Set);
+        view = new ConfigurationView(informers.Configuration, signal.Set);
+        vips = new VipSource(informers.VipAgents, configuredVips, signal.Set);
     }
 
     /// <summary>Occurs on the monitor's loop after each change. Handlers must not block.</summary>
@@ -32,7 +37,7 @@ internal sealed class ConfigurationMonitor : IDisposable
     {
         while (true)
         {
-            if (view.IsSynced && view.Read() is var next && !ReferenceEquals(next, Current))
+            if (Read() is { } next && !ReferenceEquals(next, Current))
             {
                 Volatile.Write(ref current, next);
                 Changed?.Invoke();
@@ -45,6 +50,15 @@ internal sealed class ConfigurationMonitor : IDisposable
     public void Dispose()
     {
         view.Dispose();
+        vips.Dispose();
         signal.Dispose();
+    }
+
+    private Configuration? Read()
+    {
+        if (!view.IsSynced || vips.Read(Instant.Now(time)) is not { } addresses)
+            return null;
+        view.SetVips(addresses);
+        return view.Read();
     }
 }

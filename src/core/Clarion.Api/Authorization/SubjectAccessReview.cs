@@ -18,7 +18,11 @@ public sealed record SubjectAccessReviewSpec(
     string? Uid = null,
     IReadOnlyList<string>? Groups = null,
     IReadOnlyDictionary<string, IReadOnlyList<string>>? Extra = null,
-    NonResourceAttributes? NonResourceAttributes = null);
+    NonResourceAttributes? NonResourceAttributes = null,
+    ResourceAttributes? ResourceAttributes = null);
+
+/// <summary>authorization.k8s.io/v1 ResourceAttributes, for a resource of the core API group.</summary>
+public sealed record ResourceAttributes(string? Namespace = null, string? Verb = null, string? Resource = null);
 
 /// <summary>authorization.k8s.io/v1 NonResourceAttributes.</summary>
 /// <param name="Path">The URL path, for example <c>/metrics</c>.</param>

@@ -14,7 +14,8 @@ public sealed record Pod : ApiObject
 public sealed record PodSpec(
     string? NodeName = null,
     IReadOnlyList<Container>? Containers = null,
-    IReadOnlyList<Toleration>? Tolerations = null);
+    IReadOnlyList<Toleration>? Tolerations = null,
+    string? ServiceAccountName = null);
 
 /// <summary>core/v1 Pod <c>spec.tolerations[]</c>.</summary>
 /// <param name="Key">The taint key to match, or null to match every key.</param>

@@ -6,6 +6,7 @@ public enum AddressHealthReason
     FamilyMissing,
     StatusWriterConflict,
     AddressReservedInSubnet,
+    AddressIsVip,
     DuplicateAllocation,
 }
 
@@ -33,6 +34,9 @@ public static class AddressHealthReasons
         AddressHealthReason.AddressReservedInSubnet => (
             "The Service's IP is the network, broadcast or subnet-router anycast address of a node's subnet, so some "
             + "clients cannot reach it.",
+            "Request another IP with the metallb.io/loadBalancerIPs annotation."),
+        AddressHealthReason.AddressIsVip => (
+            "The Service's IP is also the API server's virtual IP, so two nodes may announce it.",
             "Request another IP with the metallb.io/loadBalancerIPs annotation."),
         AddressHealthReason.DuplicateAllocation => (
             "Two Services have the same address but are not allowed to share it.",

@@ -69,6 +69,12 @@ internal sealed class AddressRules : HealthRules
         if (!cluster.HostsByAddress.TryGetValue(address.Address, out var host)
             || address.Services.All(IsOverwrittenByOtherController))
             return null;
+        if (host.Kind == HostAddressKind.Vip)
+        {
+            return AddressHealthReason.AddressIsVip.ToFinding(
+                DiagnosticEffect.Degraded, CauseRank.Allocation, $"Load balancer IP {host}");
+        }
+
         if (host.Kind == HostAddressKind.Subnet)
         {
             return AddressHealthReason.AddressReservedInSubnet.ToFinding(

@@ -28,13 +28,13 @@ internal sealed class PoolState
     private readonly int[] searchStart = new int[2];
 
     /// <param name="hosts">
-    /// The host addresses inside the pool's larger ranges, sorted by address. Searches for a free address skip them.
+    /// The host addresses that the pool does not allow, sorted by address. Searches for a free address skip them.
     /// </param>
     public PoolState(AddressPool definition, ImmutableArray<HostAddress> hosts)
     {
         Definition = definition;
         this.hosts = hosts;
-        ProtectedHosts = hosts.RemoveAll(host => host.Kind != HostAddressKind.Protected);
+        ProtectedHosts = hosts.RemoveAll(host => !host.IsProtectedIn(definition));
         ranges = [.. definition.Ranges.Select(range => new PoolRange(range, definition.AvoidBuggyIps))];
         foreach (var range in ranges)
         {
@@ -42,9 +42,9 @@ internal sealed class PoolState
             sum = long.MaxValue - sum < range.Capacity ? long.MaxValue : sum + range.Capacity;
         }
 
-        foreach (var (address, _, kind) in hosts)
+        foreach (var (address, _, _) in hosts)
         {
-            if (kind == HostAddressKind.Protected && !IsAvoided(address))
+            if (FindProtectedHost(address) is not null && !IsAvoided(address))
                 protectedCounts[GetFamilyIndex(address.Family)]++;
             ranges[GetRangeIndex(address)].MarkUsed(address);
         }

@@ -141,10 +141,10 @@ internal sealed class PoolTable
     public bool IsWaitingForNamespaceLabels(string namespaceName) =>
         hasNamespaceSelectors && !namespaces.ContainsKey(namespaceName);
 
-    /// <summary>Returns the host addresses in a pool, except for those that the pool names individually.</summary>
+    /// <summary>Returns the host addresses in a pool, except for those that the pool allows.</summary>
     private ImmutableArray<HostAddress> GetHostsInRanges(AddressPool pool, ImmutableArray<HostAddress> reported) =>
         HostAddress.Merge(Configuration.HostAddresses.Concat(reported)
-            .Where(host => pool.Contains(host.Address) && !pool.NamesIndividually(host.Address)));
+            .Where(host => pool.Contains(host.Address) && !host.IsAllowedIn(pool)));
 
     private List<PoolState> FindCandidates(string namespaceName)
     {

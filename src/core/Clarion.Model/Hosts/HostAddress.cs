@@ -7,8 +7,8 @@ namespace Clarion.Model.Hosts;
 public readonly record struct HostAddress(IpAddress Address, string Host, HostAddressKind Kind)
 {
     /// <summary>The sentence that states how to allow a protected address.</summary>
-    public const string HowToAllow = "To allow the address of a node, a gateway or the API server, split the pool's "
-        + "range and list the address individually, as a /32 or /128.";
+    public const string HowToAllow = "To allow the address of a node, a gateway or the API server (but not of "
+        + "clarion vip), split the pool's range and list the address individually, as a /32 or /128.";
 
     /// <summary>
     /// The maximum number of addresses listed in a message. A longer list would be truncated in an Event.
@@ -23,11 +23,11 @@ public readonly record struct HostAddress(IpAddress Address, string Host, HostAd
     /// <summary>States the risk of assigning the address to a Service.</summary>
     public string DescribeRisk() => $"{this}, so a Service with this IP can intercept traffic to that host";
 
-    /// <summary>
-    /// Returns whether a pool that contains the address refuses to assign it. Naming an address individually allows it.
-    /// </summary>
-    public bool IsProtectedIn(AddressPool pool) =>
-        Kind == HostAddressKind.Protected && !pool.NamesIndividually(Address);
+    /// <summary>Returns whether a pool that contains the address refuses to assign it.</summary>
+    public bool IsProtectedIn(AddressPool pool) => Kind <= HostAddressKind.Protected && !IsAllowedIn(pool);
+
+    /// <summary>Returns whether a pool allows the address by naming it individually.</summary>
+    public bool IsAllowedIn(AddressPool pool) => Kind != HostAddressKind.Vip && pool.NamesIndividually(Address);
 
     /// <summary>Sorts entries by address, and keeps the first entry of the most important kind for each.</summary>
     public static ImmutableArray<HostAddress> Merge(IEnumerable<HostAddress> hosts)
@@ -77,6 +77,11 @@ public readonly record struct HostAddress(IpAddress Address, string Host, HostAd
 /// <summary>Determines how a host address inside a larger range is assigned. Earlier kinds take precedence.</summary>
 public enum HostAddressKind
 {
+    /// <summary>
+    /// The address of <c>clarion vip</c>. No pool can allow it, because a speaker and an agent would both announce it.
+    /// </summary>
+    Vip,
+
     /// <summary>
     /// A node's InternalIP, a gateway or an address of the API server. It is never assigned, because a tenant could
     /// intercept the cluster's own traffic with it.

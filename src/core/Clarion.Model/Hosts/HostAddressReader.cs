@@ -28,6 +28,11 @@ public static class HostAddressReader
         return HostAddress.Merge(nodeHosts.Concat(apiServerHosts));
     }
 
+    /// <summary>Adds the addresses of <c>clarion vip</c> to host addresses, and sorts the result.</summary>
+    public static ImmutableArray<HostAddress> AddVips(IEnumerable<HostAddress> hosts, IEnumerable<IpAddress> vips) =>
+        HostAddress.Merge(hosts.Concat(
+            vips.Select(vip => new HostAddress(vip, $"{ApiServer} as its virtual IP", HostAddressKind.Vip))));
+
     /// <summary>Returns the InternalIPs and ExternalIPs of a node, or nothing if the node is null.</summary>
     public static IEnumerable<HostAddress> Read(Node? node)
     {

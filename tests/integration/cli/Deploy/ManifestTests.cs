@@ -44,7 +44,13 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
     {
         await server.RunKubectlAsync("apply", "-k", "deploy/manifests");
         await server.RunKubectlAsync("apply", "-k", "tests/integration/cli/Deploy/Examples/other-namespace");
-        Assert.Equal(NamespacedObjects.Order(), (await ListObjectsAsync("load-balancer")).Order());
+        // Kustomize also moves the objects for kube-system, whose names must not collide with the others.
+        string[] moved =
+        [
+            "role.rbac.authorization.k8s.io/clarion-vip-reader",
+            "rolebinding.rbac.authorization.k8s.io/clarion-vip-reader",
+        ];
+        Assert.Equal(NamespacedObjects.Concat(moved).Order(), (await ListObjectsAsync("load-balancer")).Order());
         Assert.Equal("load-balancer", await server.RunKubectlAsync(
             "get", "validatingwebhookconfiguration/metallb-webhook-configuration", "-o",
             "jsonpath={.webhooks[0].clientConfig.service.namespace}"));

@@ -35,6 +35,8 @@ public sealed class RbacTests(InstalledCrdsFixture fixture)
     [InlineData("controller", "watch", "discovery.k8s.io", "endpointslices", null, true)]
     [InlineData("controller", "watch", "", "pods", "metallb-system", true)]
     [InlineData("controller", "watch", "", "pods", null, false)]
+    [InlineData("controller", "watch", "", "pods", "kube-system", true)]
+    [InlineData("controller", "get", "", "pods/proxy", "kube-system", false)]
     [InlineData("controller", "patch", "", "pods/status", null, false)]
     [InlineData("speaker", "patch", "", "pods/status", null, false)]
     [InlineData("speaker", "watch", "", "services", null, true)]

@@ -50,9 +50,17 @@ tests:
       - {series: 'clarion_gateway_proxy_stale{proxy="proxy-1", cause="NotConnected"}', values: _x10 1x20}
       - {series: 'clarion_gateway_requests_total{route="a/r", code="2xx"}', values: 0+100x30}
       - {series: 'clarion_gateway_requests_total{route="a/r", code="5xx"}', values: 0+1x9 100+100x20}
+      # The first virtual IP loses its owner, the second gets two, and the third moves to another node.
+      - {series: 'clarion_vip_owner{pod="vip-1", address="192.0.2.21"}', values: 1x9 0x20}
+      - {series: 'clarion_vip_owner{pod="vip-2", address="192.0.2.22"}', values: 1x30}
+      - {series: 'clarion_vip_owner{pod="vip-3", address="192.0.2.22"}', values: 0x9 1x20}
+      - {series: 'clarion_vip_owner{pod="vip-4", address="192.0.2.23"}', values: 1x9 0x20}
+      - {series: 'clarion_vip_owner{pod="vip-5", address="192.0.2.23"}', values: 0x9 1x20}
+      - {series: 'clarion_vip_problems{pod="vip-1", address="192.0.2.21"}', values: 0x9 2x20}
+      - {series: 'clarion_vip_problems{pod="vip-4", address="192.0.2.23"}', values: 0x30}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 9m, exp_samples: []}
-      - expr: group by (alertname, pod, pool, peer, ip) (ALERTS{alertstate="firing"})
+      - expr: group by (alertname, pod, pool, peer, ip, address) (ALERTS{alertstate="firing"})
         eval_time: 16m
         exp_samples:
           - {value: 1, labels: '{alertname="MetalLBStaleConfig", pod="speaker-2"}'}
@@ -77,6 +85,9 @@ tests:
           - {value: 1, labels: '{alertname="ClarionStableFlowsInactive", pod="controller-1"}'}
           - {value: 1, labels: '{alertname="ClarionProxyStale"}'}
           - {value: 1, labels: '{alertname="ClarionRouteFailing"}'}
+          - {value: 1, labels: '{alertname="ClarionVipOwnerCount", address="192.0.2.21"}'}
+          - {value: 1, labels: '{alertname="ClarionVipOwnerCount", address="192.0.2.22"}'}
+          - {value: 1, labels: '{alertname="ClarionVipProblems", pod="vip-1", address="192.0.2.21"}'}
     alert_rule_test:
       - alertname: MetalLBBGPSessionDown
         eval_time: 16m
@@ -85,3 +96,9 @@ tests:
             exp_annotations:
               description: The BGP session between speaker-2 and peer 10.0.0.1:179 is down. Run `clarion bgp sessions` for details.
               runbook_url: https://github.com/clarion-lb/clarion/blob/main/docs/operations/troubleshooting.md#bgp-session-is-down
+  # A cluster without optional components, such as the agents of the virtual IP, has no alerts.
+  - interval: 1m
+    input_series:
+      - {series: 'clarion_controller_leader{pod="controller-1"}', values: 1x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 16m, exp_samples: []}

@@ -169,13 +169,14 @@ public sealed class DecisionTests
         RandomCluster cluster, Random random, KubernetesClient client)
     {
         var informers = new ControllerInformers(client, RandomCluster.ClarionNamespace, time, NullLogger.Instance);
-        using var configurations = new ConfigurationMonitor(informers.Configuration, time);
+        using var configurations = new ConfigurationMonitor(informers, [], time);
         using var inputSource = new AllocatorEventSource(
             informers, configurations, cluster.LoadBalancerClass, () => { });
         var script = new InformerScript(random);
         script.Add(informers.Services, cluster.Services, cluster.PastServices);
         script.Add(informers.Namespaces, cluster.Namespaces);
         script.Add(informers.SpeakerReports, cluster.Reports);
+        script.Add(informers.VipAgents, []);
         script.Add(informers.Nodes, cluster.Nodes);
         var hostSlices = informers.Configuration.Hosts.EndpointSlices;
         script.Add(

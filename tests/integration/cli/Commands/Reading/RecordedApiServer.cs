@@ -203,11 +203,14 @@ internal sealed class RecordedApiServer : IAsyncDisposable
         if (context.Request.Query[ProxyFailuresView.ObjectParameter]
             .Any(name => name is "HTTPRoute/shop/www" or "Ingress/shop/www (Ingress)"))
             kind = nameof(ProxyFailuresView);
+        var isVipQuery = context.Request.Path.Value.EndsWith(":7948/proxy/status", StringComparison.Ordinal);
+        if (isVipQuery)
+            kind = nameof(Clarion.Vip.VipReport);
         // The "node" field of a recorded view selects the speaker that serves the view. The optional "saidBy" field
         // selects another speaker, to simulate a speaker that reports the wrong node name.
         var view = objects.SingleOrDefault(item => (string)item["kind"]! == kind
             && ((string?)item["saidBy"] ?? (string?)item["node"]) == node);
-        return view is not null && context.Request.Headers["Clarion-Token"] == "a-token"
+        return view is not null && (isVipQuery || context.Request.Headers["Clarion-Token"] == "a-token")
             ? WriteAsync(context, view)
             : FailAsync(context, 503, "ServiceUnavailable", "error trying to reach service: connection refused");
     }

@@ -1,0 +1,66 @@
+using System.Text.Json.Nodes;
+using Clarion.CommandLine;
+
+namespace Clarion.Tests.Integration.Commands.Reading;
+
+/// <summary>Tests how <c>clarion status</c> and <c>clarion warnings</c> show the API server's virtual IP.</summary>
+public sealed class VipOverviewTests
+{
+    [Theory]
+    [InlineData("10.0.0.1", "10.0.0.1", "10.0.0.5 on 10.0.0.1\n", false)]
+    [InlineData("10.0.0.1", "10.0.0.2", "10.0.0.5 on 10.0.0.1 and 10.0.0.2\n", true)]
+    [InlineData("", "", "10.0.0.5 (no owner)\n", true)]
+    public async Task Status_shows_the_owners_that_the_agents_report(
+        string firstOwner, string secondOwner, string expected, bool isProblem)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        AddAgent(api, "n1", firstOwner);
+        AddAgent(api, "n2", secondOwner);
+        var run = await RecordedCli.RunAsync(api, "status");
+        Assert.Contains(expected, run.Output, StringComparison.Ordinal);
+        Assert.Equal(isProblem, run.ExitCode == ExitCode.ProblemFound);
+    }
+
+    [Theory]
+    [InlineData("status")]
+    [InlineData("warnings")]
+    public async Task Problem_of_an_agent_fails_the_command(string command)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        AddAgent(api, "n1", "10.0.0.1", "The key file is missing.");
+        var run = await RecordedCli.RunAsync(api, command);
+        Assert.Contains("The key file is missing.", run.Output, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Owner_is_not_checked_without_a_pod_or_without_access_to_it()
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        AddAgent(api, "n1", "10.0.0.1");
+        api.Forbid("pods/proxy").Modify(
+            "Pod", "controller-5b", pod => pod["spec"]!["containers"]![0]!["args"] = new JsonArray("--vips=192.0.2.9"));
+        var status = JsonNode.Parse((await RecordedCli.RunAsync(api, "status -o json")).Output)!;
+        Assert.Equal(
+            """[{"address":"10.0.0.5","owners":null},{"address":"192.0.2.9","owners":null}]""",
+            status["summary"]!["vips"]!.ToJsonString());
+        Assert.Contains("agent on n1 was not queried", $"{status["notChecked"]}", StringComparison.Ordinal);
+        Assert.Contains("192.0.2.9 was not checked", $"{status["notChecked"]}", StringComparison.Ordinal);
+        Assert.Equal(14, (int)status["pools"]![0]!["used"]!["ipv4"]!["free"]!);
+    }
+
+    private static void AddAgent(RecordedApiServer api, string node, string owner, string problem = "")
+    {
+        api.Add($$"""
+            kind: Pod
+            metadata: {name: vip-{{node}}, namespace: kube-system, labels: {app.kubernetes.io/name: clarion-vip} }
+            spec: {nodeName: {{node}}, containers: [{name: vip, args: [vip, --address=10.0.0.5]}]}
+            status: {phase: Running, conditions: [{type: Ready, status: "True"}]}
+            """);
+        var member = owner.Length > 0 ? $"{{node: {owner}, agent: Running, level: Ready, isOwner: true}}" : "";
+        api.Add($$"""
+            {kind: VipReport, node: {{node}}, addresses: [10.0.0.5], apiPort: 6443, members: [{{member}}], moves: [],
+             keyIds: [], problems: [{{problem}}]}
+            """);
+    }
+}
