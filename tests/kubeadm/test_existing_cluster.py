@@ -90,7 +90,7 @@ class ExistingClusterTests(KubeadmTestCase):
 
     def assert_conflict_is_reported(self):
         problems = [get_status(name)["problems"] for name in self.control_plane]
-        self.assertIn("--ignore-conflicts", str(problems))
+        self.assertIn("another program has added to eth0", str(problems))
 
     def switch_to_systemd(self):
         self.remove_agents("rm /etc/kubernetes/manifests/clarion-vip.yaml")

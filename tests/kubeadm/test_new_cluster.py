@@ -12,6 +12,7 @@ class NewClusterTests(KubeadmTestCase):
         self.restart_kubelet_of_owner()
         self.restart_all_nodes()
         self.rotate_key()
+        self.upgrade_agent_of_owner()
         self.replace_working_node(eventually(self.get_owner), "n4")
         self.replace_working_node(self.control_plane[0], "n5")
         self.upgrade_kubernetes()
@@ -70,6 +71,13 @@ class NewClusterTests(KubeadmTestCase):
                 shell(name, step)
                 eventually(lambda: self.assertNotEqual(previous, get_status(name)["vip"]["keyIds"]))
                 eventually(self.assert_members_are_ready, name)
+        self.verify()
+
+    def upgrade_agent_of_owner(self):
+        owner = eventually(self.get_owner)
+        log(f"upgrading the agent on {owner}")
+        shell(owner, *guide.get_blocks("Upgrade"))
+        self.assertNotEqual(owner, eventually(self.get_owner))
         self.verify()
 
     def replace_failed_node(self, old, new):
