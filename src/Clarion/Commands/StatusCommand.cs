@@ -39,6 +39,8 @@ internal static class StatusCommand
             facts.Add(new Fact("IP health", "health", HealthCells.Summarize(dryRun.Health.Addresses.Values)));
         if (vips.Addresses.Count > 0)
             facts.Add(new Fact("API server VIP", "vips", SummarizeVips(vips)));
+        else if (dryRun.Snapshot.VipAgents.Error is not null)
+            facts.Add(new Fact("API server VIP", "vips", new Cell("not checked (cannot list kube-system pods)", null)));
         if (gateways.Gateways.Count > 0)
             facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(dryRun, gateways)));
         if (gateways.IsIngressEnabled)

@@ -187,16 +187,12 @@ internal sealed class DryRun
     /// Creates the final output section, which lists the failed reads and queries so that partial results do not look
     /// complete.
     /// </summary>
-    public Section CreateNotCheckedSection(params IEnumerable<string> additionalErrors)
+    public Section CreateNotCheckedSection(params IEnumerable<string> additionalErrors) => new TextSection(
+        "notChecked",
+        [.. Snapshot.ReadErrors.Concat(additionalErrors).Select(error => ((Cell)error).WithTone(Tone.Warning))])
     {
-        var errors = Snapshot.ReadErrors.Concat(additionalErrors);
-        if (Snapshot.VipAgents.Error is { } vipError)
-            errors = errors.Append($"The API server's virtual IP, if any, was not checked: {vipError.Message}");
-        return new TextSection("notChecked", [.. errors.Select(error => ((Cell)error).WithTone(Tone.Warning))])
-        {
-            Title = "Not checked",
-        };
-    }
+        Title = "Not checked",
+    };
 
     /// <summary>Creates the line that states the limits of a report. It is empty if the report has a problem.</summary>
     public static Section CreateUntestedPathSection(bool hasProblem)

@@ -15,6 +15,8 @@ namespace Clarion.Inspection;
 /// </summary>
 internal sealed class VipReader(ClusterSession session, DryRun dryRun)
 {
+    private const string ControlPlaneLabel = "node-role.kubernetes.io/control-plane";
+
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
 
     private readonly List<Diagnostic> findings = [];
@@ -23,6 +25,12 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
     public async Task<VipView> ReadAsync(CancellationToken cancellationToken)
     {
         var agents = dryRun.Snapshot.VipAgents;
+
+        // The permission is optional, and most clusters have no agents, so only the summary mentions its absence.
+        if (agents.Error is { Reason: not ApiErrorReason.Forbidden } error)
+            notChecked.Add($"The API server's virtual IP, if any, was not checked: {error.Message}");
+        if (agents.Items.Count > 0)
+            FindNodesWithoutAgent();
         var results = await Task.WhenAll(agents.Items.Select(pod => QueryAsync(pod, cancellationToken)));
         var reports = new List<(Pod Pod, VipReport Report)>();
         foreach (var (pod, result) in agents.Items.Zip(results))
@@ -40,6 +48,18 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
         }
 
         return new VipView(addresses, findings, notChecked);
+    }
+
+    /// <summary>Reports what the agents cannot know. It is a warning, because an agent may run under systemd.</summary>
+    private void FindNodesWithoutAgent()
+    {
+        var nodes = dryRun.Snapshot.Nodes.Items
+            .Where(node => node.Metadata.Labels?.ContainsKey(ControlPlaneLabel) == true)
+            .Select(node => node.Metadata.Name)
+            .Where(name => dryRun.Snapshot.VipAgents.Items.All(pod => pod.Spec.NodeName != name));
+        findings.AddRange(nodes.Select(name => Finding.Create(
+            DiagnosticSeverity.Warning, FindingReason.VipProblem, new ObjectId("Node", name),
+            $"Control-plane node {name} has no clarion-vip pod, so the virtual IP cannot fail over to it")));
     }
 
     private Task<ApiResult<VipReport>> QueryAsync(Pod pod, CancellationToken cancellationToken)

@@ -111,7 +111,12 @@ public sealed class ControllerComponent : IDisposable
             if (unsyncedReasons.Count > 0)
                 return string.Join("; ", unsyncedReasons);
             if (configurations.Current is null)
-                return "waiting for the initial sync";
+            {
+                return informers.VipAgents.IsSynced
+                    ? "waiting for the initial sync"
+                    : DescribeUnsynced(informers.VipAgents);
+            }
+
             return cacheSync.LastError is { } error ? $"waiting for the list of all Services: {error}" : null;
         }
     }

@@ -33,7 +33,10 @@ internal sealed class ControllerInformers
         ControllerPods = new Informer<Pod>(
             client, Kinds.Pod, ownScope with { LabelSelector = Labels.ControllerPodSelector }, time, logger);
         VipAgents = new Informer<Pod>(
-            client, Kinds.Pod, new InformerScope(VipPods.Namespace, VipPods.Selector), time, logger);
+            client, Kinds.Pod, new InformerScope(VipPods.Namespace, VipPods.Selector), time, logger)
+        {
+            ForbiddenBackoff = new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(2)),
+        };
         SpeakerReports = new Informer<SpeakerReport>(client, Kinds.SpeakerReport, ownScope, time, logger);
         SpeakerReports.SetTransform(new ObjectCompactor().Compact);
         GossipSecret = new Informer<Secret>(

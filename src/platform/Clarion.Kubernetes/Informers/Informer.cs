@@ -63,6 +63,9 @@ public sealed class Informer<T>(
     /// <summary>Gets an immutable snapshot of the cached objects.</summary>
     public Store<T> Store => Cache.Store;
 
+    /// <summary>The retry delays after a 403 for an optional permission, which must not fill the audit log.</summary>
+    public Backoff? ForbiddenBackoff { get; init; }
+
     internal InformerCache<T> Cache { get; } = new(kind);
 
     private string? FieldSelector => isFieldSelectorUnsupported ? null : scope.FieldSelector;
@@ -303,6 +306,8 @@ public sealed class Informer<T>(
         if (error.Reason != ApiErrorReason.TooManyRequests)
             resourceVersion = null;
         var jitter = client.Jitter.Next();
+        if (error.Reason == ApiErrorReason.Forbidden && ForbiddenBackoff is { } backoff)
+            return backoff.GetDelay(consecutiveFailures++, jitter);
         return error.Reason == ApiErrorReason.KindNotServed
             ? ClientLimits.MissingCrdBackoff.GetDelay(missingCrdAttempts++, jitter)
             : error.GetRetryDelay(consecutiveFailures++, jitter);

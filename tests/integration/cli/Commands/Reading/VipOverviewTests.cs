@@ -49,6 +49,16 @@ public sealed class VipOverviewTests
         Assert.Equal(14, (int)status["pools"]![0]!["used"]!["ipv4"]!["free"]!);
     }
 
+    [Fact]
+    public async Task Control_plane_node_without_an_agent_is_reported()
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        AddAgent(api, "n1", "10.0.0.1");
+        api.Add("{kind: Node, metadata: {name: cp2, labels: {node-role.kubernetes.io/control-plane: ''}}}");
+        var run = await RecordedCli.RunAsync(api, "warnings");
+        Assert.Contains("cp2 has no clarion-vip pod", run.Output, StringComparison.Ordinal);
+    }
+
     private static void AddAgent(RecordedApiServer api, string node, string owner, string problem = "")
     {
         api.Add($$"""
