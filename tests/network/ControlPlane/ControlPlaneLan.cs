@@ -8,18 +8,22 @@ namespace Clarion.Tests.Network.ControlPlane;
 /// <summary>
 /// Runs control-plane nodes with real API servers. A further machine is their switch, gateway, etcd and client.
 /// </summary>
+/// <remarks>The nodes reach etcd through separate links, so that a fault of the LAN leaves them Ready.</remarks>
 internal sealed class ControlPlaneLan : IAsyncDisposable
 {
     public const string Vip = "10.9.0.100";
     public const string Vip6 = "2001:db8::100";
+    public const string DualStack = $"--address {Vip} --address {Vip6}";
 
-    private const string EtcdUrl = "http://10.9.0.254:2379";
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+    private const string RemoveVips = $"ip address flush to {Vip}/30 && ip address flush to {Vip6}";
+    private const string Forwarding = "net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1";
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-vip-");
     private readonly List<NamespacedProcess> processes = [];
     private LabLan? lan;
+    private int clientCount;
 
     public LabNode Hub => lan!.Client;
 
@@ -29,25 +33,33 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
 
     public Dictionary<LabNode, NamespacedProcess> Agents { get; } = [];
 
+    public NamespacedProcess Etcd { get; private set; } = null!;
+
+    public string Folder => folder.FullName;
+
     public string KeyFile => $"{folder}/vip.key";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public static string CreateKey() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+
+    public string GetAddress(LabNode node) => $"10.9.0.{GetNumber(node)}";
+
+    public string GetMac(LabNode node) => $"02:00:00:00:00:0{GetNumber(node)}";
+
+    /// <summary>Returns the name of the node's switch port.</summary>
+    public string GetPort(LabNode node) => $"p{GetNumber(node)}";
 
     public async Task ConnectAsync(int nodeCount)
     {
         lan = await LabLan.CreateUnconnectedAsync();
         await Hub.RunShellAsync("ip link add eth0 up address 02:00:00:00:00:fe type bridge && ip link set lo up");
         await Hub.AssignAddressesAsync(254);
-        await File.WriteAllTextAsync(KeyFile, Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)), Cancellation);
+        await File.WriteAllTextAsync(KeyFile, CreateKey(), Cancellation);
         for (var number = 1; number <= nodeCount; number++)
         {
-            var node = await lan.AddMachineAsync($"cp{number}");
-            await node.ConnectAsync(
-                "eth0", $"02:00:00:00:00:0{number}", Hub, $"p{number}", $"02:00:00:00:01:0{number}");
-            await Hub.RunIpAsync($"link set p{number} master eth0");
-            await node.AssignAddressesAsync(number);
-            await node.RunShellAsync("ip link set lo up && ip route add default via 10.9.0.254");
-            Nodes.Add(node);
+            Nodes.Add(await lan.AddMachineAsync($"cp{number}"));
+            await AttachAsync(Nodes[^1]);
         }
     }
 
@@ -59,20 +71,73 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
         using var key = RSA.Create(2048);
         await File.WriteAllTextAsync($"{folder}/sa.key", key.ExportRSAPrivateKeyPem(), Cancellation);
         await File.WriteAllTextAsync($"{folder}/tokens.csv", "admin,admin,1,system:masters\n", Cancellation);
-        Start(Hub, $"{tools}/etcd --data-dir {folder}/etcd --unsafe-no-fsync --listen-client-urls {EtcdUrl} "
-            + $"--advertise-client-urls {EtcdUrl}");
+        Etcd = Start(Hub, $"{tools}/etcd --data-dir {folder}/etcd --unsafe-no-fsync "
+            + "--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://127.0.0.1:2379");
         foreach (var node in Nodes)
         {
-            ApiServers[node] = Start(node, $"{tools}/kube-apiserver --etcd-servers={EtcdUrl} --cert-dir={folder} "
-                + $"--authorization-mode=RBAC --token-auth-file={folder}/tokens.csv --service-account-issuer=test "
-                + $"--service-account-key-file={folder}/sa.key --service-account-signing-key-file={folder}/sa.key");
-            await WaitForKubectlAsync($"10.9.0.{Nodes.IndexOf(node) + 1}", "get --raw /readyz");
+            var number = GetNumber(node);
+            await Hub.RunShellAsync($"ip link add etcd{number} up type veth peer name etcd netns {node.Name} "
+                + $"&& ip address add 10.7.{number}.254/24 dev etcd{number}");
+            await node.RunShellAsync($"ip link set etcd up && ip address add 10.7.{number}.1/24 dev etcd");
+        }
+
+        await RepairApiServersAsync();
+    }
+
+    /// <summary>Resumes or starts each API server, and waits until it is ready.</summary>
+    public async Task RepairApiServersAsync()
+    {
+        foreach (var node in Nodes)
+        {
+            if (ApiServers.TryGetValue(node, out var server) && processes.Contains(server))
+                server.Resume();
+            else
+                ApiServers[node] = StartApiServer(node);
+            await WaitForKubectlAsync(GetAddress(node), "get --raw /readyz");
         }
     }
 
-    public NamespacedProcess StartAgent(LabNode node, string options = $"--address {Vip} --address {Vip6}")
+    /// <summary>Undoes all faults, and kills all processes except etcd and the API servers.</summary>
+    public async Task ResetAsync()
     {
-        Agents[node] = Start(node, $"{SourceTree.Program} vip --key-file {KeyFile} {options}");
+        foreach (var process in processes.Except([Etcd, .. ApiServers.Values]).ToList())
+            await KillAsync(process);
+        Etcd.Resume();
+        await Hub.RunShellAsync(
+            $"{RemoveVips} && nft flush ruleset && ip neighbor flush all && sysctl -q {Forwarding}");
+        foreach (var node in Nodes)
+        {
+            await node.RunShellAsync(
+                $"{RemoveVips} && nft flush ruleset && ip link delete eth0 && sysctl -q {Forwarding}");
+            await AttachAsync(node);
+        }
+
+        await RepairApiServersAsync();
+    }
+
+    /// <summary>Adds a machine in a new subnet behind the hub or, like a pod, behind a node.</summary>
+    public async Task<LabNode> AddClientAsync(LabNode router)
+    {
+        var number = ++clientCount;
+        var client = await lan!.AddMachineAsync($"client{number}");
+        await router.RunShellAsync($"ip link add veth{number} up type veth peer name eth0 netns {client.Name} "
+            + $"&& ip address add 10.6.{number}.1/24 dev veth{number} "
+            + $"&& ip address add fd06:{number}::1/64 dev veth{number} nodad");
+        await client.RunShellAsync($"ip link set eth0 up && ip address add 10.6.{number}.2/24 dev eth0 "
+            + $"&& ip address add fd06:{number}::2/64 dev eth0 nodad "
+            + $"&& ip route add default via 10.6.{number}.1 && ip route add default via fd06:{number}::1");
+        return client;
+    }
+
+    public NamespacedProcess StartApiServer(LabNode node, string options = "--secure-port=6443") => Start(
+        node,
+        $"{TestTools.Folder}/kube-apiserver --etcd-servers=http://10.7.{GetNumber(node)}.254:2379 --cert-dir={folder} "
+        + $"--authorization-mode=RBAC --token-auth-file={folder}/tokens.csv --service-account-issuer=test "
+        + $"--service-account-key-file={folder}/sa.key --service-account-signing-key-file={folder}/sa.key {options}");
+
+    public NamespacedProcess StartAgent(LabNode node, string options = DualStack, string? keyFile = null)
+    {
+        Agents[node] = Start(node, $"{SourceTree.Program} vip --key-file {keyFile ?? KeyFile} {options}");
         return Agents[node];
     }
 
@@ -87,14 +152,24 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
         }
     }
 
-    /// <summary>Cuts the link first, so that nothing informs the peers or the clients.</summary>
     public async Task PowerOffAsync(LabNode node)
     {
-        await node.RunIpAsync("link set eth0 down");
-        await KillAsync(Agents[node]);
+        await CrashAsync(node);
         await KillAsync(ApiServers[node]);
-        await node.RunIpAsync("address flush dev lo");
     }
+
+    /// <summary>
+    /// Looks like a power loss to all other machines, but keeps the API server for the next test. The link is cut
+    /// first, so that nothing informs the peers or the clients.
+    /// </summary>
+    public async Task CrashAsync(LabNode node)
+    {
+        await Hub.RunIpAsync($"link set {GetPort(node)} down");
+        await KillAsync(Agents[node]);
+        await node.RunShellAsync(RemoveVips);
+    }
+
+    public Task PlugInAsync(LabNode node) => Hub.RunIpAsync($"link set {GetPort(node)} up");
 
     public async Task KillAsync(NamespacedProcess process)
     {
@@ -139,6 +214,17 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
         if (lan is not null)
             await lan.DisposeAsync();
         folder.Delete(recursive: true);
+    }
+
+    private int GetNumber(LabNode node) => Nodes.IndexOf(node) + 1;
+
+    private async Task AttachAsync(LabNode node)
+    {
+        await node.ConnectAsync("eth0", GetMac(node), Hub, GetPort(node), $"02:00:00:00:01:0{GetNumber(node)}");
+        await Hub.RunIpAsync($"link set {GetPort(node)} master eth0");
+        await node.AssignAddressesAsync(GetNumber(node));
+        await node.RunShellAsync(
+            "ip link set lo up && ip route add default via 10.9.0.254 && ip route add default via 2001:db8::254");
     }
 
     private NamespacedProcess Start(LabNode node, string command)

@@ -2,7 +2,7 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Layer2;
 
-/// <summary>Runs keepalived (VRRP) on a machine, where it takes 10.9.0.200 after half a second.</summary>
+/// <summary>Runs keepalived (VRRP) on a machine. By default, it takes 10.9.0.200 after half a second.</summary>
 internal sealed class Keepalived : IAsyncDisposable
 {
     private readonly DirectoryInfo folder;
@@ -14,10 +14,11 @@ internal sealed class Keepalived : IAsyncDisposable
         this.process = process;
     }
 
-    public static async Task<Keepalived> StartAsync(LabNode machine)
+    public static async Task<Keepalived> StartAsync(
+        LabNode machine, string address = "10.9.0.200/24", string intervalSeconds = "0.1")
     {
         var folder = Directory.CreateTempSubdirectory("clarion-keepalived-");
-        await File.WriteAllTextAsync($"{folder}/conf", """
+        await File.WriteAllTextAsync($"{folder}/conf", $$"""
             global_defs {
               vrrp_version 3
             }
@@ -25,10 +26,10 @@ internal sealed class Keepalived : IAsyncDisposable
               interface eth0
               virtual_router_id 7
               priority 200
-              advert_int 0.1
+              advert_int {{intervalSeconds}}
               garp_master_delay 1
               virtual_ipaddress {
-                10.9.0.200/24
+                {{address}}
               }
             }
             """);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Lab.Networks;
+using Clarion.Linux.Links;
 
 namespace Clarion.Tests.Network.Topology;
 
@@ -39,6 +40,10 @@ internal sealed class LabNode(Machine machine)
         await RunIpAsync($"address add 10.9.0.{number}/24 dev eth0");
         await RunIpAsync($"address add 2001:db8::{number}/64 dev eth0 nodad");
     }
+
+    /// <summary>Returns whether any interface has the address, without the cost of starting a process.</summary>
+    public Task<bool> HasAddressAsync(string address) =>
+        machine.RunAsync(() => KernelAddressTable.Read().Any(entry => entry.Address.ToString() == address));
 
     /// <summary>Opens a TCP socket in the namespace, in the family of the given address.</summary>
     public Task<Socket> OpenSocketAsync(IPAddress address) =>

@@ -77,6 +77,13 @@ internal sealed class NamespacedProcess : IAsyncDisposable
         return consumedLines.Count(line => line.Contains(text, StringComparison.Ordinal));
     }
 
+    /// <summary>Returns all output lines so far.</summary>
+    public List<string> GetLines()
+    {
+        DrainLines();
+        return [.. consumedLines];
+    }
+
     /// <summary>Returns the total CPU time that the process has used.</summary>
     public TimeSpan GetCpuTime()
     {

@@ -1,11 +1,12 @@
 using System.Net.NetworkInformation;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Packets;
+using Clarion.Membership.Wire;
 using Clarion.Primitives;
 
 namespace Clarion.LabHost;
 
-/// <summary>Prints each ARP or IPv6 frame received on an interface, in the format <c>frame HEX</c>.</summary>
+/// <summary>Prints each ARP, gossip or IPv6 frame received on an interface, as <c>frame HEX</c>.</summary>
 internal static class ListenCommand
 {
     /// <summary>A filter that accepts all IPv6 frames. The tests select the frames that they need.</summary>
@@ -14,7 +15,12 @@ internal static class ListenCommand
 
     public static async Task<int> RunAsync(string interfaceName, string protocol)
     {
-        var filter = protocol == "arp" ? PacketFilter.Arp : AllIpv6Filter;
+        var filter = protocol switch
+        {
+            "arp" => PacketFilter.Arp,
+            "gossip" => PacketFilter.CreateForEtherType(GossipFrame.EtherType),
+            _ => AllIpv6Filter,
+        };
         if (!PacketSocket.TryOpen(GetInterfaceIndex(interfaceName), filter, out var socket, out var failure)
             || !SocketPoller.TryOpen(out var poller, out failure))
             throw new IOException(failure.ToString());

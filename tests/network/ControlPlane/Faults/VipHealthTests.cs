@@ -1,0 +1,152 @@
+using System.Net;
+using System.Net.Sockets;
+using Clarion.Tests.Network.Topology;
+
+namespace Clarion.Tests.Network.ControlPlane.Faults;
+
+/// <summary>Tests which faults of the API servers and of etcd move the VIP.</summary>
+public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(shared)
+{
+    [Fact]
+    public async Task An_API_server_that_is_cut_off_from_etcd_loses_the_VIP_and_its_clients()
+    {
+        var first = await StartAsync();
+        using var watches = new IdleWatches();
+        await watches.OpenAsync(Lan.Hub);
+
+        await AssertMovesAsync(1, async () =>
+        {
+            await CutOffFromEtcdAsync(first);
+            var second = await WaitForServiceAsync(except: first);
+            await watches.WaitForResetAsync();
+            await WaitForProblemAsync(second, Lan.GetAddress(first), "Degraded");
+            await RemoveFiltersAsync(first);
+            await WaitForRecoveryAsync();
+        });
+    }
+
+    [Fact]
+    public async Task Slow_or_frozen_etcd_and_an_overload_of_all_API_servers_move_nothing()
+    {
+        var owner = await StartAsync();
+        await ObserveAsync();
+
+        await AssertNoMoveAsync(async () =>
+        {
+            await StallAsync(Lan.Etcd, seconds: 2);
+            Lan.Etcd.Pause();
+            await ObserveAsync();
+            await WaitForProblemAsync(owner, Lan.GetAddress(owner), "Degraded");
+            Lan.Etcd.Resume();
+            await ObserveAsync();
+
+            await Task.WhenAll(Lan.Nodes.Select(node => StallAsync(Lan.ApiServers[node], node == owner ? 5 : 4)));
+            await WaitForRecoveryAsync();
+        });
+    }
+
+    [Fact]
+    public async Task A_flapping_API_server_causes_one_move()
+    {
+        var first = await StartAsync();
+
+        await AssertMovesAsync(1, async () =>
+        {
+            for (var flap = 0; flap < 4; flap++)
+            {
+                await RefuseConnectionsAsync(first);
+                await WaitForProblemAsync(first, Lan.GetAddress(first), "Down");
+                await RemoveFiltersAsync(first);
+                await WaitForRecoveryAsync();
+            }
+
+            await ObserveAsync();
+        });
+    }
+
+    [Fact]
+    public async Task The_owner_keeps_the_VIP_while_all_API_servers_are_down_and_the_first_to_return_gets_it()
+    {
+        var owner = await StartAsync();
+        await AssertNoMoveAsync(async () =>
+        {
+            foreach (var node in GetOthers(owner).Append(owner))
+            {
+                await RefuseConnectionsAsync(node);
+                await WaitForProblemAsync(owner, Lan.GetAddress(node), "Down");
+            }
+
+            await ObserveAsync();
+        });
+
+        await RemoveFiltersAsync(GetOthers(owner)[0]);
+
+        Assert.Equal(GetOthers(owner)[0], await WaitForServiceAsync(except: owner));
+    }
+
+    [Fact]
+    public async Task A_closed_required_port_moves_the_VIP()
+    {
+        using var listener1 = await ListenAsync(Lan.Nodes[0]);
+        using var listener2 = await ListenAsync(Lan.Nodes[1]);
+        using var listener3 = await ListenAsync(Lan.Nodes[2]);
+        Socket[] listeners = [listener1, listener2, listener3];
+        var first = await StartAsync($"{ControlPlaneLan.DualStack} --require-port 9345");
+
+        await AssertMovesAsync(1, async () =>
+        {
+            listeners[Lan.Nodes.IndexOf(first)].Close();
+            await WaitForServiceAsync(except: first);
+            await WaitForProblemAsync(first, "9345");
+            using var reopened = await ListenAsync(first);
+            await WaitForRecoveryAsync();
+        });
+    }
+
+    [Fact]
+    public async Task Status_401_counts_as_Ready_with_a_warning_until_the_client_certificate_appears()
+    {
+        var first = Lan.Nodes[0];
+        var path = $"{Lan.Folder}/kubelet";
+        await first.RunShellAsync("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "
+            + $"-keyout {path}.key -out {path}.ca -subj /O=system:nodes/CN=system:node:cp1");
+        Lan.StartApiServer(first, $"--secure-port=6444 --anonymous-auth=false --client-ca-file={path}.ca");
+        await Lan.WaitForKubectlAsync(Lan.GetAddress(first), "get --raw /readyz --server https://10.9.0.1:6444");
+        Lan.StartAgent(
+            first,
+            $"{ControlPlaneLan.DualStack} --api-port 6444 --client-certificate {path}.crt --client-key {path}.key");
+        await WaitForServiceAsync();
+        GetOthers(first).ForEach(node => Lan.StartAgent(node));
+        await WaitForProblemAsync(first, "401");
+        await CutOffFromEtcdAsync(first);
+        await AssertNoMoveAsync(() => ObserveAsync());
+
+        File.Copy($"{path}.ca", $"{path}.crt");
+
+        await WaitForServiceAsync(except: first);
+        await RemoveFiltersAsync(first);
+        await WaitForRecoveryAsync();
+    }
+
+    private static Task RefuseConnectionsAsync(LabNode node) =>
+        FilterAsync(node, "input", "tcp dport 6443 reject with tcp reset");
+
+    private static async Task StallAsync(NamespacedProcess process, int seconds)
+    {
+        for (var stall = 0; stall < 3; stall++)
+        {
+            process.Pause();
+            await ObserveAsync(seconds);
+            process.Resume();
+            await ObserveAsync(1);
+        }
+    }
+
+    private static async Task<Socket> ListenAsync(LabNode node)
+    {
+        var socket = await node.OpenSocketAsync(IPAddress.Any);
+        socket.Bind(new IPEndPoint(IPAddress.Any, 9345));
+        socket.Listen();
+        return socket;
+    }
+}
