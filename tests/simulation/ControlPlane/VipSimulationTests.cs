@@ -190,6 +190,37 @@ public sealed class VipSimulationTests
     }
 
     [Fact]
+    public void A_node_that_can_only_send_is_replaced_and_does_not_outrank_a_Degraded_owner()
+    {
+        for (var seed = 0; seed < 20; seed++)
+        {
+            var network = new VirtualControlPlane(seed, nodeCount: 2 + (seed % 4));
+            network.Run(network.Random.NextDouble());
+            var first = network.Owner;
+            var others = network.Agents.FindAll(agent => agent != first);
+
+            first.CanReceive = false;
+            network.Run(3);
+            var second = Assert.Single(others, agent => agent.HasAddress);
+
+            others.ForEach(agent => agent.ApiServer = ReadyzResult.Failed);
+            network.Run(10);
+            Assert.True(second.HasAddress, $"Seed {seed}");
+
+            others.ForEach(Repair);
+            network.Run(1);
+            second.Terminate();
+            second.Start();
+            network.Run(5);
+            var third = Assert.Single(others, agent => agent.HasAddress);
+
+            first.CanReceive = true;
+            network.Run(3);
+            Assert.Contains(network.Owner, new[] { first, third });
+        }
+    }
+
+    [Fact]
     public void A_node_that_was_isolated_does_not_take_the_VIP_from_the_others()
     {
         var network = new VirtualControlPlane { HasGateway = false };

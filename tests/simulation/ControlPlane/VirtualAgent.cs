@@ -28,6 +28,8 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public bool HasCarrier { get; set; } = true;
 
+    public bool CanReceive { get; set; } = true;
+
     public bool IsFrozen { get; set; }
 
     public bool IsRunning => protocol is not null && !IsFrozen;
@@ -73,6 +75,8 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
         if (protocol is null || IsFrozen)
             return;
         var now = network.Now;
+        if (!CanReceive)
+            inbox.Clear();
         while (inbox.TryDequeue(out var deliver))
             deliver();
         if (now >= nextCheckAt)

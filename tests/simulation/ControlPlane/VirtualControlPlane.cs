@@ -47,7 +47,7 @@ internal sealed class VirtualControlPlane
     public VirtualAgent Owner => Assert.Single(Agents, agent => agent.HasAddress);
 
     public bool Delivers(VirtualAgent from, VirtualAgent to) =>
-        to.IsPoweredOn && !Cuts.Contains((from, to)) && Random.NextDouble() >= LossRate;
+        to.IsPoweredOn && to.CanReceive && !Cuts.Contains((from, to)) && Random.NextDouble() >= LossRate;
 
     public void Isolate(VirtualAgent agent) =>
         Cuts.UnionWith(Agents.SelectMany(other => new[] { (agent, other), (other, agent) }));

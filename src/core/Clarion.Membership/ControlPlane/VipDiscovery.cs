@@ -78,13 +78,16 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
         }
     }
 
-    /// <summary>Applies the failure detector's new verdicts. An agent's next hello overrules a verdict.</summary>
+    /// <summary>
+    /// Applies the failure detector's verdicts. An agent's next hello overrules a verdict, unless the agent is
+    /// isolated: a node that can only send cannot serve clients.
+    /// </summary>
     public void Update(MembershipState current, Instant now)
     {
         foreach (var (node, entry) in agents)
         {
             entry.HasFailed |= current.Members.GetValueOrDefault(node) == MemberStatus.Gone
-                && membership.Members.GetValueOrDefault(node) != MemberStatus.Gone;
+                && (membership.Members.GetValueOrDefault(node) != MemberStatus.Gone || entry.Hello.Status.IsIsolated);
             if (now - entry.ReceivedAt >= AgentLifetime)
                 agents.Remove(node);
         }

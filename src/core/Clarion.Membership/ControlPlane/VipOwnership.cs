@@ -68,6 +68,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         Status = Status with
         {
             Health = health,
+            IsIsolated = isIsolated,
             SeesOwner = owners.Count > 0,
             IsInService = Status.IsInService
                 || active.Exists(peer => peer.Status.IsInService && peer.Status.Settings == Status.Settings),

@@ -37,6 +37,9 @@ public readonly record struct VipStatus(ApiServerHealth Health)
     /// <summary>Whether the agent has a problem that only it can observe, such as an address conflict.</summary>
     public bool HasProblem { get; init; }
 
+    /// <summary>Whether no peer or gateway responds to the agent, although its messages may still arrive.</summary>
+    public bool IsIsolated { get; init; }
+
     /// <summary>Why the agent last took or released the VIP, as a clause for people, or null if it never did.</summary>
     public string? Explanation { get; init; }
 
@@ -48,7 +51,7 @@ public readonly record struct VipStatus(ApiServerHealth Health)
 /// <param name="Silence">The time since its last hello message.</param>
 public readonly record struct VipPeer(NodeName Node, VipStatus Status, TimeSpan Silence)
 {
-    /// <summary>Whether the failure detector has declared the node dead since its last hello message.</summary>
+    /// <summary>Whether the failure detector has declared the node dead, and no hello has overruled that.</summary>
     public bool HasFailed { get; init; }
 
     /// <summary>Whether the status is current.</summary>

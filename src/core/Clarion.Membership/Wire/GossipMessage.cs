@@ -227,6 +227,7 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteByte(Convert.ToByte(Status.IsInService));
             writer.WriteByte(Convert.ToByte(Status.IsStopped));
             writer.WriteByte(Convert.ToByte(Status.HasProblem));
+            writer.WriteByte(Convert.ToByte(Status.IsIsolated));
             writer.WriteUInt64(Status.Epoch);
             writer.WriteOptionalText(Status.Explanation);
             writer.WriteOptionalText(Status.Settings);

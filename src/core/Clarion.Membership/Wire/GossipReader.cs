@@ -114,6 +114,7 @@ public ref struct GossipReader
             IsInService = reader.ReadByte() != 0,
             IsStopped = reader.ReadByte() != 0,
             HasProblem = reader.ReadByte() != 0,
+            IsIsolated = reader.ReadByte() != 0,
             Epoch = reader.ReadUInt64(),
             Explanation = ReadOptionalText(),
             Settings = ReadOptionalText(),
