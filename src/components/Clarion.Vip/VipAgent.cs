@@ -179,6 +179,7 @@ public sealed class VipAgent
     {
         hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
+        announcer.IsMuted = protocol.IsMuted;
         holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
         SendHellos(gossip);
 
@@ -186,6 +187,8 @@ public sealed class VipAgent
             announcer.Reannounce(options.Addresses);
         if (protocol.ConsumeMemberChange() is { } change)
         {
+            // Muting requires a gateway that has replied before.
+            gossip.ProbeGateways(now);
             inputs.Enqueue(change);
             var names = string.Join(", ", change.OtherMembers.Select(item => item.Node.Value).DefaultIfEmpty("none"));
             Log.MembersChanged(logger, names);

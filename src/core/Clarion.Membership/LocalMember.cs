@@ -150,6 +150,9 @@ internal sealed class LocalMember(
             || isReceivingClaims != State.IsReceivingClaims;
         if (hasMembershipChanged || hasStatusChanged || hasLocalStateChanged)
             State = statuses.CreateSnapshot(phase, hasDiscoveredSpeakers, isReceivingClaims);
+        var hasLostGateway = phase == MembershipPhase.Isolated && detector.HasEverReachedGateway;
+        if (hasLostGateway != State.HasLostGateway)
+            State = State with { HasLostGateway = hasLostGateway };
         if (!ReferenceEquals(State.Interfaces, interfaces.Known))
             State = State with { Interfaces = interfaces.Known };
         State = paths.AddObservations(State, hasMembershipChanged, now);

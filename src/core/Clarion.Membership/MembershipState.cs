@@ -36,6 +36,9 @@ public sealed record MembershipState(
     /// <summary>Whether this speaker lacks CPU time, and must therefore give the other speakers more time.</summary>
     public bool IsOverloaded { get; init; }
 
+    /// <summary>Whether this node is isolated from a gateway that used to reply, and not only from its peers.</summary>
+    public bool HasLostGateway { get; init; }
+
     /// <summary>
     /// The usable interfaces of each node that has published them, including this node. The instance is reused while
     /// the interfaces are unchanged.

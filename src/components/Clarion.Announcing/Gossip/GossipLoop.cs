@@ -171,6 +171,9 @@ internal sealed class GossipLoop : IDisposable
         return datagramBuffer.AsSpan(0, datagramLength);
     }
 
+    /// <summary>Checks whether a gateway replies. The protocol does so only while all peers are silent.</summary>
+    public void ProbeGateways(Instant now) => gatewayProber.SendRequests(now);
+
     public void Dispose()
     {
         cipher.Dispose();

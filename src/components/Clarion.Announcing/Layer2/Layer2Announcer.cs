@@ -86,6 +86,13 @@ public sealed class Layer2Announcer(
         }
     }
 
+    /// <summary>Whether announcements are discarded. Requests still get replies. Any thread may set it.</summary>
+    public bool IsMuted
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The counters of frames that got no reply.</summary>
     public UnansweredFrames Unanswered { get; } = new();
 
@@ -305,7 +312,7 @@ public sealed class Layer2Announcer(
     {
         foreach (var announcement in outbox.Items)
         {
-            if (interfaces.Find(announcement.Interface) is not { } active)
+            if (IsMuted || interfaces.Find(announcement.Interface) is not { } active)
                 continue;
             var responderSocket = announcement.Kind == AnnouncementKind.NeighborAdvertisement ? active.Ndp : active.Arp;
             var length = announcement.Write(active.Plan.Mac, frame);

@@ -26,6 +26,7 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     private HashSet<NodeName>? monitoredNodes;
     private Instant? updatedAt;
     private Instant? carrierSeenAt;
+    private Instant mutedUntil;
 
     public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), isOwner, settings);
 
@@ -36,6 +37,12 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
 
     /// <summary>Whether this agent has listened for long enough to have discovered the other agents.</summary>
     public bool HasListened { get; private set; }
+
+    /// <summary>
+    /// Whether this node only replies to ARP and NDP requests. It took the VIP while not even the gateway replied, so
+    /// its announcements would probably draw the clients away from a working owner.
+    /// </summary>
+    public bool IsMuted { get; private set; }
 
     /// <summary>The messages to broadcast, after the address has been added or removed. The caller clears it.</summary>
     public Outbox<GossipMessage.Hello> Hellos { get; } = new();
@@ -110,6 +117,7 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
         Ownership.Update(
             hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), peers,
             isIsolated: membership.Phase == MembershipPhase.Isolated, now);
+        UpdateMuting(membership, now);
         discovery.Send(Status, now, Hellos);
     }
 
@@ -119,6 +127,16 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
         if (!IsSoleMember)
             Ownership.Release($"the agent on node {self} was stopped");
         discovery.SendLast(new VipStatus { IsStopped = true, Explanation = Status.Explanation }, Hellos);
+    }
+
+    /// <summary>Muting outlasts the isolation until the hello of another owner would have arrived.</summary>
+    private void UpdateMuting(MembershipState membership, Instant now)
+    {
+        if (membership.HasLostGateway)
+            mutedUntil = now + VipOwnership.HelloTimeout;
+        var wasMuted = IsMuted;
+        IsMuted = now < mutedUntil && Ownership.Status is { IsOwner: true, Epoch: 0 };
+        discovery.MayPeerHaveAnnounced |= wasMuted && !IsMuted;
     }
 
     private GossipEndpoint GetEndpoint(NodeName node) => local with { Address = IpAddress.ParseOrThrow(node.Value) };

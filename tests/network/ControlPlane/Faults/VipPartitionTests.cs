@@ -68,6 +68,25 @@ public sealed class VipPartitionTests(SharedControlPlane shared) : VipFaultTest(
     }
 
     [Fact]
+    public async Task The_last_node_serves_without_its_gateway_and_announces_when_the_gateway_returns()
+    {
+        var first = await StartAsync();
+        var survivor = GetOthers(first)[0];
+
+        // The node probes its gateway with ARP, so the hub remains usable as an IPv6 client.
+        await DropFramesAsync(survivor, "eth0", "arp saddr ip 10.9.0.254");
+        await Task.WhenAll(GetOthers(survivor).Select(Lan.CrashAsync));
+
+        await Lan.WaitForOwnerAsync(except: first);
+        await Lan.Hub.RunIpAsync($"neighbor flush to {Vip6}");
+        await Lan.WaitForKubectlAsync($"[{Vip6}]");
+        await ObserveAsync(6);
+        await RemoveFiltersAsync(survivor);
+        await Lan.Hub.WaitForNeighborAsync(Vip, Lan.GetMac(survivor));
+        await WaitForServiceAsync(except: first);
+    }
+
+    [Fact]
     public async Task A_standby_that_returns_from_isolation_breaks_no_connection()
     {
         var owner = await StartAsync();
