@@ -55,6 +55,9 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
         lan = await LabLan.CreateUnconnectedAsync();
         await Hub.RunShellAsync("ip link add eth0 up address 02:00:00:00:00:fe type bridge && ip link set lo up");
         await Hub.AssignAddressesAsync(254);
+
+        // Otherwise, the gateway would still reply on a port that a test has removed from the bridge.
+        await Hub.RunShellAsync("sysctl -q net.ipv4.conf.all.arp_ignore=1");
         await File.WriteAllTextAsync(KeyFile, CreateKey(), Cancellation);
         for (var number = 1; number <= nodeCount; number++)
         {

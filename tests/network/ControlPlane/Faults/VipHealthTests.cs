@@ -123,9 +123,12 @@ public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(sha
 
         File.Copy($"{path}.ca", $"{path}.crt");
 
-        await WaitForServiceAsync(except: first);
+        var second = await WaitForServiceAsync(except: first);
         await RemoveFiltersAsync(first);
-        await WaitForRecoveryAsync();
+        await Lan.WaitForLogAsync(first, "status 200");
+        await WaitForStatusAsync(
+            first, "no 401", report => !report["problems"]!.ToString().Contains("401", StringComparison.Ordinal));
+        await WaitForProblemAsync(second, "--api-port 6444");
     }
 
     private static Task RefuseConnectionsAsync(LabNode node) =>
