@@ -24,9 +24,9 @@ PRODUCTS = [CLARION, KEEPALIVED, HAPROXY, TUNED]
 
 
 def configure_keepalived(is_master):
-    """Uses the check and the timers of kubeadm's ha-considerations.md. The tuned instance has Clarion's timers."""
-    documented = {"version": 2, "advert_seconds": 1, "check_seconds": 3, "timeout_seconds": 2, "fall": 10}
-    tuned = {"version": 3, "advert_seconds": 0.1, "check_seconds": 1, "timeout_seconds": 0.9, "fall": 3}
+    """Uses the check and the timers of kubeadm's ha-considerations.md. The tuned instance is much faster."""
+    documented = {"version": 2, "advert_seconds": 1, "check_seconds": 3, "timeout_seconds": 2, "fall": 10, "rise": 2}
+    tuned = {"version": 3, "advert_seconds": 0.1, "check_seconds": 1, "timeout_seconds": 0.9, "fall": 3, "rise": 10}
     return "\n".join([
         "global_defs {\n script_user root\n}",
         _configure_instance(KEEPALIVED, is_master, **documented),
@@ -59,7 +59,7 @@ def configure_haproxy(admin_socket):
             {servers}\n"""
 
 
-def _configure_instance(product, is_master, version, advert_seconds, check_seconds, timeout_seconds, fall):
+def _configure_instance(product, is_master, version, advert_seconds, check_seconds, timeout_seconds, fall, rise):
     router_id = PRODUCTS.index(product)
     url = f"https://localhost:{product.port}/healthz"
     return f"""
@@ -67,7 +67,7 @@ def _configure_instance(product, is_master, version, advert_seconds, check_secon
             script "{shutil.which('curl')} --silent --fail --insecure --max-time {timeout_seconds} -o /dev/null {url}"
             interval {check_seconds}
             fall {fall}
-            rise 2
+            rise {rise}
             weight -2
         }}
         vrrp_instance instance{router_id} {{
