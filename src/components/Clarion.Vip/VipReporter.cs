@@ -17,7 +17,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
 
     private readonly ImmutableArray<string> addresses = [.. options.Addresses.Select(address => address.ToString())];
     private ImmutableArray<VipMove> moves = [];
-    private List<string> loggedProblems = [];
+    private volatile List<string> loggedProblems = [];
     private VipPeer? lastOwner;
     private bool hadPeers;
     private volatile int takeovers;
@@ -76,7 +76,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
 
     /// <summary>Returns the latest report, or one without members if the latest report is outdated.</summary>
     public VipReport GetReport() => NotReadyReason is { } problem
-        ? new VipReport(self.Value, addresses, options.ApiPort, [], [], [], [problem])
+        ? new VipReport(self.Value, addresses, options.ApiPort, [], [], [], [problem, .. loggedProblems])
         : publication!.Report;
 
     private static VipMember ToMember(VipPeer peer)
