@@ -65,13 +65,16 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
             lastOwner = owner.Node;
         }
 
+        // An agent that was still waiting for the address must not take it from the group that it joins.
+        var isServed = active.Exists(peer => peer.Status.IsInService && peer.Status.Settings == Status.Settings);
+        if (isServed && !Status.IsInService)
+            Release("other agents already serve it");
         Status = Status with
         {
             Health = health,
             IsIsolated = isIsolated,
             SeesOwner = owners.Count > 0,
-            IsInService = Status.IsInService
-                || active.Exists(peer => peer.Status.IsInService && peer.Status.Settings == Status.Settings),
+            IsInService = Status.IsInService || isServed,
         };
         var mayHaveOwner = Status.IsOwner
             || peers.Exists(peer => peer.Status.IsOwner && !peer.HasFailed && peer.Silence < OwnerTimeout)
@@ -115,8 +118,9 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         }
     }
 
-    private bool IsBetterOwner(VipPeer peer) => (peer.Status.Health.Level, peer.Status.Epoch, peer.Node)
-        .CompareTo((Status.Health.Level, Status.Epoch, self)) > 0;
+    private bool IsBetterOwner(VipPeer peer) =>
+        (peer.Status.IsInService, peer.Status.Health.Level, peer.Status.Epoch, peer.Node)
+            .CompareTo((Status.IsInService, Status.Health.Level, Status.Epoch, self)) > 0;
 
     /// <summary>The epoch returns the VIP to its last owner after all nodes have lost their link.</summary>
     private bool IsBetterCandidate(VipPeer peer) =>

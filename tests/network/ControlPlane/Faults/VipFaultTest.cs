@@ -111,9 +111,10 @@ public abstract class VipFaultTest(SharedControlPlane shared) : IAsyncLifetime
     }
 
     /// <summary>Asserts the number of moves during an action, and that there are never two owners.</summary>
-    private protected async Task AssertMovesAsync(int count, Func<Task> action)
+    /// <param name="crashed">A node to ignore, because the test cuts its link before it removes its address.</param>
+    private protected async Task AssertMovesAsync(int count, Func<Task> action, LabNode? crashed = null)
     {
-        var history = await OwnerHistory.RecordAsync(Lan.Nodes, action);
+        var history = await OwnerHistory.RecordAsync(Lan.Nodes.FindAll(node => node != crashed), action);
         Assert.False(history.HadTwoOwners, "Two nodes had the VIP at the same time.");
         Assert.Equal(count, history.Moves);
     }

@@ -67,7 +67,7 @@ public sealed class VipKeyTests(SharedControlPlane shared) : VipFaultTest(shared
 
         await AssertNoMoveAsync(() => ReplayAsync(frames, ObserveAsync()));
 
-        await AssertMovesAsync(1, () => ReplayAsync(frames, FailOverAsync()));
+        await AssertMovesAsync(1, () => ReplayAsync(frames, FailOverAsync()), crashed: owner);
 
         async Task FailOverAsync()
         {

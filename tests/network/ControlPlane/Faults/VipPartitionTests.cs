@@ -146,7 +146,7 @@ public sealed class VipPartitionTests(SharedControlPlane shared) : VipFaultTest(
             await WaitForProblemAsync(owner, "Allow");
         });
 
-        await AssertMovesAsync(1, async () =>
+        await AssertMovesAsync(1, crashed: owner, action: async () =>
         {
             await Lan.CrashAsync(owner);
             await WaitForServiceAsync(except: owner);
