@@ -114,7 +114,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
             if (peer.Status.IsOwner && IsBetterOwner(peer))
                 Release($"node {peer.Node} also owns it");
             else if (isHealthier)
-                Release($"node {self} is {Status.Health.Level} and node {peer.Node} is {health.Level}");
+                Release($"node {self} is {Status.Health.Level} and another node is {health.Level}");
         }
     }
 
