@@ -20,7 +20,8 @@ internal sealed class VipOptionSet
         "File with the agents' shared keys, one per line. The first key encrypts, and all keys decrypt. "
         + $"Default: {DefaultKeyFile}.");
 
-    private readonly Setting<int> apiPort = CreatePortSetting("--api-port", "TCP port of the API server", 6443);
+    private readonly Setting<int> apiPort =
+        CreatePortSetting("--api-port", "TCP port of the API server", VipOptions.DefaultApiPort);
 
     private readonly Setting<int> gossipPort =
         CreatePortSetting("--gossip-port", "UDP port of the agents", VipOptions.DefaultPort);

@@ -18,7 +18,7 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
 
     /// <summary>
     /// The Services that are not of type LoadBalancer. They are listed only if their <c>spec.externalIPs</c> could
-    /// explain why a Service lacks an address.
+    /// explain why a Service lacks an address, or divert the API server's virtual IP.
     /// </summary>
     public ListResult<Service> OtherServices { get; init; } = ListResult<Service>.Empty;
 

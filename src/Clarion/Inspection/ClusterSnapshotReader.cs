@@ -11,7 +11,7 @@ namespace Clarion.Inspection;
 
 /// <summary>
 /// Reads a <see cref="ClusterSnapshot"/> with 17 concurrent requests, plus one for the namespaces if a pool selects
-/// them by label, and one for the Services of other types if a Service lacks an address. Configuration objects are
+/// them by label, and one for the Services of other types if their external IPs matter. Configuration objects are
 /// listed in all namespaces to detect misplaced ones. If the user lacks permission for a cluster-wide list, only
 /// Clarion's namespace is listed.
 /// </summary>
@@ -73,7 +73,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
         };
         if (snapshot.Services.Error is { } error)
             return ApiResult<ClusterSnapshot>.Failure(error);
-        if (ListsAllServices || snapshot.Services.Items.Any(LacksAddress))
+        if (ListsAllServices || !snapshot.Vips.IsEmpty || snapshot.Services.Items.Any(LacksAddress))
         {
             var query = AllNamespaces with { FieldSelector = "spec.type!=LoadBalancer" };
             snapshot = snapshot with { OtherServices = await ListAsync(Kinds.Service, query, cancellationToken) };

@@ -44,6 +44,8 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
         {
             var group = reports.FindAll(entry => VipPods.GetAddresses(entry.Pod).Contains(address));
             addresses.Add(new ObservedVip(address, CheckOwners(address, group)));
+            var apiPort = group.Select(entry => entry.Report.ApiPort).FirstOrDefault(VipOptions.DefaultApiPort);
+            FindDivertingServices(address, apiPort);
             await CheckReservationAsync(address, cancellationToken);
         }
 
@@ -61,6 +63,16 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
             DiagnosticSeverity.Warning, FindingReason.VipProblem, new ObjectId("Node", name),
             $"Control-plane node {name} has no clarion-vip pod, so the virtual IP cannot fail over to it")));
     }
+
+    /// <summary>Reports the Services to which kube-proxy sends the API server's traffic (CVE-2020-8554).</summary>
+    private void FindDivertingServices(IpAddress address, int apiPort) => findings.AddRange(
+        from service in dryRun.Snapshot.Services.Items.Concat(dryRun.Snapshot.OtherServices.Items)
+        where IpAddress.ParseDistinct(service.Spec.ExternalIPs ?? []).Contains(address)
+        where service.Spec.Ports?.Any(port => port.Port == apiPort && port.Protocol is null or "TCP") == true
+        select Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.VipDiverted,
+            new ObjectId("Service", service.Metadata.Key.Namespace, service.Metadata.Name),
+            $"The Service receives the traffic for port {apiPort} of the API server's virtual IP {address}"));
 
     private Task<ApiResult<VipReport>> QueryAsync(Pod pod, CancellationToken cancellationToken)
     {

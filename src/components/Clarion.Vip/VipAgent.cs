@@ -10,6 +10,7 @@ using Clarion.Linux.Links;
 using Clarion.Membership;
 using Clarion.Membership.ControlPlane;
 using Clarion.Membership.Paths;
+using Clarion.Neighbors.Conflicts;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Vip;
@@ -23,6 +24,12 @@ public sealed class VipAgent
     private static readonly IpAddress AllHostsV4 = IpAddress.ParseOrThrow("255.255.255.255");
     private static readonly IpAddress AllHostsV6 = IpAddress.ParseOrThrow("ff02::1");
 
+    private static readonly Layer2Options AnnouncerOptions = new()
+    {
+        LogsConflicts = false,
+        Cluster = new ConflictContext { ProbeInterval = TimeSpan.FromSeconds(10) },
+    };
+
     private readonly VipOptions options;
     private readonly InterfaceSubnet local;
     private readonly TimeProvider time;
@@ -35,6 +42,7 @@ public sealed class VipAgent
     private readonly VipNodeReader nodeReader;
     private readonly StaleClientResetter resetter;
     private readonly VipReporter reporter;
+    private readonly VipPathProber prober;
     private readonly SocketLoop loop;
     private readonly ConcurrentQueue<MembershipInput> inputs = new();
     private VipNodeSnapshot? sharedSnapshot;
@@ -51,13 +59,13 @@ public sealed class VipAgent
         loop = new SocketLoop("vip", time);
         links = new LinkMonitor(time, loggers.CreateLogger<LinkMonitor>());
         announcer = new Layer2Announcer(
-            links, new Layer2Options { LogsConflicts = false }, time, loggers.CreateLogger<Layer2Announcer>(),
-            _ => loop.Signal());
+            links, AnnouncerOptions, time, loggers.CreateLogger<Layer2Announcer>(), _ => loop.Signal());
         holder = new VipHolder(options, local.Interface, announcer, logger);
         readyz = new ReadyzMonitor(options, time, logger);
         nodeReader = new VipNodeReader(options, local, keys, time, logger);
         resetter = new StaleClientResetter(options.Addresses, time, logger);
         reporter = new VipReporter(options, VipProtocol.GetNodeName(local.Address), time, logger);
+        prober = new VipPathProber(options, reporter.GetReport, time);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
             + $"--gossip-port {options.GossipPort}";
@@ -92,6 +100,7 @@ public sealed class VipAgent
             new HostedLoop("links", links.RunAsync),
             new HostedLoop("announcer", announcer.RunAsync),
             new HostedLoop("readyz", readyz.RunAsync),
+            new HostedLoop("path", prober.RunAsync),
             new HostedLoop("node", nodeReader.RunAsync),
             new HostedLoop("resets", resetter.RunAsync),
             new HostedLoop("vip", RunWatchdogAsync) { LastIteration = () => loop.LastIteration },
@@ -211,7 +220,7 @@ public sealed class VipAgent
 
     private void Report(MembershipState membership, ReadyzState state, Instant now)
     {
-        List<string> problems = [.. holder.DescribeConflicts(), .. nodeReader.Current.Problems];
+        List<string> problems = [.. holder.DescribeConflicts(), .. nodeReader.Current.Problems, .. prober.Problems];
         problems.AddRange(membership.Reachability
             .Select(path => VipProblems.DescribePath(path, options.GossipPort)).Append(state.Problem).OfType<string>());
         if (!hasCarrier)

@@ -12,6 +12,9 @@ public sealed record VipOptions(
     /// <summary>The default for both the gossip port (UDP) and the status port (TCP).</summary>
     public const int DefaultPort = 7948;
 
+    /// <summary>The default of kube-apiserver's <c>--secure-port</c>.</summary>
+    public const int DefaultApiPort = 6443;
+
     /// <summary>The TCP port for probes, metrics and the <see cref="VipReport"/>.</summary>
     public int StatusPort { get; init; } = DefaultPort;
 

@@ -43,8 +43,6 @@ internal static class VipProblems
     /// <summary>Describes the traffic from a peer that does not arrive, or returns null if there is none.</summary>
     public static string? DescribePath(PeerReachability path, ushort gossipPort) => path switch
     {
-        { Gossip: GossipReachability.WrongKey } =>
-            $"The agent on node {path.Node} encrypts with an unknown key. Give all agents the same key file.",
         { Icmp: IcmpReachability.Blocked } =>
             $"Node {path.Node} does not reply to pings, which delays a failover. Allow ICMP echo between the nodes.",
         { Gossip: GossipReachability.Blocked } =>
@@ -57,7 +55,9 @@ internal static class VipProblems
         var fix = $"Run \"clarion vip status --node {peer.Node}\" for details.";
         return peer switch
         {
-            { Status.IsStopped: true } => null,
+            { Status.IsStopped: true, HasUnknownKey: false } => null,
+            { HasUnknownKey: true } =>
+                $"The agent on node {peer.Node} encrypts with an unknown key. Give all agents the same key file.",
             { HasFailed: true } =>
                 $"Node {peer.Node} is unreachable. Repair it, or wait an hour if you have removed it.",
             { IsActive: false } => $"The agent on node {peer.Node} is silent. Check its log and its key.",

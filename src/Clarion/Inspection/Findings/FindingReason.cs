@@ -16,6 +16,7 @@ internal enum FindingReason
     NoNodeSelected,
     KubeProxyDown,
     VipProblem,
+    VipDiverted,
     VipNotReserved,
     GatewayPodsNotReady,
     GatewayNotReconciled,
@@ -82,6 +83,9 @@ internal static class FindingReasons
         FindingReason.VipProblem => (
             "The API server's virtual IP has no owner or several owners, or one of its agents has a problem.",
             "Run clarion vip status on the control-plane nodes."),
+        FindingReason.VipDiverted => (
+            "A Service has the API server's virtual IP and port, so kube-proxy sends the API traffic to its pods.",
+            "Remove the address from spec.externalIPs, and enable the admission plugin DenyServiceExternalIPs."),
         FindingReason.VipNotReserved => (
             "A pool contains the API server's virtual IP, and the controller cannot list the agents' pods.",
             "Remove the address from the pool, or add it to the Helm value vip.addresses (controller option --vips)."),

@@ -1,3 +1,4 @@
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership.ControlPlane;
@@ -47,6 +48,7 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
         .. agents.Values.Select(entry => new VipPeer(entry.Hello.Sender, entry.Hello.Status, now - entry.ReceivedAt)
         {
             HasFailed = entry.HasFailed,
+            HasUnknownKey = now - entry.UnknownKeyAt < VipOwnership.HelloTimeout,
         }),
     ];
 
@@ -88,6 +90,8 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
         {
             entry.HasFailed |= current.Members.GetValueOrDefault(node) == MemberStatus.Gone
                 && (membership.Members.GetValueOrDefault(node) != MemberStatus.Gone || entry.Hello.Status.IsIsolated);
+            if (current.Reachability.Any(path => path.Node == node && path.Gossip == GossipReachability.WrongKey))
+                entry.UnknownKeyAt = now;
             if (now - entry.ReceivedAt >= AgentLifetime)
                 agents.Remove(node);
         }
@@ -143,5 +147,8 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
     private sealed record Entry(GossipMessage.Hello Hello, Instant ReceivedAt)
     {
         public bool HasFailed { get; set; }
+
+        /// <summary>When the key was last wrong. After a correction, the next hello can take a second.</summary>
+        public Instant? UnknownKeyAt { get; set; }
     }
 }

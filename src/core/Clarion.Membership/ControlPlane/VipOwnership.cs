@@ -77,7 +77,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
             IsInService = Status.IsInService || isServed,
         };
         var mayHaveOwner = Status.IsOwner
-            || peers.Exists(peer => peer.Status.IsOwner && !peer.HasFailed && peer.Silence < OwnerTimeout)
+            || peers.Exists(MayStillHaveAddress)
             || active.Exists(peer => peer.Status.SeesOwner);
         if (mayHaveOwner || IsListening(now) || health.Level == ApiServerLevel.Down)
             vacantSince = null;
@@ -117,6 +117,9 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
                 Release($"node {self} is {Status.Health.Level} and another node is {health.Level}");
         }
     }
+
+    private bool MayStillHaveAddress(VipPeer peer) => peer is { Status.IsOwner: true, HasFailed: false }
+        && (peer.Silence < OwnerTimeout || (peer.HasUnknownKey && peer.Node == lastOwner));
 
     private bool IsBetterOwner(VipPeer peer) =>
         (peer.Status.IsInService, peer.Status.Health.Level, peer.Status.Epoch, peer.Node)

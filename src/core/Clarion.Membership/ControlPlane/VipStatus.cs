@@ -54,6 +54,9 @@ public readonly record struct VipPeer(NodeName Node, VipStatus Status, TimeSpan 
     /// <summary>Whether the failure detector has declared the node dead, and no hello has overruled that.</summary>
     public bool HasFailed { get; init; }
 
+    /// <summary>Whether the agent still sends messages, but with a key that this agent does not have.</summary>
+    public bool HasUnknownKey { get; init; }
+
     /// <summary>Whether the status is current.</summary>
     public bool IsActive => !HasFailed && !Status.IsStopped && Silence < VipOwnership.HelloTimeout;
 

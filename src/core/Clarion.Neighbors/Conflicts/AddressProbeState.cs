@@ -7,7 +7,8 @@ namespace Clarion.Neighbors.Conflicts;
 /// follows as long as a host replies. Only a new address yields to that host. Any other address is defended (RFC 5227,
 /// section 2.4, option c), because any host on the link can forge ARP and NDP frames.
 /// </summary>
-internal sealed class AddressProbeState(InterfaceIndex index, IpAddress address, bool isNew)
+/// <param name="probeInterval">See <see cref="ConflictContext.ProbeInterval"/>.</param>
+internal sealed class AddressProbeState(InterfaceIndex index, IpAddress address, bool isNew, TimeSpan? probeInterval)
 {
     /// <summary>The maximum number of replying hosts that are recorded. Their MAC addresses can be forged.</summary>
     public const int MaxReplyingHosts = 256;
@@ -120,7 +121,8 @@ internal sealed class AddressProbeState(InterfaceIndex index, IpAddress address,
     /// <summary>Starts a round, or evaluates the replies and updates <see cref="Verdict"/>.</summary>
     public ProbeStep OnDeadline(NeighborClassifier classifier, Instant now)
     {
-        if (phase == ProbePhase.Sleeping)
+        var isPeriodicProbeDue = suspicion is null && now >= roundStartedAt + probeInterval;
+        if (phase == ProbePhase.Sleeping || isPeriodicProbeDue)
         {
             ProbesSent = 0;
             Enter(ProbePhase.Queued, null);
@@ -169,7 +171,7 @@ internal sealed class AddressProbeState(InterfaceIndex index, IpAddress address,
         needsDefense |= hadConflict && Verdict.IsAllowed;
         Verdict = AddressVerdict.Free;
         suspicion = null;
-        Enter(ProbePhase.Listening, needsDefense ? nextDefenseAt : null);
+        Enter(ProbePhase.Listening, needsDefense ? nextDefenseAt : roundStartedAt + probeInterval);
         return ProbeStep.NoHostReplied;
     }
 

@@ -78,7 +78,7 @@ public sealed class ConflictDetector(ConflictContext context, Pacer? sharedPacer
 
         if (!link.States.TryGetValue(address, out var state))
         {
-            state = new AddressProbeState(index, address, isNew);
+            state = new AddressProbeState(index, address, isNew, context.ProbeInterval);
             link.States.Add(address, state);
             QueueProbe(state);
         }

@@ -62,4 +62,10 @@ public sealed record ConflictContext
 
     /// <summary>Returns whether even a proxy ignores an address, such as this node's or a broadcast address.</summary>
     public Func<IpAddress, bool> IsReserved { get; init; } = _ => false;
+
+    /// <summary>
+    /// The interval at which to probe a free address again, or <c>null</c> for never. That finds a host that takes the
+    /// address without announcing it, but costs too many broadcasts for thousands of addresses.
+    /// </summary>
+    public TimeSpan? ProbeInterval { get; init; }
 }

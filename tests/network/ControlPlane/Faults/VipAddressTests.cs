@@ -106,6 +106,36 @@ public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(sh
         Assert.Equal(owner, await WaitForServiceAsync());
     }
 
+    [Fact]
+    public async Task The_owner_reports_a_host_that_takes_the_VIP_without_announcing_it()
+    {
+        var intruder = Lan.Nodes[2];
+        GetOthers(intruder).ForEach(node => Lan.StartAgent(node));
+        var owner = await WaitForServiceAsync();
+        await ObserveAsync();
+
+        await intruder.RunIpAsync($"address add {Vip}/32 dev eth0");
+
+        await WaitForProblemAsync(owner, Lan.GetMac(intruder));
+        await intruder.RunIpAsync($"address delete {Vip}/32 dev eth0");
+        await WaitForHealthyStatusAsync(owner, owner);
+    }
+
+    [Fact]
+    public async Task The_agents_report_a_firewall_that_blocks_only_the_VIP()
+    {
+        var owner = await StartAsync();
+
+        await AssertNoMoveAsync(async () =>
+        {
+            await FilterAsync(owner, "input", $"iif eth0 ip daddr {Vip} drop");
+            await WaitForProblemAsync(GetOthers(owner)[0], $"{Vip}:6443");
+            await WaitForProblemAsync(owner);
+            await RemoveFiltersAsync(owner);
+            await WaitForRecoveryAsync();
+        });
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

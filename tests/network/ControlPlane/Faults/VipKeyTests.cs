@@ -22,6 +22,27 @@ public sealed class VipKeyTests(SharedControlPlane shared) : VipFaultTest(shared
         });
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_running_agent_that_gets_a_wrong_key_causes_no_second_owner(bool isOwner)
+    {
+        var key = ControlPlaneLan.CreateKey();
+        foreach (var node in Lan.Nodes)
+            Lan.StartAgent(node, keyFile: await WriteKeysAsync(node, key));
+        var owner = await WaitForRecoveryAsync();
+        var outsider = isOwner ? owner : GetOthers(owner)[0];
+
+        await AssertNoMoveAsync(async () =>
+        {
+            await WriteKeysAsync(outsider, ControlPlaneLan.CreateKey());
+            await WaitForProblemAsync(owner, "unknown key");
+            await ObserveAsync();
+            await WriteKeysAsync(outsider, key);
+            await WaitForRecoveryAsync();
+        });
+    }
+
     [Fact]
     public async Task A_key_rotation_and_a_damaged_key_file_move_nothing()
     {

@@ -15,7 +15,7 @@ public sealed class ConflictLimitTests
     public void Replies_beyond_the_limit_are_ignored(int nodeCount, bool isAllowed)
     {
         var classifier = ClassifyNodes(nodeCount);
-        var state = new AddressProbeState(SimulatedLink.Index, Address, isNew: true);
+        var state = new AddressProbeState(SimulatedLink.Index, Address, isNew: true, probeInterval: null);
         state.SendProbe(Instant.Zero);
         state.OnAddressInUse(CreateMac(0), Instant.Zero);
         Assert.Equal(ProbeStep.HostReplied, state.OnDeadline(classifier, Later));

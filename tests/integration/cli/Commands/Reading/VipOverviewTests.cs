@@ -59,6 +59,22 @@ public sealed class VipOverviewTests
         Assert.Contains("cp2 has no clarion-vip pod", run.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(6443, true)]
+    [InlineData(443, false)]
+    public async Task Service_with_the_VIP_as_an_external_IP_is_reported_if_it_has_the_API_port(int port, bool diverts)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        AddAgent(api, "n1", "10.0.0.1");
+        api.Add($$"""
+            kind: Service
+            metadata: {name: tenant, namespace: default}
+            spec: {type: ClusterIP, externalIPs: [10.0.0.5], ports: [{port: {{port}}, protocol: TCP}]}
+            """);
+        var run = await RecordedCli.RunAsync(api, "warnings -o json");
+        Assert.Equal(diverts, run.Output.Contains("VipDiverted", StringComparison.Ordinal));
+    }
+
     private static void AddAgent(RecordedApiServer api, string node, string owner, string problem = "")
     {
         api.Add($$"""
