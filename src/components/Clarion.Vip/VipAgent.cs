@@ -48,6 +48,12 @@ public sealed class VipAgent
     private VipNodeSnapshot? sharedSnapshot;
     private bool hasCarrier = true;
 
+    /// <summary>
+    /// When the permission to announce expires. After a pause, the announcer may run before this agent has released
+    /// the VIP, and an overdue gratuitous ARP would draw the clients away from the new owner.
+    /// </summary>
+    private long announceUntilNanoseconds;
+
     private VipAgent(
         VipOptions options, InterfaceSubnet local, ImmutableArray<byte[]> keys, TimeProvider time,
         ILoggerFactory loggers)
@@ -59,7 +65,10 @@ public sealed class VipAgent
         loop = new SocketLoop("vip", time);
         links = new LinkMonitor(time, loggers.CreateLogger<LinkMonitor>());
         announcer = new Layer2Announcer(
-            links, AnnouncerOptions, time, loggers.CreateLogger<Layer2Announcer>(), _ => loop.Signal());
+            links, AnnouncerOptions, time, loggers.CreateLogger<Layer2Announcer>(), _ => loop.Signal())
+        {
+            IsMuted = () => Instant.Now(time).Nanoseconds >= Volatile.Read(ref announceUntilNanoseconds),
+        };
         holder = new VipHolder(options, local.Interface, announcer, logger);
         readyz = new ReadyzMonitor(options, time, logger);
         nodeReader = new VipNodeReader(options, local, keys, time, logger);
@@ -188,7 +197,8 @@ public sealed class VipAgent
     {
         hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
-        announcer.IsMuted = protocol.IsMuted;
+        var mayAnnounce = protocol.Ownership.Status.IsOwner && !protocol.IsMuted;
+        Volatile.Write(ref announceUntilNanoseconds, mayAnnounce ? (now + protocol.AddressLifetime).Nanoseconds : 0);
         holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
         SendHellos(gossip);
 

@@ -86,12 +86,8 @@ public sealed class Layer2Announcer(
         }
     }
 
-    /// <summary>Whether announcements are discarded. Requests still get replies. Any thread may set it.</summary>
-    public bool IsMuted
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    }
+    /// <summary>Returns whether to discard an announcement that is due. Requests still get replies.</summary>
+    public Func<bool> IsMuted { get; init; } = () => false;
 
     /// <summary>The counters of frames that got no reply.</summary>
     public UnansweredFrames Unanswered { get; } = new();
@@ -312,7 +308,7 @@ public sealed class Layer2Announcer(
     {
         foreach (var announcement in outbox.Items)
         {
-            if (IsMuted || interfaces.Find(announcement.Interface) is not { } active)
+            if (IsMuted() || interfaces.Find(announcement.Interface) is not { } active)
                 continue;
             var responderSocket = announcement.Kind == AnnouncementKind.NeighborAdvertisement ? active.Ndp : active.Arp;
             var length = announcement.Write(active.Plan.Mac, frame);
