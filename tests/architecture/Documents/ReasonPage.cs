@@ -66,11 +66,11 @@ internal static class ReasonPage
             """, AdvertisementReasons.Catalog);
         AppendSection(page, "Stable flows", """
             These reasons appear in the `clarion-lb.dev/StableFlows` condition of a Service. See [Stable
-            flows](../concepts/stable-flows.md).
+            flows](../guides/stable-flows.md#how-it-works).
             """, FlowReasons.Catalog);
         AppendSection(page, "Dead endpoints", """
             These reasons explain why the controller does or does not mark the pods of a dead node as not ready. See
-            [Remove dead endpoints](../guides/dead-endpoints.md).
+            [Remove dead endpoints](../guides/high-availability.md#dead-endpoints).
             """, DeadEndpointReasons.Catalog);
         AppendSection(page, "Gateways and routes", """
             These reasons explain why a Gateway, a listener or a route is not fully in effect. They appear in the

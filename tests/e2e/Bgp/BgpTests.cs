@@ -106,7 +106,7 @@ public sealed class BgpTests(ClusterFixture fixture) : RoutedTest(fixture)
         await ExposeWebServer("Local");
         await ApplyPeer("holdTime: 3s");
         await WaitForNextHops(ServiceAddress, Node1);
-        await RunShell(Guide.FindBlock("--drop-unserved", "guides/bgp-unserved-ports.md"));
+        await RunShell(Guide.FindBlock("--drop-unserved", "guides/bgp.md"));
         await RunShell("kubectl rollout status -n metallb-system ds/speaker --timeout=110s");
         await WaitForUnreachableRoutes(
             "unreachable 192.168.10.0 proto static \nunreachable 2001:db8:10:: dev lo proto static");

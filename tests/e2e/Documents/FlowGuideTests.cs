@@ -20,7 +20,7 @@ public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledClusterTes
         await WaitForOutput("6", StableFlowsSetup.CountTablesCommand);
         Assert.Equal(0, await streaming.CountBrokenAsync(Cancellation));
 
-        await RunGuideBlock("spread=true", "guides/spread-ip.md");
+        await RunGuideBlock("spread=true");
         await WaitForOutput("1", "clarion explain web/page | grep -c 'Spread over.*n1.*n2.*n3'; :");
         await using var clients = await LanClients.CreateAsync(Cancellation);
         foreach (var address in new[] { FirstAddress, FirstAddressV6 })
@@ -67,8 +67,9 @@ public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledClusterTes
     /// Runs the code block of a guide that contains a fragment. Exit code 1 from <c>clarion</c> is accepted, because
     /// <c>explain</c> returns it until every speaker has reported.
     /// </summary>
-    private Task<string> RunGuideBlock(string fragment, string page = "guides/stable-flows.md") => RunShell(
-        "set -e; clarion() { command clarion \"$@\" || [ $? = 1 ]; }\n" + Guide.FindBlock(fragment, page)
+    private Task<string> RunGuideBlock(string fragment) => RunShell(
+        "set -e; clarion() { command clarion \"$@\" || [ $? = 1 ]; }\n"
+        + Guide.FindBlock(fragment, "guides/stable-flows.md")
             .Replace("service db", "service -n web page", StringComparison.Ordinal)
             .Replace("default/db", "web/page", StringComparison.Ordinal));
 }

@@ -24,12 +24,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
     [RunsAnywhere]
     public async Task Services_get_the_IPs_that_the_allocation_guides_document()
     {
-        string[] pages =
-        [
-            "guides/address-pools.md", "guides/request-ip.md", "guides/share-ip.md", "guides/reserve-pool.md",
-            "guides/change-pool.md",
-        ];
-        var blocks = pages.SelectMany(Guide.ReadBlocks).Where(block => block.Language is "yaml" or "sh");
+        var blocks = Guide.ReadBlocks("guides/address-pools.md").Where(block => block.Language is "yaml" or "sh");
         foreach (var (language, text) in blocks)
         {
             await (language == "yaml" ? Apply(text) : RunBlock(text));
@@ -61,7 +56,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
         };
         string[] documents =
         [
-            "guides/node-maintenance.md", "guides/bgp.md", "guides/bgp-listen.md", "guides/bgp-unserved-ports.md",
+            "guides/node-maintenance.md", "guides/bgp.md",
             "operations/troubleshooting.md", "operations/security.md", "operations/monitoring.md",
         ];
         foreach (var document in documents)

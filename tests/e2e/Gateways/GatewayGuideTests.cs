@@ -58,11 +58,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     [Fact]
     public async Task Each_tenant_gets_a_separate_Gateway_IP_with_isolated_routes_and_weighted_backends()
     {
-        string[] pages =
-        [
-            "guides/gateway-install.md", "guides/gateway-http-routing.md", "guides/gateway-https.md",
-            "guides/gateway-backend-tls.md",
-        ];
+        string[] pages = ["guides/gateway-install.md", "guides/gateway.md"];
         var blocks = pages.SelectMany(Guide.ReadBlocks).Where(block => block.Language is "yaml" or "sh");
         foreach (var (language, text) in blocks)
         {

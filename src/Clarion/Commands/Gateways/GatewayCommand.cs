@@ -52,7 +52,7 @@ internal static class GatewayCommand
         var table = CreateTable(view, view.Gateways) with
         {
             EmptyText = "There are no Gateways of GatewayClass clarion. To create one, see "
-                + "docs/guides/gateway-http-routing.md.",
+                + "docs/guides/gateway.md.",
         };
         return CommandOutcome.FromDocument(new Document(table), table.Rows.Any(row => row[^1].Tone == Tone.Bad));
     }

@@ -32,13 +32,13 @@ public static class BgpHealthReasons
     {
         BgpHealthReason.SessionImpaired => (
             "A BGP session is established, but client traffic may fail.",
-            "Apply the change that the message describes, and see docs/guides/bgp-troubleshooting.md."),
+            "Apply the change that the message describes, and see docs/operations/troubleshooting.md."),
         BgpHealthReason.BgpNodeAnnotationInvalid => (
             "A node has no BGP session, because an annotation that the BGPPeer names is missing or invalid.",
-            "Correct the annotation with kubectl annotate node, and see docs/guides/bgp-per-node.md."),
+            "Correct the annotation with kubectl annotate node, and see docs/guides/bgp-peers.md#as-per-node."),
         BgpHealthReason.BgpDaemonConflict => (
             "Another BGP daemon connects to the router from the same address as the speaker.",
-            "Use another source address, and see docs/guides/bgp-other-daemons.md for further options."),
+            "Use another source address, and see docs/guides/bgp-peers.md#other-daemons for further options."),
         BgpHealthReason.DuplicateBgpSession => (
             "Two BGPPeers make a node connect to the same router from the same address.",
             "Remove one of the BGPPeers, or give them different source addresses."),
@@ -53,7 +53,7 @@ public static class BgpHealthReasons
             "Set clarion-lb.dev/next-hop to an interface name, or use clarion-lb.dev/next-hop-from."),
         BgpHealthReason.BfdNotUp => (
             "BFD is configured but not up, so the router detects a failed node only after the hold time.",
-            "Enable BFD for the nodes on the router, and see docs/guides/bfd.md."),
+            "Enable BFD for the nodes on the router, and see docs/guides/bgp-peers.md#bfd."),
         BgpHealthReason.GracefulRestartNotNegotiated => (
             "The router did not negotiate graceful restart, so it drops the routes when a speaker restarts.",
             "Enable graceful restart on the router."),

@@ -41,7 +41,7 @@ public sealed class MigrationDocumentTests
             Assert.Skip(TestTools.KubernetesSkipReason);
         var cancellation = TestContext.Current.CancellationToken;
         await using var controllers = await ControllerPair.InstallAsync(binaries, cancellation);
-        var path = Path.Combine(SourceTree.Root, "docs/guides/migrate-from-kube-vip-or-purelb.md");
+        var path = Path.Combine(SourceTree.Root, "docs/guides/migrate-from-kube-vip.md");
         var document = await File.ReadAllTextAsync(path, cancellation);
         var blocks = document.Split("```sh\n").Skip(1).Select(text => text.Split("```")[0]);
 

@@ -37,7 +37,7 @@ public sealed partial class DocumentExampleTests
             ApiJson.Default.BgpPeerSpec, ApiJson.Default.BgpAdvertisementSpec, ApiJson.Default.BfdProfileSpec,
             ApiJson.Default.CommunitySpec,
         ];
-        string[] pages = ["guides/bgp.md", "guides/bgp-peers.md", "guides/bgp-advertisements.md", "guides/bfd.md"];
+        string[] pages = ["guides/bgp.md", "guides/bgp-peers.md"];
         var examples = string.Join('\n', pages.SelectMany(GetYamlExamples));
         // disableMP is deprecated and has no effect, so it needs no example.
         Assert.All(
