@@ -79,7 +79,7 @@ class IpvsTests(ClusterTestCase):
 
         self.assert_served_by(self.cluster.nodes, self.service)
 
-    def test_working_ips_are_healthy_and_pass_the_check(self):
+    def test_working_ips_are_announced_and_pass_the_check(self):
         self.assert_check_passes(self.service)
 
     def test_stable_flows_lose_no_connection(self):
@@ -104,4 +104,4 @@ class IpvsTests(ClusterTestCase):
 
         self.assertCountEqual([owner.name, other.name], self.get_repliers(self.service, ipv4))
         self.wait_for_health(ipv4, "Degraded", "StrictArpDisabled")
-        self.wait_for_health(ipv6, "Healthy")
+        self.wait_for_health(ipv6, "Announced")

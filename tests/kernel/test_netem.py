@@ -31,7 +31,7 @@ class ImpairedLinkTests:
                 self.assertEqual(("True", "Stable"), self.cluster.get_condition(stable_service, STABLE_FLOWS_CONDITION))
 
         for address in self.service.addresses:
-            self.wait_for_health(address, "Healthy")
+            self.wait_for_health(address, "Announced")
 
     def test_ips_move_to_one_node_when_the_owner_fails(self):
         owner = self.wait_for_quiet_owner(self.service)

@@ -42,7 +42,7 @@ class VrfLayer2Tests(VrfTestCase):
             self.assertEqual([owner.get_mac(1)], self.network.clients[SECOND_VLAN].resolve(address), address)
         self.assert_served_by([owner], self.vrf_service)
 
-    def test_ips_in_the_vrf_are_healthy_and_pass_the_check(self):
+    def test_ips_in_the_vrf_are_announced_and_pass_the_check(self):
         self.assert_check_passes(self.vrf_service)
 
     def test_stable_flows_fall_back_and_lose_no_connection(self):
@@ -99,7 +99,7 @@ class VrfBgpTests(VrfTestCase):
             wait_until(f"the router forwards {address} to {next_hop}", lambda: self.get_next_hop(address),
                        lambda gateway: gateway == next_hop)
         for address in service.addresses:
-            self.wait_for_health(address, "Healthy")
+            self.wait_for_health(address, "Announced")
 
     def get_next_hop(self, address):
         (route,) = json.loads(self.network.router.run("ip", "-json", "route", "get", address))

@@ -53,7 +53,7 @@ internal sealed class SoakScenario(FailoverCluster cluster, CancellationToken ca
                 $"{faultCount}; {churn.ChangeCount}; {connectionCount}", "-"),
             ExpectNone("duplicate IPs", churn.DuplicateAddresses.Count),
             ExpectNone("recoveries after which the layer 2 IP did not have exactly one owner", wrongOwnerCount),
-            ExpectNone("outages outside a recovery window with the verdict Healthy", unexplainedOutageCount),
+            ExpectNone("outages outside a recovery window with the verdict Announced", unexplainedOutageCount),
             new BenchmarkResult(
                 "outages outside a recovery window with another verdict", $"{explainedOutageCount}", "-"),
             ExpectNone("faults without recovery", failedRecoveryCount),
@@ -100,7 +100,7 @@ internal sealed class SoakScenario(FailoverCluster cluster, CancellationToken ca
     private async Task ObserveAsync()
     {
         string[] services = [FailoverCluster.Layer2Service, FailoverCluster.BgpService];
-        var alwaysHealthy = services.ToHashSet();
+        var alwaysAnnounced = services.ToHashSet();
         var requestsBefore = await CountApiRequestsAsync();
         var startedAt = TimeProvider.System.GetTimestamp();
         var traffic = await cluster.SendTrafficDuringAsync(async () =>
@@ -110,28 +110,28 @@ internal sealed class SoakScenario(FailoverCluster cluster, CancellationToken ca
                 await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellation);
                 foreach (var service in services)
                 {
-                    if (!await IsHealthyAsync(service))
-                        alwaysHealthy.Remove(service);
+                    if (!await IsAnnouncedAsync(service))
+                        alwaysAnnounced.Remove(service);
                 }
             }
         });
         var requestCount = await CountApiRequestsAsync() - requestsBefore;
         AddSample("API requests per second", requestCount / TimeProvider.System.GetElapsedTime(startedAt).TotalSeconds);
-        await CheckTrafficAsync(services[0], traffic.Layer2, alwaysHealthy.Contains(services[0]));
-        await CheckTrafficAsync(services[1], traffic.Bgp, alwaysHealthy.Contains(services[1]));
+        await CheckTrafficAsync(services[0], traffic.Layer2, alwaysAnnounced.Contains(services[0]));
+        await CheckTrafficAsync(services[1], traffic.Bgp, alwaysAnnounced.Contains(services[1]));
     }
 
-    private async Task CheckTrafficAsync(string service, ConnectionResults connections, bool wasAlwaysHealthy)
+    private async Task CheckTrafficAsync(string service, ConnectionResults connections, bool wasAlwaysAnnounced)
     {
         connectionCount += connections.Count;
         if (connections.Failed < MinOutageConnections)
             return;
-        if (wasAlwaysHealthy)
+        if (wasAlwaysAnnounced)
             unexplainedOutageCount++;
         else
             explainedOutageCount++;
         await Console.Error.WriteLineAsync(
-            $"{(wasAlwaysHealthy ? "VIOLATION: unexplained" : "Explained")} outage of Service {service}: "
+            $"{(wasAlwaysAnnounced ? "VIOLATION: unexplained" : "Explained")} outage of Service {service}: "
             + $"{connections.Failed} of {connections.Count} connections failed");
     }
 
@@ -160,8 +160,8 @@ internal sealed class SoakScenario(FailoverCluster cluster, CancellationToken ca
             processIds.Sum(id => Directory.GetFileSystemEntries($"/proc/{id}/fd").Length));
     }
 
-    /// <summary>Returns whether a Service's verdict is Healthy, in which case it has no Healthy condition.</summary>
-    private async Task<bool> IsHealthyAsync(string name)
+    /// <summary>Returns whether a Service's verdict is Announced, so that it has no Healthy condition.</summary>
+    private async Task<bool> IsAnnouncedAsync(string name)
     {
         var service = await cluster.Api.GetAsync(
             $"api/v1/namespaces/{ApiSession.Namespace}/services/{name}", cancellation);

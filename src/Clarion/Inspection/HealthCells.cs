@@ -8,7 +8,7 @@ internal static class HealthCells
 {
     public static Cell Create(HealthState state) => ((Cell)state.ToString()).WithTone(GetTone(state));
 
-    /// <summary>Creates a cell with the number of IPs in each state, such as <c>3 Healthy, 1 Down</c>.</summary>
+    /// <summary>Creates a cell with the number of IPs in each state, such as <c>3 Announced, 1 Down</c>.</summary>
     /// <param name="verdicts">At least one verdict.</param>
     public static Cell Summarize(IEnumerable<AddressHealth> verdicts)
     {
@@ -33,7 +33,7 @@ internal static class HealthCells
                 verdict.Address.ToString(), Create(verdict.State),
                 Cell.FromList(verdict.Layer2Nodes.Select(node => node.Value)),
                 Cell.FromList(verdict.BgpNodes.Select(node => node.Value)),
-                verdict.State == HealthState.Healthy ? null : verdict.Findings[0].Code,
+                verdict.State == HealthState.Announced ? null : verdict.Findings[0].Code,
             }),
         ])
     {
@@ -42,7 +42,7 @@ internal static class HealthCells
 
     private static Tone GetTone(HealthState state) => state switch
     {
-        HealthState.Healthy => Tone.Good,
+        HealthState.Announced => Tone.Good,
         HealthState.Unknown => Tone.Warning,
         _ => Tone.Bad,
     };

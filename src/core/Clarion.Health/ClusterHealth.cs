@@ -25,7 +25,7 @@ public sealed record ClusterHealth(
 }
 
 /// <summary>The verdict for one load balancer IP.</summary>
-/// <param name="Findings">The findings, root cause first. Unless the IP is Healthy, the first one explains why.</param>
+/// <param name="Findings">The findings, root cause first. The first one explains any state but Announced.</param>
 /// <param name="Services">The Services that use the IP, sorted.</param>
 /// <param name="Layer2Nodes">The nodes that report replying to ARP or NDP requests for the IP, sorted.</param>
 /// <param name="BgpNodes">The nodes that report having sent a route for the IP to a peer, sorted.</param>
@@ -44,12 +44,12 @@ public sealed record AddressHealth(
     public bool IsInService { get; init; }
 
     /// <summary>
-    /// Returns the finding to alert on, or null if the IP is Healthy. Alerts ignore a Service without endpoints, so on
-    /// a shared IP that finding must not hide a problem of the other Services.
+    /// Returns the finding to alert on, or null if the IP is Announced. Alerts ignore a Service without endpoints, so
+    /// on a shared IP that finding must not hide a problem of the other Services.
     /// </summary>
     public HealthFinding? FindAlertCause()
     {
-        if (State == HealthState.Healthy)
+        if (State == HealthState.Announced)
             return null;
         var withoutEndpoints = Findings.Where(finding => finding.Code == nameof(PlacementReason.NoEndpoints))
             .Select(finding => finding.Service).ToHashSet();
@@ -79,7 +79,7 @@ public sealed record ServiceHealth(
 public enum HealthState
 {
     /// <summary>A node announces the IP, and no rule has found a problem.</summary>
-    Healthy,
+    Announced,
 
     /// <summary>No problem is known, but a fact is missing that is needed to decide whether the IP works.</summary>
     Unknown,

@@ -120,7 +120,7 @@ public sealed class HealthEvaluator
         ImmutableArray<ServiceName> services = [.. address.Services.Select(service => service.Name)];
         var findings = FindAddressFindings(address, services, serviceFindings);
         var state = findings.IsEmpty
-            ? HealthState.Healthy
+            ? HealthState.Announced
             : Combine([.. services.Select(service => GetState(SelectForService(findings, service)))]);
         return new AddressHealth(
             address.Address, state, findings, services, address.Layer2Nodes, address.BgpNodes)
@@ -159,7 +159,7 @@ public sealed class HealthEvaluator
         var plan = cluster.Flows.Plans.GetValueOrDefault(service.Name);
         if (!verdicts.IsEmpty && verdicts.All(verdict => verdict.Findings.IsEmpty))
         {
-            return new ServiceHealth(service.Name, HealthState.Healthy, [], verdicts)
+            return new ServiceHealth(service.Name, HealthState.Announced, [], verdicts)
             {
                 Flows = FlowHealth.Create(plan, []),
             };
@@ -215,7 +215,7 @@ public sealed class HealthEvaluator
             DiagnosticEffect.Down => HealthState.Down,
             DiagnosticEffect.Degraded => HealthState.Degraded,
             DiagnosticEffect.Unknown => HealthState.Unknown,
-            _ => HealthState.Healthy,
+            _ => HealthState.Announced,
         };
 
     /// <summary>

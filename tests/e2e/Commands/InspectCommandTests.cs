@@ -25,7 +25,7 @@ public sealed class InspectCommandTests(ClusterFixture fixture) : InstalledClust
         var owner = await GetAnnouncer(FirstAddress);
         var output = await RunShell("clarion explain web/page");
         Assert.Matches($@"{owner.Name} +{FirstAddress} +[1-9][0-9]* +[1-9]", output);
-        Assert.Contains("No action needed: Clarion found no problems.", output, StringComparison.Ordinal);
+        Assert.Contains("Clarion observed no problems.", output, StringComparison.Ordinal);
     }
 
     [Fact]

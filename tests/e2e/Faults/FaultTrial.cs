@@ -75,9 +75,9 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
     {
         await WaitForClientAsync("before the fault");
         await Eventually.WaitUntilAsync(
-            "the verdict is Healthy and no step fails before the fault", Timeout, service.CheckFromClientAsync,
+            "the verdict is Announced and no step fails before the fault", Timeout, service.CheckFromClientAsync,
             check => check.Entries.Count > 0
-                && check.Entries.All(entry => entry.Verdict == "Healthy" && entry.Result != "failed"),
+                && check.Entries.All(entry => entry.Verdict == "Announced" && entry.Result != "failed"),
             cancellation);
     }
 

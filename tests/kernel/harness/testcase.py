@@ -119,7 +119,7 @@ class ClusterTestCase(unittest.TestCase):
     def assert_check_passes(self, service):
         """Asserts that clarion check passes for each IP, including its probes from another node."""
         for address in service.addresses:
-            self.wait_for_health(address, "Healthy")
+            self.wait_for_health(address, "Announced")
 
         report = run_check(self.cluster, self.network.clients[service.vlan], service)
 
@@ -144,7 +144,7 @@ class FailoverTests:
         self.assert_served_by([owner], self.service)
         self.assert_served_by([owner], self.service, self.network.remote_client)
 
-    def test_working_ips_are_healthy_and_pass_the_check(self):
+    def test_working_ips_are_announced_and_pass_the_check(self):
         self.assert_check_passes(self.service)
 
     def test_ips_move_when_the_owner_loses_all_cables(self):

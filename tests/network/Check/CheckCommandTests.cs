@@ -205,16 +205,16 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     }
 
     /// <summary>
-    /// Repeats the check until a Healthy IP has the expected exit code and output. On a busy machine, a single check
+    /// Repeats the check until an Announced IP has the expected exit code and output. On a busy machine, a single check
     /// can lack a probe because the request to the speaker has timed out.
     /// </summary>
     private Task<CommandResult> WaitForCheckAsync(
         int exitCode, string pattern, string machine, string user, params string[] arguments) =>
         Eventually.WaitUntilAsync(
-            $"the check exits with {exitCode} for a Healthy IP and prints /{pattern}/", FaultyLab.Timeout,
+            $"the check exits with {exitCode} for an Announced IP and prints /{pattern}/", FaultyLab.Timeout,
             _ => lab.CheckAsync(machine, user, arguments),
             result => result.ExitCode == exitCode
-                && result.Output.Contains("Healthy", StringComparison.Ordinal)
+                && result.Output.Contains("Announced", StringComparison.Ordinal)
                 && Regex.IsMatch(result.Output, pattern),
             Cancellation);
 

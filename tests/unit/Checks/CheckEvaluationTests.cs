@@ -129,7 +129,7 @@ public sealed class CheckEvaluationTests
         var client = ClientEvaluator.Evaluate(
             CreateTarget(), ClientAddress, null, [new ClientConnectFailure(80, 0, "No reply", IsRefused: false)], []);
 
-        var result = CheckResult.Conclude([SynPassed, client], HealthState.Healthy);
+        var result = CheckResult.Conclude([SynPassed, client], HealthState.Announced);
 
         Assert.Equal(CheckOutcome.Failed, result.Outcome);
         Assert.StartsWith("Only step 5 failed: ", result.Summary, StringComparison.Ordinal);
@@ -241,7 +241,7 @@ public sealed class CheckEvaluationTests
         CheckScenario.Read(CheckScenario.CreateLayer2("192.0.2.100", "n1")).Target;
 
     private static CheckOutcome Conclude(params StepResult[] steps) =>
-        CheckResult.Conclude(steps, HealthState.Healthy).Outcome;
+        CheckResult.Conclude(steps, HealthState.Announced).Outcome;
 
     /// <summary>Evaluates a probe in which port 80 works and a second port has the given result.</summary>
     private static StepResult EvaluateSyns(string[] endpointNodes, PortResult secondPort)

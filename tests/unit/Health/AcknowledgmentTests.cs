@@ -60,8 +60,8 @@ public sealed class AcknowledgmentTests
         var otherPool = TestCluster.Parse(Kinds.IPAddressPool, "other", """{"addresses":["198.51.100.0/24"]}""");
         cluster.Configuration = cluster.Configuration with { Pools = [.. cluster.Configuration.Pools, otherPool] };
 
-        Assert.Equal("Healthy", cluster.Summarize(RoutedIp));
-        Assert.Equal("Healthy UnknownAnnotation NoNodeOnSubnet", cluster.Summarize(OtherIp));
+        Assert.Equal("Announced", cluster.Summarize(RoutedIp));
+        Assert.Equal("Announced UnknownAnnotation NoNodeOnSubnet", cluster.Summarize(OtherIp));
     }
 
     [Theory]

@@ -13,11 +13,11 @@ public sealed class AnnouncementRuleTests
         new() { Peer = "router", State = BgpSessionReport.Down, Error = "the peer sent Bad Peer AS" };
 
     [Fact]
-    public void IP_with_one_replying_node_is_healthy()
+    public void IP_with_one_replying_node_is_announced()
     {
         var cluster = CreateLayer2Cluster().Reply("b", Ip);
 
-        IsHealthy(cluster.Evaluate(Ip));
+        IsAnnounced(cluster.Evaluate(Ip));
         Assert.Equal("b", cluster.Evaluate(Ip).Layer2Nodes.Join());
     }
 
@@ -93,7 +93,7 @@ public sealed class AnnouncementRuleTests
         var cluster = CreateBgpCluster().UseLocalPolicy("web").AddSession("b", Rejected)
             .AddSession("a", TestCluster.Established("router", $"{RoutedIp}/32"));
 
-        IsHealthy(cluster.Evaluate(RoutedIp));
+        IsAnnounced(cluster.Evaluate(RoutedIp));
         Assert.Contains(cluster.Evaluate().ClusterFindings, finding => $"{finding.Subject}" == "BGPPeer/router");
     }
 
@@ -122,7 +122,7 @@ public sealed class AnnouncementRuleTests
         var cluster = CreateBgpCluster().AddService("dual", "203.0.113.5,2001:db8::5", "a")
             .AddSession("a", TestCluster.Established("router", "203.0.113.5/32"));
 
-        IsHealthy(cluster.Evaluate("203.0.113.5"));
+        IsAnnounced(cluster.Evaluate("203.0.113.5"));
         HasCause(cluster.Evaluate("2001:db8::5"), HealthState.Down, "NoPeer");
         Assert.Equal(HealthState.Degraded, cluster.EvaluateService("dual").State);
     }
@@ -139,7 +139,7 @@ public sealed class AnnouncementRuleTests
     }
 
     [Fact]
-    public void Layer_2_IP_needs_no_peer_for_its_family() => IsHealthy(
+    public void Layer_2_IP_needs_no_peer_for_its_family() => IsAnnounced(
         CreateBgpCluster().AddL2Advertisement().AddService("six", "2001:db8::5", "a").Reply("a", "2001:db8::5")
             .AddSession("a", Rejected).Evaluate("2001:db8::5"));
 

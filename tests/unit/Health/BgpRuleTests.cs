@@ -19,8 +19,8 @@ public sealed class BgpRuleTests
     [InlineData(BgpProblemKind.GracefulRestartNotNegotiated, null, "Degraded GracefulRestartNotNegotiated")]
     [InlineData(BgpProblemKind.CompetingDaemon, null, "Degraded BgpDaemonConflict")]
     [InlineData(BgpProblemKind.UnsuitableNextHop, "IPv4", "Degraded NextHopUnusable")]
-    [InlineData(BgpProblemKind.NoNextHop, "IPv6", "Healthy")]
-    [InlineData(BgpProblemKind.RoutingLoop, null, "Healthy SessionImpaired")]
+    [InlineData(BgpProblemKind.NoNextHop, "IPv6", "Announced")]
+    [InlineData(BgpProblemKind.RoutingLoop, null, "Announced SessionImpaired")]
     public void Problem_of_an_established_session_affects_the_IPs_of_its_family(
         BgpProblemKind kind, string? family, string expected)
     {
@@ -48,8 +48,8 @@ public sealed class BgpRuleTests
 
     [Theory]
     [InlineData("Ipv4ForwardingDisabled", "eth0", "Degraded Ipv4ForwardingDisabled")]
-    [InlineData("Ipv4ForwardingDisabled", "eth1", "Healthy")]
-    [InlineData("Ipv6ForwardingDisabled", "eth0", "Healthy")]
+    [InlineData("Ipv4ForwardingDisabled", "eth1", "Announced")]
+    [InlineData("Ipv6ForwardingDisabled", "eth0", "Announced")]
     public void Disabled_forwarding_is_reported_only_for_the_interface_and_family_of_the_routes(
         string reason, string interfaceName, string expected)
     {
@@ -59,7 +59,7 @@ public sealed class BgpRuleTests
         cluster.ChangeReport("b", report => report with { Host = report.Host with { Problems = [setting] } });
 
         Assert.Equal(expected, cluster.Summarize(Ip));
-        Assert.Equal(expected == "Healthy", cluster.Evaluate().ClusterFindings.IsEmpty);
+        Assert.Equal(expected == "Announced", cluster.Evaluate().ClusterFindings.IsEmpty);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class BgpRuleTests
         cluster.Configuration = cluster.Configuration with { Pools = [.. cluster.Configuration.Pools, pool] };
 
         Assert.Contains("BgpPoolOnLink", cluster.Summarize(address), StringComparison.Ordinal);
-        Assert.Equal("Healthy", cluster.Summarize(Ip));
+        Assert.Equal("Announced", cluster.Summarize(Ip));
         cluster.AddL2Advertisement("""{"ipAddressPools":["lan"]}""");
         Assert.DoesNotContain("BgpPoolOnLink", cluster.Summarize(address), StringComparison.Ordinal);
     }

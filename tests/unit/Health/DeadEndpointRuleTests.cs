@@ -18,15 +18,15 @@ public sealed class DeadEndpointRuleTests
     [Theory]
     [InlineData(Enabled, "a", HealthState.Degraded)]
     [InlineData(Enabled, "a a", HealthState.Degraded)]
-    [InlineData(Enabled, "a b", HealthState.Healthy)]
-    [InlineData(Enabled, "c", HealthState.Healthy)]
-    [InlineData($"{Enabled}=false", "a", HealthState.Healthy)]
+    [InlineData(Enabled, "a b", HealthState.Announced)]
+    [InlineData(Enabled, "c", HealthState.Announced)]
+    [InlineData($"{Enabled}=false", "a", HealthState.Announced)]
     public void IP_is_degraded_if_the_node_of_an_endpoint_runs_all_controllers(
         string option, string nodes, HealthState expected) => Assert.Equal(expected, Evaluate(option, nodes));
 
     [Theory]
     [InlineData(Enabled, HealthState.Degraded)]
-    [InlineData("--log-level=info", HealthState.Healthy)]
+    [InlineData("--log-level=info", HealthState.Announced)]
     public void Blocked_ICMP_degrades_an_IP_in_BGP_mode_only_with_the_option(string option, HealthState expected)
     {
         cluster.ReportPeer("a", new MembershipPeer { Node = "b", Status = "Present", Icmp = "Blocked" });

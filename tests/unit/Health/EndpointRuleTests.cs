@@ -27,7 +27,7 @@ public sealed class EndpointRuleTests
         var cause = HasCause(cluster.Evaluate(Ip), HealthState.Down, "NoEndpoints");
         Assert.Contains("kubernetes.io/service-name=web", cause.Diagnostic.Fix, StringComparison.Ordinal);
 
-        IsHealthy(cluster.AddSlice("web", "IPv4", new Endpoint()).Reply("a", Ip).Evaluate(Ip));
+        IsAnnounced(cluster.AddSlice("web", "IPv4", new Endpoint()).Reply("a", Ip).Evaluate(Ip));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class EndpointRuleTests
         cluster.AddService("web", $"{Ip},2001:db8::1", "a").Reply("a", Ip).Reply("a", "2001:db8::1");
         cluster.Slices.RemoveAll(slice => slice.AddressType == "IPv6");
 
-        IsHealthy(cluster.Evaluate(Ip));
+        IsAnnounced(cluster.Evaluate(Ip));
         HasCause(cluster.Evaluate("2001:db8::1"), HealthState.Down, "NoEndpoints");
     }
 
@@ -47,7 +47,7 @@ public sealed class EndpointRuleTests
         cluster.AddService("web", Ip).AddSlice("web", "IPv4", terminating).Reply("a", Ip);
         HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "EndpointsTerminating");
 
-        IsHealthy(cluster.AddSlice("web", "IPv4", new Endpoint("b")).Evaluate(Ip));
+        IsAnnounced(cluster.AddSlice("web", "IPv4", new Endpoint("b")).Evaluate(Ip));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class EndpointRuleTests
 
     [Theory]
     [InlineData("203.0.113.0/24", HealthState.Degraded)]
-    [InlineData("203.0.113.7/32", HealthState.Healthy)]
+    [InlineData("203.0.113.7/32", HealthState.Announced)]
     public void Aggregate_attracts_Local_traffic_unless_a_host_route_exists(string prefix, HealthState state)
     {
         var bgp = new TestCluster("a", "b").AddBgpAdvertisement().AddPeer("router")
@@ -74,8 +74,8 @@ public sealed class EndpointRuleTests
     [Theory]
     [InlineData("c", false, HealthState.Down)]
     [InlineData("a,c", false, HealthState.Degraded)]
-    [InlineData("a,c", true, HealthState.Healthy)]
-    [InlineData("a,b", false, HealthState.Healthy)]
+    [InlineData("a,c", true, HealthState.Announced)]
+    [InlineData("a,b", false, HealthState.Announced)]
     public void Ready_endpoints_on_a_dead_node_affect_the_IP(string endpoints, bool isLocal, HealthState state)
     {
         cluster.AddService("web", Ip, endpoints.Split(',')).Reply("a", Ip)
@@ -102,7 +102,7 @@ public sealed class EndpointRuleTests
         cluster.AddService("tcp", Ip, "a").AddService("udp", Ip).Reply("a", Ip);
 
         HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "NoEndpoints");
-        Assert.Equal(HealthState.Healthy, cluster.EvaluateService("tcp").State);
+        Assert.Equal(HealthState.Announced, cluster.EvaluateService("tcp").State);
         Assert.Equal(HealthState.Down, cluster.EvaluateService("udp").State);
     }
 }

@@ -16,10 +16,10 @@ internal static class FindingAssert
     }
 
     /// <summary>Asserts that an IP has no finding other than notices.</summary>
-    public static void IsHealthy(AddressHealth verdict)
+    public static void IsAnnounced(AddressHealth verdict)
     {
         Assert.DoesNotContain(verdict.Findings, finding => finding.Effect >= DiagnosticEffect.Unknown);
-        Assert.Equal(HealthState.Healthy, verdict.State);
+        Assert.Equal(HealthState.Announced, verdict.State);
     }
 
     /// <summary>Returns the detail of a finding, followed by its fix.</summary>

@@ -30,9 +30,9 @@ public sealed class FlowRuleTests
     }
 
     [Fact]
-    public void Service_is_healthy_when_every_node_confirms_its_rules_and_paths()
+    public void Service_is_announced_when_every_node_confirms_its_rules_and_paths()
     {
-        FindingAssert.IsHealthy(cluster.Evaluate(Address));
+        FindingAssert.IsAnnounced(cluster.Evaluate(Address));
         Assert.Equal("Flows are stable and carried by n1, n2.", cluster.EvaluateService("db").Flows!.Message);
     }
 
@@ -62,7 +62,7 @@ public sealed class FlowRuleTests
     public void Fragmentation_problem_affects_only_Services_with_UDP_ports(string state, string reason)
     {
         ReportPath("n1", new StableFlowsPath { Address = "192.0.2.12", State = state, Bytes = 1450 });
-        FindingAssert.IsHealthy(cluster.Evaluate(Address));
+        FindingAssert.IsAnnounced(cluster.Evaluate(Address));
 
         ServicePort[] ports = [new ServicePort(Port: 53) { Protocol = "UDP" }];
         cluster.ChangeService("db", service => service with { Spec = service.Spec with { Ports = ports } });
@@ -75,7 +75,7 @@ public sealed class FlowRuleTests
     {
         ReportPath("n1", new StableFlowsPath { Address = "192.0.2.13", State = "Blocked" });
 
-        FindingAssert.IsHealthy(cluster.Evaluate(Address));
+        FindingAssert.IsAnnounced(cluster.Evaluate(Address));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class FlowRuleTests
     {
         ReportPath("n1", new StableFlowsPath { Address = "192.0.2.12", State = "Assumed" });
 
-        FindingAssert.IsHealthy(cluster.Evaluate(Address));
+        FindingAssert.IsAnnounced(cluster.Evaluate(Address));
         Assert.Contains(cluster.Evaluate().Unchecked, text => text.Contains("not probed", StringComparison.Ordinal));
     }
 
@@ -99,7 +99,7 @@ public sealed class FlowRuleTests
     public void Node_without_a_speaker_is_reported_only_if_it_runs_pods_of_the_Service()
     {
         cluster.Pods.Remove("n3");
-        FindingAssert.IsHealthy(cluster.Evaluate(Address));
+        FindingAssert.IsAnnounced(cluster.Evaluate(Address));
 
         cluster.Pods.Remove("n2");
         Change("n1", section => section with { NodesWithoutSpeaker = ["n2"] });

@@ -22,7 +22,7 @@ public sealed class HealthScaleTests
             var input = CreateCluster(size, usesBgp, isAnnounced).CreateInput();
             Assert.All(
                 HealthEvaluator.Evaluate(input).Addresses.Values,
-                verdict => Assert.Equal(isAnnounced ? HealthState.Healthy : HealthState.Down, verdict.State));
+                verdict => Assert.Equal(isAnnounced ? HealthState.Announced : HealthState.Down, verdict.State));
             return MeasureAllocations(() => HealthEvaluator.Evaluate(input)) / size;
         }
 
@@ -43,7 +43,7 @@ public sealed class HealthScaleTests
             void WithdrawAndAnnounce()
             {
                 Apply(cluster.Reports["n1"] with { Layer2 = new Layer2Section() }, HealthState.Down);
-                Apply(cluster.Reports["n1"], HealthState.Healthy);
+                Apply(cluster.Reports["n1"], HealthState.Announced);
             }
 
             void Apply(SpeakerReport report, HealthState expected)

@@ -37,16 +37,16 @@ public sealed class LeftoverAddressTests
 
     [Fact]
     public void IP_on_its_owner_gets_a_notice() =>
-        Assert.Equal("Healthy AddressOnInterface", Configure(Create(Ip), "n1", $"{Ip}/32").Summarize(Ip));
+        Assert.Equal("Announced AddressOnInterface", Configure(Create(Ip), "n1", $"{Ip}/32").Summarize(Ip));
 
     [Theory]
     [InlineData("kube-ipvs0")]
     [InlineData("kube-dummy-if")]
-    public void IP_on_the_interface_of_a_service_proxy_is_healthy(string name)
+    public void IP_on_the_interface_of_a_service_proxy_is_announced(string name)
     {
         var cluster = AddUnusableInterface(Create(Ip), name, $"{Ip}/32");
 
-        Assert.Equal("Healthy", cluster.Summarize(Ip));
+        Assert.Equal("Announced", cluster.Summarize(Ip));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class LeftoverAddressTests
     {
         var cluster = NameIndividually(Configure(Configure(Create(Ip, NodeReply), "n1", $"{Ip}/32"), "n2", $"{Ip}/32"));
 
-        Assert.Matches("^Healthy( SharedAddress)?$", cluster.Summarize(Ip));
+        Assert.Matches("^Announced( SharedAddress)?$", cluster.Summarize(Ip));
         Assert.Equal(StepStatus.Passed, CheckNeighbors(cluster, OwnerMac, OtherNodeMac).Status);
         Assert.Matches("^Degraded AddressOnInterface( SharedAddress)?$", cluster.UseLocalPolicy("web").Summarize(Ip));
     }
@@ -63,13 +63,13 @@ public sealed class LeftoverAddressTests
     public void Floating_IP_in_a_larger_range_gets_a_notice_that_can_be_acknowledged()
     {
         var cluster = Configure(Configure(Create(Ip, NodeReply), "n1", $"{Ip}/32"), "n2", $"{Ip}/32");
-        Assert.Matches("^Healthy AddressOnInterface", cluster.Summarize(Ip));
+        Assert.Matches("^Announced AddressOnInterface", cluster.Summarize(Ip));
 
         var pool = cluster.Configuration.Pools.Single();
         var annotations = new Dictionary<string, string> { [Annotations.Acknowledge] = "AddressOnInterface" };
         pool = pool with { Metadata = pool.Metadata with { Annotations = annotations } };
         cluster.Configuration = cluster.Configuration with { Pools = [pool] };
-        Assert.Equal("Healthy", cluster.Summarize(Ip));
+        Assert.Equal("Announced", cluster.Summarize(Ip));
         Assert.Equal("Degraded AddressOnInterface", cluster.UseLocalPolicy("web").Summarize(Ip));
     }
 
@@ -80,7 +80,7 @@ public sealed class LeftoverAddressTests
     {
         var cluster = Configure(Create(ip), "n2", $"{ip}/{prefixLength}");
 
-        Assert.Matches("^Healthy .*AddressOnInterface", cluster.Summarize(ip));
+        Assert.Matches("^Announced .*AddressOnInterface", cluster.Summarize(ip));
         Assert.Matches("^Degraded AddressOnInterface", cluster.UseLocalPolicy("web").Summarize(ip));
     }
 
@@ -102,12 +102,12 @@ public sealed class LeftoverAddressTests
         cluster.Configuration =
             cluster.Configuration with { HostAddresses = [host with { Node = new NodeName("n2") }] };
 
-        Assert.Equal("Healthy SharedAddress", cluster.Summarize(Ip));
+        Assert.Equal("Announced SharedAddress", cluster.Summarize(Ip));
     }
 
     [Theory]
     [InlineData(Ip, 32, "^Degraded AddressOnInterface")]
-    [InlineData("2001:db8::1", 128, "^Healthy .*AddressOnInterface")]
+    [InlineData("2001:db8::1", 128, "^Announced .*AddressOnInterface")]
     public void IP_that_is_left_on_the_loopback_interface_harms_only_IPv4(string ip, int prefixLength, string expected)
     {
         var cluster = AddUnusableInterface(Create(ip), "lo", $"{ip}/{prefixLength}").UseLocalPolicy("web");
@@ -117,7 +117,7 @@ public sealed class LeftoverAddressTests
 
     [Theory]
     [InlineData(true, "^Degraded AddressOnInterface")]
-    [InlineData(false, "^Healthy")]
+    [InlineData(false, "^Announced")]
     public void Floating_IP_on_the_loopback_interface_is_degraded_only_after_a_reply(bool hasReplied, string expected)
     {
         var cluster = AddUnusableInterface(Create(Ip, hasReplied ? [NodeReply] : []), "lo", $"{Ip}/32");

@@ -85,8 +85,8 @@ public sealed class MembershipRuleTests
     [Theory]
     [InlineData("a", "b", false, "eth0", "Degraded ServedNetworkUnreachable")]
     [InlineData("b", "a", true, "eth0", "Degraded ServedNetworkUnreachable")]
-    [InlineData("a", "b", true, "eth0", "Healthy")]
-    [InlineData("a", "b", false, "removed", "Healthy")]
+    [InlineData("a", "b", true, "eth0", "Announced")]
+    [InlineData("a", "b", false, "removed", "Announced")]
     public void Silent_link_degrades_only_the_IPs_of_the_disconnected_node(
         string observer, string peer, bool receivesOtherNodes, string peerInterface, string expected)
     {
@@ -125,13 +125,13 @@ public sealed class MembershipRuleTests
         Change(cluster, "b", section => section with { ServedInterfaces = ["eth1"] });
 
         Assert.Equal("ServedNetworkUnreachable", Assert.Single(cluster.Evaluate().ClusterFindings).Code);
-        Assert.Equal("Healthy", cluster.Summarize(Ip));
+        Assert.Equal("Announced", cluster.Summarize(Ip));
     }
 
     [Theory]
     [InlineData("gossip", "Present", HealthState.Degraded)]
     [InlineData("gossip", "SpeakerGone", HealthState.Degraded)]
-    [InlineData("metrics", "Present", HealthState.Healthy)]
+    [InlineData("metrics", "Present", HealthState.Announced)]
     public void Port_of_another_program_is_reported_for_its_node(string purpose, string status, HealthState expected)
     {
         var gossip = purpose == "gossip" ? "Incompatible" : "Reachable";

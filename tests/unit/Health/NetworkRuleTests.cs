@@ -18,9 +18,9 @@ public sealed class NetworkRuleTests
     private static readonly HostInterface OnDmz = Addressless with { Addresses = ["203.0.113.11/24"] };
 
     [Theory]
-    [InlineData(LanIp, "Healthy")]
-    [InlineData(DmzIp, "Healthy NoNodeOnSubnet")]
-    [InlineData("2001:db8::1", "Healthy NoNodeOnSubnet")]
+    [InlineData(LanIp, "Announced")]
+    [InlineData(DmzIp, "Announced NoNodeOnSubnet")]
+    [InlineData("2001:db8::1", "Announced NoNodeOnSubnet")]
     public void IP_outside_all_subnets_gets_a_notice(string ip, string expected) =>
         Assert.Equal(expected, Create(ip).Reply("n1", ip).Summarize(ip));
 
@@ -30,7 +30,7 @@ public sealed class NetworkRuleTests
         var cluster = Create("2001:db8::1");
         AddInterface(cluster, "n1", Addressless with { OnLinkPrefixes = ["2001:db8::/64"] });
 
-        Assert.Equal("Healthy", ReplyOnBoth(cluster, "n1", "2001:db8::1").Summarize("2001:db8::1"));
+        Assert.Equal("Announced", ReplyOnBoth(cluster, "n1", "2001:db8::1").Summarize("2001:db8::1"));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class NetworkRuleTests
     }
 
     [Theory]
-    [InlineData(null, "Healthy OwnerNotOnSubnet")]
+    [InlineData(null, "Announced OwnerNotOnSubnet")]
     [InlineData("NotRunning", "Degraded OwnerNotOnSubnet")]
     public void Unlisted_interface_without_an_address_is_a_problem_only_after_a_failure(string? fault, string expected)
     {
@@ -56,12 +56,12 @@ public sealed class NetworkRuleTests
     }
 
     [Fact]
-    public void Listed_interface_without_an_address_is_healthy()
+    public void Listed_interface_without_an_address_is_announced()
     {
         var cluster = AddInterface(AddInterface(Create(DmzIp, ListsEth1), "n1", OnDmz), "n2", Addressless);
         cluster.Own("n2", new Layer2Address { Address = DmzIp, Interfaces = ["eth1"] });
 
-        FindingAssert.IsHealthy(cluster.Evaluate(DmzIp));
+        FindingAssert.IsAnnounced(cluster.Evaluate(DmzIp));
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class NetworkRuleTests
             AddInterface(cluster, "n1", new() { Name = "eth1.5", Parent = "eth1", Addresses = ["10.5.0.2/24"] });
         AddProblem(cluster, "n1", HostProblem.ReversePathWithoutAddress, "eth1");
 
-        Assert.Equal("Healthy NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+        Assert.Equal("Announced NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
     }
 
     [Fact]
@@ -118,10 +118,10 @@ public sealed class NetworkRuleTests
     [Theory]
     [InlineData(DmzIp, false, HostProblem.ReversePathWithoutAddress,
         "Degraded ReversePathWithoutAddress NoNodeOnSubnet")]
-    [InlineData(LanIp, false, HostProblem.ReversePathWithoutAddress, "Healthy")]
+    [InlineData(LanIp, false, HostProblem.ReversePathWithoutAddress, "Announced")]
     [InlineData(DmzIp, true, HostProblem.ReversePathStrict, "Degraded ReversePathStrict")]
     [InlineData(DmzIp, true, HostProblem.Ipv4ForwardingDisabled, "Degraded Ipv4ForwardingDisabled")]
-    [InlineData(DmzIp, true, HostProblem.Ipv6ForwardingDisabled, "Healthy")]
+    [InlineData(DmzIp, true, HostProblem.Ipv6ForwardingDisabled, "Announced")]
     [InlineData("2001:db8::1", true, HostProblem.Ipv6Disabled, "Degraded Ipv6Disabled NoNodeOnSubnet")]
     public void Setting_of_an_interface_affects_only_the_IPs_that_it_serves(
         string ip, bool hasAddress, HostProblem problem, string expected)
@@ -133,12 +133,12 @@ public sealed class NetworkRuleTests
     }
 
     [Theory]
-    [InlineData("10.5.0", null, null, HealthState.Healthy)]
+    [InlineData("10.5.0", null, null, HealthState.Announced)]
     [InlineData("10.5.0", "10.5.0.1", null, HealthState.Degraded)]
-    [InlineData("10.5.0", "10.5.0.12", null, HealthState.Healthy)]
+    [InlineData("10.5.0", "10.5.0.12", null, HealthState.Announced)]
     [InlineData("10.5.0", null, "10.0.0.0/8", HealthState.Degraded)]
     [InlineData("203.0.113", null, null, HealthState.Degraded)]
-    [InlineData("203.0.113", "203.0.113.1", "203.0.113.0/25", HealthState.Healthy)]
+    [InlineData("203.0.113", "203.0.113.1", "203.0.113.0/25", HealthState.Announced)]
     public void Strict_reverse_path_filter_degrades_an_IP_only_if_remote_clients_are_expected(
         string network, string? gateway, string? sourceRange, HealthState expected)
     {
@@ -168,7 +168,7 @@ public sealed class NetworkRuleTests
 
     [Theory]
     [InlineData(LanIp, "Degraded StrictArpDisabled")]
-    [InlineData("2001:db8::1", "Healthy NoNodeOnSubnet")]
+    [InlineData("2001:db8::1", "Announced NoNodeOnSubnet")]
     public void Missing_strictARP_on_any_node_degrades_IPv4_addresses(string ip, string expected)
     {
         var cluster = Create(ip).Reply("n1", ip);

@@ -26,7 +26,7 @@ public sealed class ServiceRuleTests
             .ChangeService("web", service => JsonSerializer.Deserialize(JsonSerializer.Serialize(service, json), json)!)
             .Evaluate(Ip);
 
-        Assert.Equal(HealthState.Healthy, verdict.State);
+        Assert.Equal(HealthState.Announced, verdict.State);
         Assert.Equal(
             fix, verdict.Findings.SingleOrDefault(finding => finding.Code == "ForeignAnnotation")?.Diagnostic.Fix);
     }
@@ -42,7 +42,7 @@ public sealed class ServiceRuleTests
         var verdict = new TestCluster("a").AddL2Advertisement().AddService("web", Ip, "a").Reply("a", Ip)
             .Annotate("web", name, value).Evaluate(Ip);
 
-        Assert.Equal(HealthState.Healthy, verdict.State);
+        Assert.Equal(HealthState.Announced, verdict.State);
         Assert.Equal(code, verdict.Findings.SingleOrDefault()?.Code);
     }
 

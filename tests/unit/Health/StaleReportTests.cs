@@ -33,11 +33,11 @@ public sealed class StaleReportTests
     }
 
     [Fact]
-    public void Missing_report_of_another_node_is_listed_but_leaves_the_IP_healthy()
+    public void Missing_report_of_another_node_is_listed_but_leaves_the_IP_announced()
     {
         Inject("no report", "b");
 
-        IsHealthy(cluster.Evaluate(Ip));
+        IsAnnounced(cluster.Evaluate(Ip));
         Assert.Contains(cluster.Evaluate().Unchecked, item => item.Contains("of node b ", StringComparison.Ordinal));
     }
 
@@ -66,7 +66,7 @@ public sealed class StaleReportTests
         HasCause(cluster.Evaluate(Ip), HealthState.Down, "AnnouncementMissing");
 
         cluster.Reply("b", Ip);
-        IsHealthy(cluster.Evaluate(Ip));
+        IsAnnounced(cluster.Evaluate(Ip));
         Assert.Equal("b", cluster.Evaluate(Ip).Layer2Nodes.Join());
     }
 
@@ -171,13 +171,13 @@ public sealed class StaleReportTests
             .ChangeReport("a", report => report with { Speaker = report.Speaker with { IsKubeProxyUnhealthy = true } });
 
         HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "KubeProxyUnhealthy");
-        IsHealthy(cluster.Evaluate("192.0.2.101"));
+        IsAnnounced(cluster.Evaluate("192.0.2.101"));
     }
 
     [Theory]
     [InlineData(SpeakerSection.KubeProxyRunning, "Degraded KubeProxyStopped")]
-    [InlineData(SpeakerSection.KubeProxyStopped, "Healthy KubeProxyStopped")]
-    [InlineData(null, "Healthy KubeProxyStopped")]
+    [InlineData(SpeakerSection.KubeProxyStopped, "Announced KubeProxyStopped")]
+    [InlineData(null, "Announced KubeProxyStopped")]
     public void Stopped_kube_proxy_degrades_an_IP_only_if_another_node_still_runs_it(string? other, string expected)
     {
         ChangeSpeaker("a", speaker => speaker with { KubeProxy = SpeakerSection.KubeProxyStopped });
@@ -215,7 +215,7 @@ public sealed class StaleReportTests
         HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "EndpointsOnDeadNode");
 
         Inject("pod not ready", "c");
-        IsHealthy(cluster.Evaluate(Ip));
+        IsAnnounced(cluster.Evaluate(Ip));
     }
 
     [Fact]

@@ -144,7 +144,7 @@ internal static class CheckReport
 
     private static Cell GetLabel(HealthState state) => CreateLabel(state.ToString(), state switch
     {
-        HealthState.Healthy => Tone.Good,
+        HealthState.Announced => Tone.Good,
         HealthState.Down => Tone.Bad,
         _ => Tone.Warning,
     });

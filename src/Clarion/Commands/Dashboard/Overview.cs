@@ -74,7 +74,7 @@ internal static class Overview
                 $"No pod is ready for {Cell.FormatCount(serviceCount, "Service")}.");
         }
 
-        return (Tone.Good, "No problems found", "Every Service has an address, and every address is Healthy.");
+        return (Tone.Good, "No problems found", "Every Service has an address, and every address is Announced.");
     }
 
     private static TableSection GetTable(CommandOutcome result) =>

@@ -59,7 +59,7 @@ internal static class ServiceReport
         }
 
         return dryRun.Health.Unchecked.IsEmpty
-            ? [((Cell)"No action needed: Clarion found no problems.").WithTone(Tone.Good)]
+            ? [((Cell)"Clarion observed no problems.").WithTone(Tone.Good)]
             : ["No problems found, but some checks could not be run."];
     }
 

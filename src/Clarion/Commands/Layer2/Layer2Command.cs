@@ -52,7 +52,7 @@ internal static class Layer2Command
         var worst = verdicts.MaxBy(verdict => verdict.State)!;
         var owners = verdicts.SelectMany(verdict => verdict.Layer2Nodes).Distinct().Order().ToList();
         var reason = GroupCells.CreateReasonCell(group);
-        if (owners.Count == 0 && worst.State != HealthState.Healthy)
+        if (owners.Count == 0 && worst.State != HealthState.Announced)
         {
             var cause = worst.Findings[0].Diagnostic.Reason;
             reason = new Cell(cause.Sentence, cause.Code) { Tone = Tone.Bad };

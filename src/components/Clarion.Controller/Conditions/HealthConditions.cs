@@ -26,7 +26,7 @@ internal sealed record HealthConditions(Condition? Healthy, Condition? Announced
     public static HealthConditions Read(Service service) =>
         new(Find(service, ConditionTypes.Healthy), Find(service, ConditionTypes.Announced));
 
-    /// <summary>Creates the conditions for a verdict other than Healthy.</summary>
+    /// <summary>Creates the conditions for a verdict other than Announced.</summary>
     public static HealthConditions Create(ServiceHealth verdict)
     {
         var cause = verdict.Findings[0].Diagnostic;

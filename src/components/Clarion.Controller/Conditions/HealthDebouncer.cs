@@ -64,7 +64,7 @@ internal sealed class HealthDebouncer(
     private void Observe(ServiceName name, ServiceHealth? verdict, Instant now)
     {
         // The AddressAllocated condition covers the Services without an IP.
-        if (verdict is { State: not HealthState.Healthy, Addresses.IsEmpty: false })
+        if (verdict is { State: not HealthState.Announced, Addresses.IsEmpty: false })
         {
             var candidate = candidates.GetValueOrDefault(name) ?? new Candidate();
             candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Code, verdict.Findings[0].Node), now);

@@ -82,7 +82,7 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
         }
         else if (current.Healthy is null && previous.Healthy is { Status: "False" })
         {
-            RecordEvent(service, EventSeverity.Normal, "healthy", "All load balancer IPs of the Service are healthy.");
+            RecordEvent(service, EventSeverity.Normal, "recovered", "All IPs of the Service are announced again.");
         }
     }
 

@@ -7,7 +7,7 @@ namespace Clarion.Checks.Evaluation;
 public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome Outcome, string Summary)
 {
     /// <summary>
-    /// Concludes whether clients can reach an IP. Success requires a Healthy verdict, no failed step, and evidence:
+    /// Concludes whether clients can reach an IP. Success requires an Announced verdict, no failed step, and evidence:
     /// either the connections of step 5, or every applicable probe of steps 2 to 4.
     /// </summary>
     /// <param name="steps">The results in the order of the steps.</param>

@@ -41,7 +41,7 @@ tests:
       - {series: 'clarion_services_unannounced{pod="controller-1", reason="NoEndpoints"}', values: 1x30}
       - {series: 'clarion_services_unannounced{pod="controller-1", reason="NoSpeaker"}', values: _x10 1x20}
       - {series: 'clarion_address_health{ip="192.0.2.5", service="a/s5", state="Down", reason="NoEndpoints"}', values: 1x30}
-      - {series: 'clarion_address_health{ip="192.0.2.6", service="a/s6", state="Healthy", reason=""}', values: 1x30}
+      - {series: 'clarion_address_health{ip="192.0.2.6", service="a/s6", state="Announced", reason=""}', values: 1x30}
       - {series: 'clarion_address_health{ip="192.0.2.7", service="a/s7", state="Down", reason="SessionDown"}', values: _x10 1x20}
       - {series: 'clarion_address_health{ip="192.0.2.8", service="a/s8", state="Degraded", reason="SessionDown"}', values: _x10 1x20}
       - {series: 'clarion_address_health{ip="192.0.2.9", service="a/s9", state="Unknown", reason="HealthDataMissing"}', values: _x10 1x20}

@@ -26,7 +26,7 @@ public sealed class LargeClusterTests
             var routes = BgpSections.CreateRoutesTable(dryRun, dryRun.Services[1]);
             var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
 
-            Assert.All(dryRun.Services, service => Assert.Equal(HealthState.Healthy, service.Health.State));
+            Assert.All(dryRun.Services, service => Assert.Equal(HealthState.Announced, service.Health.State));
             Assert.All(nodes.ToJson().AsArray(), node => Assert.Equal(size, (long)node!["services"]!));
             Assert.Equal("10.1.64.1/32", Assert.Single(routes.Rows)[0].Text);
             return (double)bytes / size;

@@ -22,7 +22,7 @@ public sealed class HealthDebouncerTests
         Assert.Null(Update(0, state, "Cause", isTransient: isTransient));
         Assert.Null(Update(seconds - 1, state, "Cause", isTransient: isTransient));
         Assert.Equal($"{state}: Cause.", Update(seconds, state, "Cause", isTransient: isTransient));
-        Assert.Null(Update(seconds + 1, HealthState.Healthy, ""));
+        Assert.Null(Update(seconds + 1, HealthState.Announced, ""));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class HealthDebouncerTests
         down = down with { Services = names.ToDictionary(name => name, name => verdict with { Name = name }) };
         var healthy = down with
         {
-            Services = names.ToDictionary(name => name, name => new ServiceHealth(name, HealthState.Healthy, [], [])),
+            Services = names.ToDictionary(name => name, name => new ServiceHealth(name, HealthState.Announced, [], [])),
         };
         int CountChanges(int second, ClusterHealth health, List<ServiceName> evaluated) =>
             debouncer.Update(health, evaluated, Instant.Zero + TimeSpan.FromSeconds(second)).Count;
@@ -96,7 +96,7 @@ public sealed class HealthDebouncerTests
 
     private static ClusterHealth CreateHealth(HealthState state, string reason, string node, bool isTransient)
     {
-        var effect = state == HealthState.Healthy ? DiagnosticEffect.None : Enum.Parse<DiagnosticEffect>($"{state}");
+        var effect = state == HealthState.Announced ? DiagnosticEffect.None : Enum.Parse<DiagnosticEffect>($"{state}");
         var finding = HealthFinding.Create(effect, CauseRank.Node, new ReasonText(reason, "", "", ""), reason) with
         {
             Node = new NodeName(node),

@@ -37,7 +37,7 @@ public abstract class HealthTests(ServerFixture api)
 
         var speaker = cluster.StartSpeaker("a");
         await WaitForConditionAsync(cluster, null);
-        Assert.Equal($"10.7.0.1 {cluster.Namespace}/web Healthy ", ReadHealthMetric(controller));
+        Assert.Equal($"10.7.0.1 {cluster.Namespace}/web Announced ", ReadHealthMetric(controller));
 
         var announcer = await speaker.GetAnnouncerAsync();
         announcer.SetConflictingHost(new MacAddress(0x020000000099));
@@ -50,7 +50,7 @@ public abstract class HealthTests(ServerFixture api)
         await WaitForConditionAsync(cluster, null);
         await Eventually.WaitUntilAsync(
             "the problem and the recovery are recorded", WaitTimeout, token => ListEventsAsync(cluster, token),
-            events => events.Any(item => item is { Type: "Normal", Reason: "healthy" })
+            events => events.Any(item => item is { Type: "Normal", Reason: "recovered" })
                 && events.Any(item => item.Type == "Warning" && item.Message == down.Announced!.Message),
             Cancellation);
     }

@@ -49,8 +49,8 @@ public sealed class NewAddressTrackerTests
 
     private static ServiceHealth CreateVerdict(string ip, bool isInService)
     {
-        var address = new AddressHealth(IpAddress.ParseOrThrow(ip), HealthState.Healthy, [], [], [], []);
-        return new ServiceHealth(default, HealthState.Healthy, [], [address with { IsInService = isInService }]);
+        var address = new AddressHealth(IpAddress.ParseOrThrow(ip), HealthState.Announced, [], [], [], []);
+        return new ServiceHealth(default, HealthState.Announced, [], [address with { IsInService = isInService }]);
     }
 
     private static Service CreateService(Condition? condition, params string[] ips) => new()

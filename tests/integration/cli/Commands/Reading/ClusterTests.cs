@@ -91,9 +91,9 @@ public abstract class ClusterTests(ServerFixture api)
         cluster.StartSpeaker("b");
         await cluster.WaitForStatusAsync("web");
         await Eventually.WaitUntilAsync(
-            "the speakers' reports make the Service Healthy", TimeSpan.FromMinutes(1),
+            "the speakers' reports make the Service Announced", TimeSpan.FromMinutes(1),
             async _ => (await RunAsync(cluster, $"services {cluster.Namespace}/web")).Output,
-            output => output.Contains("Healthy", StringComparison.Ordinal), Cancellation);
+            output => output.Contains("Announced", StringComparison.Ordinal), Cancellation);
         return cluster;
     }
 

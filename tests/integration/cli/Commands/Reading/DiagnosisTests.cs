@@ -400,7 +400,7 @@ public sealed class DiagnosisTests
         var output = (await RecordedCli.RunAsync(api, command)).Output;
         Assert.Contains("Unknown", output, StringComparison.Ordinal);
         Assert.Contains("has not written a SpeakerReport", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("Healthy", output, StringComparison.Ordinal);
+        Assert.DoesNotMatch("Announced(?! by)", output);
     }
 
     [Fact]

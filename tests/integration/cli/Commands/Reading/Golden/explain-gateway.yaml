@@ -3,7 +3,7 @@ gateway:
   - 192.0.2.1
   state: programmed
   service: shop/front
-  health: Healthy
+  health: Announced
   proxies:
     usable: 1
     total: 1

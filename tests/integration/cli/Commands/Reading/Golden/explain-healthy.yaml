@@ -10,7 +10,7 @@ service:
   allocation: Allocated
 health:
 - address: 192.0.2.1
-  health: Healthy
+  health: Announced
   layer2Nodes:
   - n1
   bgpNodes: []
@@ -70,6 +70,6 @@ traffic:
     readyOnOwner: true
 events: []
 whatToDo:
-- "No action needed: Clarion found no problems."
+- Clarion observed no problems.
 notChecked: []
 exit 0

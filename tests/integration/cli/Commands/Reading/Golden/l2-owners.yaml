@@ -7,7 +7,7 @@ owners:
   since: "2025-12-28T00:00:00Z"
   reason: Claimed
   next: n2
-  health: Healthy
+  health: Announced
 - addresses:
   - 192.0.2.2
   services:
@@ -17,7 +17,7 @@ owners:
   since: "2025-12-30T00:00:00Z"
   reason: Claimed
   next: n2
-  health: Healthy
+  health: Announced
 - addresses:
   - 192.0.2.3
   services:
@@ -26,7 +26,7 @@ owners:
   since: "2025-12-31T00:00:00Z"
   reason: Ranked
   next: null
-  health: Healthy
+  health: Announced
 - addresses:
   - 192.0.2.4
   services:
@@ -35,7 +35,7 @@ owners:
   since: "2025-12-31T12:00:00Z"
   reason: LeastLoaded
   next: n3
-  health: Healthy
+  health: Announced
 - addresses:
   - 192.0.2.5
   services:
@@ -44,7 +44,7 @@ owners:
   since: "2025-12-31T23:00:00Z"
   reason: Claimed
   next: n1
-  health: Healthy
+  health: Announced
 - addresses:
   - 192.0.2.6
   services:
@@ -53,7 +53,7 @@ owners:
   since: "2025-12-31T23:30:00Z"
   reason: Claimed
   next: n3
-  health: Healthy
+  health: Announced
 - addresses:
   - 192.0.2.7
   services:

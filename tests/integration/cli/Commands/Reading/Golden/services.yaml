@@ -60,7 +60,7 @@ services:
     usable: 2
     total: 3
   since: "2025-12-28T00:00:00Z"
-  health: Healthy
+  health: Announced
   state: Announced
 others:
 - Service shop/other is ignored because its loadBalancerClass is "example.com/cloud".

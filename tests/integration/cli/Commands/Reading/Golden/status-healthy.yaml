@@ -16,7 +16,7 @@ summary:
     waiting: 0
     notAnnounced: 0
   health:
-    healthy: 1
+    announced: 1
     unknown: 0
     degraded: 0
     down: 0

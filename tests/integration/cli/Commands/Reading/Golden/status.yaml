@@ -17,7 +17,7 @@ summary:
     waiting: 1
     notAnnounced: 2
   health:
-    healthy: 0
+    announced: 0
     unknown: 0
     degraded: 1
     down: 2
