@@ -71,7 +71,9 @@ nav:
       - Installation: getting-started/installation.md
       - Your first Service: getting-started/first-service.md
       - Your first BGP peer: getting-started/first-bgp-peer.md
+      - Your first Ingress: getting-started/first-ingress.md
       - Your first Gateway: getting-started/first-gateway.md
+      - HTTPS with Let's Encrypt: getting-started/https.md
   - Concepts:
       - IP address allocation: concepts/allocation.md
       - Layer 2 and failover: concepts/layer2.md

@@ -36,6 +36,7 @@ public sealed partial class ExampleManifestTests(DeployServer server) : IClassFi
     [InlineData("README.md")]
     [InlineData("docs/getting-started/first-service.md")]
     [InlineData("docs/getting-started/first-bgp-peer.md")]
+    [InlineData("docs/getting-started/first-ingress.md")]
     [InlineData("docs/getting-started/first-gateway.md")]
     public async Task Tutorial_manifests_are_valid_and_the_API_server_accepts_them(string page)
     {
