@@ -79,7 +79,7 @@ nav:
       - Layer 2 and failover: concepts/layer2.md
       - BGP and ECMP: concepts/bgp.md
       - Health: concepts/health.md
-      - Gateway API: concepts/gateway.md
+      - Ingress and Gateway API: concepts/gateway.md
       - Comparison: concepts/comparison.md
       - Glossary: concepts/glossary.md
   - Guides:
@@ -122,7 +122,10 @@ nav:
       - Helm values: reference/helm-values.md
       - Configuration: reference/configuration.md
       - CLI: reference/cli.md
+      - Layer 2 behavior: reference/layer2.md
+      - Stable flows: reference/stable-flows.md
       - Admission webhook: reference/admission-webhook.md
+      - Ingress behavior: reference/ingress.md
       - Gateway API support: reference/gateway-api.md
       - TrafficPolicy: reference/traffic-policy.md
       - Settings of other products: reference/foreign-policies.md
@@ -150,5 +153,6 @@ nav:
       - Architecture: architecture.md
       - Development: development.md
       - Style guide: style-guide.md
+      - Security guarantees: security-guarantees.md
       - Failover invariants: invariants.md
       - Design decisions: decisions/README.md

@@ -6,17 +6,16 @@ using Clarion.LabCli;
 namespace Clarion.Tests.Architecture.Documents;
 
 /// <summary>
-/// Checks that the configuration reference matches the command-line options and environment variables.
+/// Checks that the configuration reference has what the generated CLI reference omits.
 /// </summary>
 public sealed partial class OptionDocumentTests
 {
-    private static readonly string[] BuiltInOptions = ["--help", "--version"];
-
     [Fact]
-    public void Configuration_reference_lists_exactly_the_existing_options() =>
+    public void Configuration_reference_lists_exactly_the_options_that_are_hidden_or_have_a_variable() =>
         Assert.Equal(
-            GetAllCommands().SelectMany(command => command.Options).Select(option => option.Name)
-                .Except(BuiltInOptions).Distinct().Order(StringComparer.Ordinal),
+            GetAllCommands().SelectMany(command => command.Options)
+                .Where(option => option.Hidden || option is ISetting { EnvironmentVariable: not null })
+                .Select(option => option.Name).Distinct().Order(StringComparer.Ordinal),
             FindInPage(OptionRow()));
 
     [Fact]
@@ -31,9 +30,8 @@ public sealed partial class OptionDocumentTests
         Flatten(CommandLineApp.CreateDefaultRoot()).Concat(
             Flatten(LabCommandLine.CreateRoot(Invocation.CreateForCurrentProcess())));
 
-    /// <summary>Omits the commands for which the page refers to the generated CLI reference.</summary>
     private static IEnumerable<Command> Flatten(Command root) =>
-        root.Subcommands.Where(command => command.Name is not ("migrate" or "vip")).SelectMany(Flatten).Prepend(root);
+        root.Subcommands.SelectMany(Flatten).Prepend(root);
 
     private static IEnumerable<string> FindInPage(Regex pattern) =>
         pattern.Matches(File.ReadAllText(Repository.GetPath("docs/reference/configuration.md")))

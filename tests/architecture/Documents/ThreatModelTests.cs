@@ -5,7 +5,7 @@ namespace Clarion.Tests.Architecture.Documents;
 /// <summary>Checks that the guarantees of the threat model name tests, and that CI runs those tests.</summary>
 public sealed partial class ThreatModelTests
 {
-    private const string Page = "docs/operations/security.md";
+    private const string Page = "docs/security-guarantees.md";
     private const string DefaultTrait = """[Trait("set", "default")]""";
 
     private static readonly string Text = File.ReadAllText(Repository.GetPath(Page));

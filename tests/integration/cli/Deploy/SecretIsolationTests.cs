@@ -10,7 +10,7 @@ namespace Clarion.Tests.Integration.Deploy;
 /// <summary>
 /// Sends requests as each of Clarion's ServiceAccounts to a real API server, to find out which Secrets and identities
 /// a compromised component can reach. Every request that is expected to succeed is documented in
-/// docs/operations/security.md.
+/// docs/security-guarantees.md.
 /// </summary>
 [NeedsApiServer]
 public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<DeployServer>
