@@ -42,7 +42,7 @@ class VlanTests(FailoverTests, StableFlowsTests, ClusterTestCase):
         self.assert_served_by([owner], self.unnumbered_service)
 
     def test_check_passes_on_a_vlan_without_an_address(self):
-        self.wait_for_health(self.unnumbered_service.addresses[0], "Announced")
+        self.wait_for_health(self.unnumbered_service.addresses[0], "Unverified", "NoNodeOnSubnet")
 
         report = run_check(self.cluster, self.network.clients[SECOND_VLAN], self.unnumbered_service)
 
@@ -51,7 +51,7 @@ class VlanTests(FailoverTests, StableFlowsTests, ClusterTestCase):
     def test_loose_reverse_path_filter_on_a_vlan_without_an_address_is_reported(self):
         owner = self.wait_for_owner(self.unnumbered_service)
         ipv4, ipv6 = self.unnumbered_service.addresses
-        self.wait_for_health(ipv4, "Announced")
+        self.wait_for_health(ipv4, "Unverified", "NoNodeOnSubnet")
         setting = f"ipv4/conf/eth0.{SECOND_VLAN}/rp_filter"
 
         owner.set_sysctls({setting: 2})
@@ -59,7 +59,7 @@ class VlanTests(FailoverTests, StableFlowsTests, ClusterTestCase):
 
         self.assertEqual({FAILED: 1}, self.network.clients[SECOND_VLAN].count_connections(ipv4, 1))
         self.wait_for_health(ipv4, "Degraded", "ReversePathWithoutAddress")
-        self.wait_for_health(ipv6, "Announced")
+        self.wait_for_health(ipv6, "Unverified", "NoNodeOnSubnet")
 
     def test_ips_are_placed_on_the_only_node_in_their_vlan(self):
         services = [self.cluster.create_service(THIRD_VLAN) for _ in range(4)]

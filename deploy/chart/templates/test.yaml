@@ -36,7 +36,17 @@ spec:
   # The controller's account has all other read permissions that `clarion status` needs.
   serviceAccountName: controller
   restartPolicy: Never
-  {{- include "clarion.pod" (list . "" .Values.controller) | nindent 2 }}
+  # The pod must run even if the controller cannot be scheduled, so that it can report the cause.
+  {{- include "clarion.pod" (list . "" (omit .Values.controller "nodeSelector" "affinity")) | nindent 2 }}
+  tolerations:
+    - {key: node-role.kubernetes.io/control-plane, operator: Exists}
+    - {key: node-role.kubernetes.io/master, operator: Exists}
+    - {key: node.kubernetes.io/unschedulable, operator: Exists}
+    {{- range list .Values.controller .Values.speaker }}
+    {{- with .tolerations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+    {{- end }}
   containers:
     - name: status
       {{- include "clarion.container" (list . .Values.controller) | nindent 6 }}

@@ -120,7 +120,7 @@ internal static class ServicesCommand
         if (problem is { Reason: var reason })
             return new Cell($"{reason.Code}: {reason.Sentence}", reason.Code) { Tone = Tone.Bad };
         if (service.Health.State == HealthState.Announced)
-            return new Cell("ok", "Announced") { Tone = Tone.Good };
+            return new Cell("no known problem", "Announced") { Tone = Tone.Good };
         return service.HasAddress ? new Cell("has an address", "Allocated") : Cell.None;
     }
 }

@@ -29,10 +29,11 @@ internal static class StatusCommand
     public static Fact[] GetSummaryFacts(DryRun dryRun, GatewayView gateways, VipView vips)
     {
         var speakers = dryRun.Pods.Where(pod => pod.IsSpeaker).ToList();
+        var minReadySpeakers = Math.Max(NodeFindings.IsAllocationOnly(dryRun) ? 0 : 1, speakers.Count);
         List<Fact> facts =
         [
             new Fact("Controller", "controller", SummarizeController(dryRun)),
-            new Fact("Speakers", "speakers", SummarizePods(dryRun, speakers, minReady: Math.Max(1, speakers.Count))),
+            new Fact("Speakers", "speakers", SummarizePods(dryRun, speakers, minReadySpeakers)),
             new Fact("Services", "services", SummarizeServices(dryRun)),
         ];
         if (dryRun.Health.Addresses.Count > 0)

@@ -30,6 +30,10 @@ internal sealed record ComponentPod(Pod Object)
 
     public bool IsReady => ReadyCondition?.Status == ConditionTypes.True;
 
+    /// <summary>The scheduler's explanation of why no node can run the pod, or null if there is none.</summary>
+    public string? SchedulingError => Object.Status.Conditions?
+        .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })?.Message;
+
     /// <summary>A short reason why the pod is not Ready, or null if it is Ready.</summary>
     public string? NotReadyReason
     {

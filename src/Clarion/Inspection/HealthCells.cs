@@ -43,7 +43,7 @@ internal static class HealthCells
     private static Tone GetTone(HealthState state) => state switch
     {
         HealthState.Announced => Tone.Good,
-        HealthState.Unknown => Tone.Warning,
+        HealthState.Unverified or HealthState.Unknown => Tone.Warning,
         _ => Tone.Bad,
     };
 }

@@ -40,7 +40,7 @@ internal static class ControllerMetrics
     /// <param name="getHealth">Returns the latest verdict, or null if this controller is not the leader.</param>
     public static void RegisterHealthGauge(Meter meter, Func<ClusterHealth?> getHealth) => meter.CreateObservableGauge(
         "clarion_address_health", () => (getHealth()?.Addresses.Values ?? []).Select(MeasureHealth), null,
-        "1 for each load balancer IP, with its state (Announced, Degraded, Down or Unknown) and the reason.");
+        "1 for each load balancer IP, with its state (Announced, Unverified, Unknown, Degraded or Down) and reason.");
 
     /// <param name="getPools">Returns the active pools.</param>
     public static void RegisterAcknowledgmentGauge(Meter meter, Func<IEnumerable<AddressPool>> getPools) =>

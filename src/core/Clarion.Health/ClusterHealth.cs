@@ -81,6 +81,9 @@ public enum HealthState
     /// <summary>A node announces the IP, and no rule has found a problem.</summary>
     Announced,
 
+    /// <summary>A node announces the IP in a layout that may be a mistake and is not acknowledged.</summary>
+    Unverified,
+
     /// <summary>No problem is known, but a fact is missing that is needed to decide whether the IP works.</summary>
     Unknown,
 

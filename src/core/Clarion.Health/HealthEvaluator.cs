@@ -104,7 +104,7 @@ public sealed class HealthEvaluator
     [
         .. findings
             .OrderByDescending(
-                finding => finding.Effect < DiagnosticEffect.Unknown ? DiagnosticEffect.None : finding.Effect)
+                finding => finding.Effect < DiagnosticEffect.Unverified ? DiagnosticEffect.None : finding.Effect)
             .ThenBy(finding => finding.Rank),
     ];
 
@@ -215,6 +215,7 @@ public sealed class HealthEvaluator
             DiagnosticEffect.Down => HealthState.Down,
             DiagnosticEffect.Degraded => HealthState.Degraded,
             DiagnosticEffect.Unknown => HealthState.Unknown,
+            DiagnosticEffect.Unverified => HealthState.Unverified,
             _ => HealthState.Announced,
         };
 

@@ -10,7 +10,7 @@ public sealed record HealthFinding(Diagnostic Diagnostic, CauseRank Rank)
 
     /// <summary>
     /// The effect on the state of an IP. Degraded and Down make the diagnostic an error. The effects before
-    /// <see cref="DiagnosticEffect.Unknown"/> do not change the state.
+    /// <see cref="DiagnosticEffect.Unverified"/> do not change the state.
     /// </summary>
     public DiagnosticEffect Effect
     {

@@ -1,7 +1,7 @@
 namespace Clarion.Health;
 
 /// <summary>Formats lists of nodes and other names for messages.</summary>
-internal static class NameList
+public static class NameList
 {
     /// <summary>The number of names in a message. A problem can affect hundreds of nodes.</summary>
     private const int MaxNames = 5;

@@ -95,6 +95,9 @@ public enum DiagnosticEffect
     /// <summary>A check could not be made, so its result is missing.</summary>
     NotChecked,
 
+    /// <summary>Traffic flows only in a network layout that Clarion cannot observe.</summary>
+    Unverified,
+
     /// <summary>A fact is missing that is needed to decide whether traffic flows.</summary>
     Unknown,
 

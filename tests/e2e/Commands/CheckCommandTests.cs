@@ -24,6 +24,7 @@ public sealed class CheckCommandTests(ClusterFixture fixture) : InstalledCluster
             "the check reports the RST", TimeSpan.FromSeconds(60),
             _ => RunShell("clarion check web/closed --no-connect; echo \"exit code $?\""),
             text => text.Contains("refused with a RST", StringComparison.Ordinal)
+                && !text.Contains("Announced", StringComparison.Ordinal)
                 && text.Contains("exit code 1", StringComparison.Ordinal),
             Cancellation);
     }

@@ -48,7 +48,7 @@ internal sealed record CheckedAddress(IPAddress? Address, string Result, string 
             .Select(finding => $"Finding {finding!["effect"]} {finding["code"]}: {finding["detail"]}");
         return new CheckedAddress(
             IPAddress.TryParse((string?)entry["ip"], out var address) ? address : null,
-            (string)entry["result"]!, (string)entry["verdict"]!, [.. steps, .. findings]);
+            (string)entry["result"]!, (string?)entry["verdict"] ?? "-", [.. steps, .. findings]);
     }
 
     public bool HasLine(string pattern) => Lines.Any(line => Regex.IsMatch(line, pattern));

@@ -99,7 +99,8 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
 
             List<string> outages = [.. observation.FindSilentOutages()];
             List<string> alarms = [.. observation.FindFalseAlarms()];
-            List<string> problems = [.. outages, .. alarms, .. observation.FindErrors()];
+            List<string> problems =
+                [.. outages, .. alarms, .. observation.FindContradictions(), .. observation.FindErrors()];
             if (SingleFault is { } fault)
                 problems.AddRange([.. FindUnexpectedClients(observation), .. observation.FindWrongDiagnoses(fault)]);
             // A false alarm counts only if it outlasts the report delay, even at the end of the timeout.

@@ -24,6 +24,13 @@ internal sealed record Observation(
         where check.Find(client.Address)?.Verdict == "Down"
         select $"False alarm: the client succeeds on {client.Address}, but the verdict {check.Location} is Down.";
 
+    /// <summary>Returns a sentence for each failed check that shows a good verdict.</summary>
+    public IEnumerable<string> FindContradictions() =>
+        from check in Checks
+        from entry in check.Entries
+        where entry is { Result: "failed", Verdict: "Announced" }
+        select $"The check {check.Location} fails for {entry.Address}, but shows the verdict Announced.";
+
     /// <summary>Returns a sentence for each check that ended without a result.</summary>
     public IEnumerable<string> FindErrors() =>
         Checks.Where(check => check.Entries.Count == 0).Select(check => $"The check {check.Location} has no result.");

@@ -206,7 +206,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
 
     /// <summary>
     /// Repeats the check until an Announced IP has the expected exit code and output. On a busy machine, a single check
-    /// can lack a probe because the request to the speaker has timed out.
+    /// can lack a probe because the request to the speaker has timed out. A failed check must omit the verdict.
     /// </summary>
     private Task<CommandResult> WaitForCheckAsync(
         int exitCode, string pattern, string machine, string user, params string[] arguments) =>
@@ -214,7 +214,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
             $"the check exits with {exitCode} for an Announced IP and prints /{pattern}/", FaultyLab.Timeout,
             _ => lab.CheckAsync(machine, user, arguments),
             result => result.ExitCode == exitCode
-                && result.Output.Contains("Announced", StringComparison.Ordinal)
+                && Regex.Match(result.Output, @"Verdict +(\w+)").Groups[1].Value == (exitCode == 1 ? "" : "Announced")
                 && Regex.IsMatch(result.Output, pattern),
             Cancellation);
 

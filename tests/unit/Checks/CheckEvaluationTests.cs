@@ -124,6 +124,15 @@ public sealed class CheckEvaluationTests
         Assert.Equal(expected, CheckResult.Conclude([SynPassed, Connected], verdict).Outcome);
 
     [Fact]
+    public void Unverified_IP_passes_only_if_a_client_has_connected()
+    {
+        const HealthState Verdict = HealthState.Unverified;
+
+        Assert.Equal(CheckOutcome.Inconclusive, CheckResult.Conclude([SynPassed, NotConnected], Verdict).Outcome);
+        Assert.Equal(CheckOutcome.Passed, CheckResult.Conclude([SynPassed, Connected], Verdict).Outcome);
+    }
+
+    [Fact]
     public void Summary_states_that_only_the_client_step_failed()
     {
         var client = ClientEvaluator.Evaluate(

@@ -61,7 +61,7 @@ public sealed class AcknowledgmentTests
         cluster.Configuration = cluster.Configuration with { Pools = [.. cluster.Configuration.Pools, otherPool] };
 
         Assert.Equal("Announced", cluster.Summarize(RoutedIp));
-        Assert.Equal("Announced UnknownAnnotation NoNodeOnSubnet", cluster.Summarize(OtherIp));
+        Assert.Equal("Unverified NoNodeOnSubnet UnknownAnnotation", cluster.Summarize(OtherIp));
     }
 
     [Theory]

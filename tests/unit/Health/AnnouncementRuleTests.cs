@@ -139,9 +139,10 @@ public sealed class AnnouncementRuleTests
     }
 
     [Fact]
-    public void Layer_2_IP_needs_no_peer_for_its_family() => IsAnnounced(
+    public void Layer_2_IP_needs_no_peer_for_its_family() => Assert.Equal(
+        HealthState.Unverified,
         CreateBgpCluster().AddL2Advertisement().AddService("six", "2001:db8::5", "a").Reply("a", "2001:db8::5")
-            .AddSession("a", Rejected).Evaluate("2001:db8::5"));
+            .AddSession("a", Rejected).Evaluate("2001:db8::5").State);
 
     private static TestCluster CreateLayer2Cluster() =>
         new TestCluster("a", "b", "c").AddL2Advertisement().AddService("web", Ip, "a");

@@ -17,12 +17,15 @@ public sealed class HealthScaleTests
     [InlineData(true, false)]
     public void Full_evaluation_allocates_in_proportion_to_the_cluster(bool usesBgp, bool isAnnounced)
     {
+        // The pool is outside the nodes' subnet.
+        var announcedState = usesBgp ? HealthState.Announced : HealthState.Unverified;
+
         double MeasurePerService(int size)
         {
             var input = CreateCluster(size, usesBgp, isAnnounced).CreateInput();
             Assert.All(
                 HealthEvaluator.Evaluate(input).Addresses.Values,
-                verdict => Assert.Equal(isAnnounced ? HealthState.Announced : HealthState.Down, verdict.State));
+                verdict => Assert.Equal(isAnnounced ? announcedState : HealthState.Down, verdict.State));
             return MeasureAllocations(() => HealthEvaluator.Evaluate(input)) / size;
         }
 
@@ -43,7 +46,7 @@ public sealed class HealthScaleTests
             void WithdrawAndAnnounce()
             {
                 Apply(cluster.Reports["n1"] with { Layer2 = new Layer2Section() }, HealthState.Down);
-                Apply(cluster.Reports["n1"], HealthState.Announced);
+                Apply(cluster.Reports["n1"], HealthState.Unverified);
             }
 
             void Apply(SpeakerReport report, HealthState expected)

@@ -80,7 +80,7 @@ public sealed class LeftoverAddressTests
     {
         var cluster = Configure(Create(ip), "n2", $"{ip}/{prefixLength}");
 
-        Assert.Matches("^Announced .*AddressOnInterface", cluster.Summarize(ip));
+        Assert.Matches("^Unverified .*AddressOnInterface", cluster.Summarize(ip));
         Assert.Matches("^Degraded AddressOnInterface", cluster.UseLocalPolicy("web").Summarize(ip));
     }
 
@@ -107,7 +107,7 @@ public sealed class LeftoverAddressTests
 
     [Theory]
     [InlineData(Ip, 32, "^Degraded AddressOnInterface")]
-    [InlineData("2001:db8::1", 128, "^Announced .*AddressOnInterface")]
+    [InlineData("2001:db8::1", 128, "^Unverified .*AddressOnInterface")]
     public void IP_that_is_left_on_the_loopback_interface_harms_only_IPv4(string ip, int prefixLength, string expected)
     {
         var cluster = AddUnusableInterface(Create(ip), "lo", $"{ip}/{prefixLength}").UseLocalPolicy("web");

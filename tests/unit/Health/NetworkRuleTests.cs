@@ -19,10 +19,20 @@ public sealed class NetworkRuleTests
 
     [Theory]
     [InlineData(LanIp, "Announced")]
-    [InlineData(DmzIp, "Announced NoNodeOnSubnet")]
-    [InlineData("2001:db8::1", "Announced NoNodeOnSubnet")]
-    public void IP_outside_all_subnets_gets_a_notice(string ip, string expected) =>
+    [InlineData(DmzIp, "Unverified NoNodeOnSubnet")]
+    [InlineData("2001:db8::1", "Unverified NoNodeOnSubnet")]
+    public void IP_outside_all_subnets_is_unverified(string ip, string expected) =>
         Assert.Equal(expected, Create(ip).Reply("n1", ip).Summarize(ip));
+
+    [Fact]
+    public void IP_outside_all_subnets_is_announced_if_a_BGP_peer_has_its_route()
+    {
+        var cluster = new TestCluster("n1").AddBgpAdvertisement().AddPeer("router").AddService("web", DmzIp, "n1")
+            .AddSession("n1", TestCluster.Established("router", $"{DmzIp}/32"));
+
+        Assert.Equal("Announced", cluster.Summarize(DmzIp));
+        Assert.Equal("Announced NoNodeOnSubnet", cluster.AddL2Advertisement().Reply("n1", DmzIp).Summarize(DmzIp));
+    }
 
     [Fact]
     public void Prefix_from_a_router_advertisement_counts_as_a_subnet()
@@ -101,7 +111,7 @@ public sealed class NetworkRuleTests
             AddInterface(cluster, "n1", new() { Name = "eth1.5", Parent = "eth1", Addresses = ["10.5.0.2/24"] });
         AddProblem(cluster, "n1", HostProblem.ReversePathWithoutAddress, "eth1");
 
-        Assert.Equal("Announced NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+        Assert.Equal("Unverified NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
     }
 
     [Fact]
@@ -168,7 +178,7 @@ public sealed class NetworkRuleTests
 
     [Theory]
     [InlineData(LanIp, "Degraded StrictArpDisabled")]
-    [InlineData("2001:db8::1", "Announced NoNodeOnSubnet")]
+    [InlineData("2001:db8::1", "Unverified NoNodeOnSubnet")]
     public void Missing_strictARP_on_any_node_degrades_IPv4_addresses(string ip, string expected)
     {
         var cluster = Create(ip).Reply("n1", ip);

@@ -23,7 +23,7 @@ internal static class CheckCommand
             HelpName = "OBJECT",
             Arity = ArgumentArity.ZeroOrOne,
             Description = "A Service (NAME, NAMESPACE/NAME or svc/NAME), an Ingress (ingress/NAME) or a load balancer "
-                + "IP. Default: all Services, the ports between the nodes and the settings of each node.",
+                + "IP. Default: all Services, Clarion's components, and the ports and settings of the nodes.",
         };
         subject.Validators.Add(result =>
         {
@@ -128,7 +128,7 @@ internal static class CheckCommand
         }
 
         if (options.Subject is null)
-            subjects.Insert(0, CheckedSubject.ForNodes(health));
+            subjects.Insert(0, InstallationCheck.Run(dryRun));
         if (services.Count == 0)
             gaps.Add("No traffic was tested, because no Service of type LoadBalancer was found.");
         return CheckReport.Create(dryRun, subjects, gaps);

@@ -20,6 +20,7 @@ internal static class CheckReport
     /// <param name="gaps">A sentence for each part that was not verified, in addition to the skipped steps.</param>
     public static CommandOutcome Create(DryRun dryRun, IReadOnlyList<CheckedSubject> subjects, IEnumerable<string> gaps)
     {
+        subjects = RemoveContradictedVerdicts(subjects);
         var outcome = subjects.Max(subject => subject.Result.Outcome);
         var counts = subjects.CountBy(subject => subject.Result.Outcome).OrderByDescending(count => count.Key)
             .Select(count => $"{count.Value} {GetLabel(count.Key).Text}");
@@ -46,6 +47,19 @@ internal static class CheckReport
             _ => ExitCode.ProblemFound,
         };
         return new CommandOutcome(document, ErrorMessage: null, exitCode);
+    }
+
+    /// <summary>Removes the verdict Announced from each Service for which a check has failed.</summary>
+    private static List<CheckedSubject> RemoveContradictedVerdicts(IReadOnlyList<CheckedSubject> subjects)
+    {
+        var failedServices = subjects.Where(subject => subject.Result.Outcome == CheckOutcome.Failed)
+            .Select(subject => subject.Service).ToHashSet();
+        return
+        [
+            .. from subject in subjects
+               let isContradicted = subject.Verdict == HealthState.Announced && failedServices.Contains(subject.Service)
+               select isContradicted ? subject with { Verdict = null } : subject,
+        ];
     }
 
     /// <summary>Creates the human-readable block of a subject: its steps, its verdict and its result.</summary>
@@ -119,6 +133,7 @@ internal static class CheckReport
         CheckStep.Layer2Tcp => "3 Layer 2",
         CheckStep.BgpTcp => "4 BGP",
         CheckStep.Client => "5 Client",
+        CheckStep.Components => "Components",
         CheckStep.NodePorts => "Ports",
         CheckStep.Ingress => "Ingress",
         CheckStep.Request => "Request",
@@ -150,7 +165,7 @@ internal static class CheckReport
     });
 
     private static Cell GetLabel(DiagnosticEffect effect) => CreateLabel(
-        effect < DiagnosticEffect.Unknown ? "Notice" : effect.ToString(),
+        effect < DiagnosticEffect.Unverified ? "Notice" : effect.ToString(),
         effect == DiagnosticEffect.Down ? Tone.Bad : Tone.Warning);
 
     private static Cell CreateLabel(string text, Tone tone) => ((Cell)text).WithTone(tone);

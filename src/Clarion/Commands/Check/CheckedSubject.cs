@@ -6,7 +6,7 @@ namespace Clarion.Commands.Check;
 
 /// <summary>The result for one IP of a Service, for a Service without an IP, for an Ingress or for the nodes.</summary>
 /// <param name="Service">The Service, or null for the nodes.</param>
-/// <param name="Verdict">The state from <see cref="HealthEvaluator"/>, or null for the nodes.</param>
+/// <param name="Verdict">The state from <see cref="HealthEvaluator"/>, or null if none is shown.</param>
 /// <param name="Findings">The findings of the verdict, root cause first.</param>
 internal sealed record CheckedSubject(
     ServiceName? Service,
@@ -25,9 +25,6 @@ internal sealed record CheckedSubject(
         { Address: null } => $"Service {Service}",
         _ => $"Service {Service}, {Address}",
     };
-
-    public static CheckedSubject ForNodes(ClusterHealth health) =>
-        new CheckedSubject(null, null, NodeEvaluator.Evaluate(health), null, health.ClusterFindings);
 
     public static CheckedSubject ForAddress(ServiceName service, AddressHealth verdict, IReadOnlyList<StepResult> steps)
         => new CheckedSubject(

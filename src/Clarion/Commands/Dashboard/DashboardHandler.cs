@@ -74,11 +74,16 @@ internal sealed class DashboardHandler(ClusterSession session, LiveOverview over
             new PageContent(tone, subject, summary, new Document([.. orderedSections]), session.Time.GetUtcNow()));
     }
 
-    private static (Tone Tone, string Summary) Summarize(CommandOutcome result)
+    /// <summary>Summarizes an explanation. The summary is good only if no advice or gap qualifies it.</summary>
+    internal static (Tone Tone, string Summary) Summarize(CommandOutcome result)
     {
         if (result.ExitCode != ExitCode.Success)
             return (Tone.Bad, result.ErrorMessage ?? "Problems found.");
-        if (result.Document?.Sections.Any(section => section is { Key: "notChecked", IsEmpty: false }) == true)
+        var sections = result.Document?.Sections ?? [];
+        var advice = sections.OfType<TextSection>().Where(section => section.Key == "whatToDo");
+        if (advice.SelectMany(section => section.Lines).Any(line => line.Tone is Tone.Warning or Tone.Bad))
+            return (Tone.Warning, "Review the notices below.");
+        if (sections.Any(section => section is { Key: "notChecked", IsEmpty: false }))
             return (Tone.Warning, "No problems found, but some checks could not be run.");
         return (Tone.Good, "No problems found.");
     }

@@ -61,6 +61,9 @@ internal static class Overview
             return (Tone.Bad, Cell.FormatCount(problems.Count, "problem"), $"{mainProblem.Subject}: {detail}");
         }
 
+        if (findings.Find(finding => finding.Effect == DiagnosticEffect.Unverified) is { } unverified)
+            return (Tone.Warning, "Some IPs are unverified", $"{unverified.Subject}: {unverified.Message}");
+
         if (!isComplete)
         {
             return (Tone.Warning, "Some checks could not be run",
@@ -74,7 +77,7 @@ internal static class Overview
                 $"No pod is ready for {Cell.FormatCount(serviceCount, "Service")}.");
         }
 
-        return (Tone.Good, "No problems found", "Every Service has an address, and every address is Announced.");
+        return (Tone.Good, "No problems found", "Every Service has an address, and every address is announced.");
     }
 
     private static TableSection GetTable(CommandOutcome result) =>

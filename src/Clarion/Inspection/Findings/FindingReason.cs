@@ -8,6 +8,7 @@ internal enum FindingReason
     ControllerNotReady,
     ControllerLeaseExpired,
     NoSpeakers,
+    NoNodeCanAnnounce,
     SpeakerDown,
     VersionMismatch,
     CiliumPoolExists,
@@ -52,7 +53,12 @@ internal static class FindingReasons
             "Run kubectl -n metallb-system logs deploy/controller, and check that this machine's clock is correct."),
         FindingReason.NoSpeakers => (
             "There are no speakers, so nothing is announced.",
-            "Check why the DaemonSet has no pods: kubectl -n metallb-system describe daemonset speaker."),
+            "Check why the DaemonSet has no pods: kubectl -n metallb-system describe daemonset speaker. If another "
+            + "program announces the IPs, create pools with the annotation clarion-lb.dev/acknowledge=UnannouncedPool "
+            + "and no advertisements."),
+        FindingReason.NoNodeCanAnnounce => (
+            "Every node with a speaker is excluded, drained, not Ready or not selected by any advertisement.",
+            "Run clarion nodes to see the state of each node, and make at least one node available."),
         FindingReason.SpeakerDown => (
             "A speaker is not Ready. Other nodes take over its addresses within 15s.",
             "Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint."),

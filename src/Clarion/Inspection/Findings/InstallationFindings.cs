@@ -31,7 +31,11 @@ internal static class InstallationFindings
             yield break;
         }
 
-        foreach (var finding in CheckController(dryRun).Concat(CheckSpeakers(dryRun)).Concat(CheckCilium(dryRun)))
+        Diagnostic[] findings =
+        [
+            .. CheckController(dryRun), .. CheckSpeakers(dryRun), .. NodeFindings.Find(dryRun), .. CheckCilium(dryRun),
+        ];
+        foreach (var finding in findings)
             yield return finding;
         if (ComponentPod.GetVersions(dryRun.Pods) is { Count: > 1 } versions)
         {
@@ -47,11 +51,7 @@ internal static class InstallationFindings
         var controllers = dryRun.Pods.Where(pod => !pod.IsSpeaker).ToList();
         if (!controllers.Any(pod => pod.IsReady))
         {
-            var reasons = controllers.Select(pod => $"{pod.Name}: {pod.NotReadyReason}").ToList();
-            var cause = reasons.Count == 0 ? "the Deployment has no pods" : string.Join("; ", reasons);
-            yield return Finding.Create(
-                DiagnosticSeverity.Error, FindingReason.ControllerNotReady, new ObjectId("Deployment", "controller"),
-                $"No controller is Ready ({cause}), so Services get no addresses");
+            yield return DescribeMissingController(controllers);
             yield break;
         }
 
@@ -67,6 +67,24 @@ internal static class InstallationFindings
         }
     }
 
+    private static Diagnostic DescribeMissingController(List<ComponentPod> controllers)
+    {
+        var reasons = controllers.Select(pod => $"{pod.Name}: {pod.NotReadyReason}").ToList();
+        var cause = reasons.Count == 0 ? "the Deployment has no pods" : string.Join("; ", reasons);
+        var finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.ControllerNotReady, new ObjectId("Deployment", "controller"),
+            $"No controller is Ready ({cause}), so Services get no addresses");
+        if (controllers.Count == 0 || controllers.Exists(pod => pod.SchedulingError is null))
+            return finding;
+        return finding with
+        {
+            Detail = $"{finding.Message} The scheduler reports: {controllers[0].SchedulingError}",
+            Fix = "Add a schedulable node, or adjust the Helm values controller.tolerations and "
+                + "controller.nodeSelector. If there are only control-plane nodes, run \"kubectl taint nodes --all "
+                + "node-role.kubernetes.io/control-plane-\".",
+        };
+    }
+
     /// <summary>Reports Cilium's pools, unless Clarion handles only its own class, which Cilium ignores.</summary>
     private static IEnumerable<Diagnostic> CheckCilium(DryRun dryRun) =>
         from pool in dryRun.Snapshot.CiliumPools.Items
@@ -77,24 +95,16 @@ internal static class InstallationFindings
             $"Cilium has the IP pool \"{pool.Metadata.Name}\", so Cilium and Clarion may both assign IPs to Services "
                 + "without a class");
 
-    private static IEnumerable<Diagnostic> CheckSpeakers(DryRun dryRun)
-    {
-        if (!dryRun.Pods.Any(pod => pod.IsSpeaker))
+    private static IEnumerable<Diagnostic> CheckSpeakers(DryRun dryRun) =>
+        from pod in dryRun.Pods
+        where pod is { IsSpeaker: true, IsReady: false }
+        where pod.Node is not { } node || dryRun.FindSpeaker(node) is not { IsReady: true }
+        let finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.SpeakerDown, new ObjectId("Pod", pod.Name),
+            $"The speaker on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
+        select finding with
         {
-            var subject = new ObjectId("DaemonSet", "speaker");
-            return [Finding.Create(DiagnosticSeverity.Error, FindingReason.NoSpeakers, subject, null)];
-        }
-
-        return from pod in dryRun.Pods
-               where pod is { IsSpeaker: true, IsReady: false }
-               where pod.Node is not { } node || dryRun.FindSpeaker(node) is not { IsReady: true }
-               let finding = Finding.Create(
-                   DiagnosticSeverity.Error, FindingReason.SpeakerDown, new ObjectId("Pod", pod.Name),
-                   $"The speaker on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
-               select finding with
-               {
-                   Cause = $"The speaker is not Ready ({pod.NotReadyReason})",
-                   Related = pod.Node is null ? default : new ObjectId("Node", pod.Node),
-               };
-    }
+            Cause = $"The speaker is not Ready ({pod.NotReadyReason})",
+            Related = pod.Node is null ? default : new ObjectId("Node", pod.Node),
+        };
 }

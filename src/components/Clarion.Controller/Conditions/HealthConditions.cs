@@ -6,8 +6,8 @@ using Clarion.Health;
 namespace Clarion.Controller.Conditions;
 
 /// <summary>
-/// The conditions that show the verdict of a Service, without timestamps. Both are absent while the Service is healthy,
-/// so that a healthy Service costs no additional write.
+/// The conditions that show the verdict of a Service, without timestamps. Both are absent while no problem is known, so
+/// they are never True, and a working Service costs no additional write.
 /// </summary>
 /// <param name="Healthy">The Healthy condition. Its message starts with the state.</param>
 /// <param name="Announced">The Announced condition, which is present if the Service is Down and not announced.</param>
@@ -26,7 +26,7 @@ internal sealed record HealthConditions(Condition? Healthy, Condition? Announced
     public static HealthConditions Read(Service service) =>
         new(Find(service, ConditionTypes.Healthy), Find(service, ConditionTypes.Announced));
 
-    /// <summary>Creates the conditions for a verdict other than Announced.</summary>
+    /// <summary>Creates the conditions for the verdict Unknown, Degraded or Down.</summary>
     public static HealthConditions Create(ServiceHealth verdict)
     {
         var cause = verdict.Findings[0].Diagnostic;

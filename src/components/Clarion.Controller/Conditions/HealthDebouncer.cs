@@ -63,8 +63,9 @@ internal sealed class HealthDebouncer(
 
     private void Observe(ServiceName name, ServiceHealth? verdict, Instant now)
     {
-        // The AddressAllocated condition covers the Services without an IP.
-        if (verdict is { State: not HealthState.Announced, Addresses.IsEmpty: false })
+        // The AddressAllocated condition covers the Services without an IP. Unverified concerns a whole pool, and may
+        // be its permanent state, so it is not written to each Service.
+        if (verdict is { State: > HealthState.Unverified, Addresses.IsEmpty: false })
         {
             var candidate = candidates.GetValueOrDefault(name) ?? new Candidate();
             candidate.Observe(new Cause(verdict.State, verdict.Findings[0].Code, verdict.Findings[0].Node), now);

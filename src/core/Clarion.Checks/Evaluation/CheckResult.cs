@@ -8,7 +8,7 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
 {
     /// <summary>
     /// Concludes whether clients can reach an IP. Success requires an Announced verdict, no failed step, and evidence:
-    /// either the connections of step 5, or every applicable probe of steps 2 to 4.
+    /// either the connections of step 5, or every applicable probe of steps 2 to 4. An Unverified IP needs step 5.
     /// </summary>
     /// <param name="steps">The results in the order of the steps.</param>
     /// <param name="verdict">The state of the IP, from <see cref="HealthEvaluator"/>.</param>
@@ -37,6 +37,12 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
 
         if (verdict == HealthState.Unknown)
             return new CheckResult(final, CheckOutcome.Inconclusive, "No step failed, but the verdict is Unknown.");
+        if (verdict == HealthState.Unverified && !hasConnected)
+        {
+            return new CheckResult(
+                final, CheckOutcome.Inconclusive, "No step failed, but only step 5 on a client can verify this IP.");
+        }
+
         return new CheckResult(final, CheckOutcome.Passed, DescribeSuccess(hasConnected, unverified));
     }
 

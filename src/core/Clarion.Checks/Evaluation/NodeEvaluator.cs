@@ -16,20 +16,25 @@ public static class NodeEvaluator
     /// <summary>The value of a peer's <c>icmp</c> and <c>gossip</c> fields after a message has arrived.</summary>
     private const string Reachable = "Reachable";
 
-    public static CheckResult Evaluate(ClusterHealth health)
+    /// <summary>Evaluates the nodes, and concludes whether the installation works.</summary>
+    /// <param name="health">The verdict, with the speakers' reports.</param>
+    /// <param name="components">The results of <see cref="CheckStep.Components"/>.</param>
+    public static CheckResult Evaluate(ClusterHealth health, params IReadOnlyList<StepResult> components)
     {
         // A node without a speaker, such as a tainted control plane node, takes no part in load balancing.
         var nodes = health.Nodes.Values.Where(node => node.Pod is not null).OrderBy(node => node.Name).ToList();
         var problems = health.ClusterFindings.Where(IsProblem).ToList();
         List<StepResult> steps =
         [
+            .. components,
             EvaluatePorts(nodes, problems.FindAll(finding => finding.Rank == CauseRank.Membership)),
             .. EvaluateSettings(nodes, problems.FindAll(finding => finding.Rank == CauseRank.Node)),
         ];
-        if (problems.Count > 0)
+        var problemCount = problems.Count + components.Count(step => step.Status == StepStatus.Failed);
+        if (problemCount > 0)
         {
             return new CheckResult(
-                steps, CheckOutcome.Failed, $"The cluster has {CheckText.FormatCount(problems.Count, "problem")}.");
+                steps, CheckOutcome.Failed, $"The cluster has {CheckText.FormatCount(problemCount, "problem")}.");
         }
 
         var isIncomplete = steps.Exists(step => step.Status == StepStatus.Inconclusive)
@@ -38,7 +43,7 @@ public static class NodeEvaluator
             return new CheckResult(steps, CheckOutcome.Inconclusive, "Not every node could be verified.");
         return new CheckResult(
             steps, CheckOutcome.Passed,
-            steps.Exists(step => step.Status == StepStatus.Notice)
+            steps.Exists(step => step is { Step: CheckStep.NodeSettings, Status: StepStatus.Notice })
                 ? "Review the notices before you announce IPs in layer 2 mode."
                 : "The speakers report no problem on any node.");
     }

@@ -44,6 +44,9 @@ public enum CheckStep
     /// <summary>The CLI connects to the IP.</summary>
     Client = 5,
 
+    /// <summary>A controller runs, and a node can announce. This step belongs to no IP and has no number.</summary>
+    Components,
+
     /// <summary>The nodes reach each other by ICMP and gossip. This step belongs to no IP and has no number.</summary>
     NodePorts,
 

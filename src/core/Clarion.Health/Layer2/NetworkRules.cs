@@ -126,7 +126,9 @@ internal sealed class NetworkRules : HealthRules
                     .WithCause($"The announcing node has lost its address in subnet {lost}", owner.Name);
             }
 
-            return Layer2HealthReason.NoNodeOnSubnet.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
+            // A route that was sent to a BGP peer explains how clients reach an IP outside the subnets.
+            var layoutEffect = address.BgpNodes.IsEmpty ? DiagnosticEffect.Unverified : DiagnosticEffect.None;
+            return Layer2HealthReason.NoNodeOnSubnet.ToFinding(layoutEffect, CauseRank.Configuration,
                 $"No node has an interface in a subnet that contains {ip}")
                 .WithCause($"No node has an interface in the subnet of {DescribePool(ip, cluster)}");
         }

@@ -29,7 +29,7 @@ internal static class AddressFaults
             Setup = ServiceSetup.Layer2 with { Annotations = "metallb.io/address-pool: typo" },
             Repair = "ANNOTATIONS= reset_service",
         },
-        new Fault("pool outside the subnet", Outage.Both, "NoNodeOnSubnet") { Setup = OutsideSubnet },
+        new Fault("pool outside the subnet", Outage.Both, "Unverified NoNodeOnSubnet") { Setup = OutsideSubnet },
         new Fault("pool outside the subnet with an on-link route", Outage.None, null)
         {
             Setup = OutsideSubnet with { Client = "far", Acknowledge = "NoNodeOnSubnet" },

@@ -26,6 +26,13 @@ public sealed class HealthDebouncerTests
     }
 
     [Fact]
+    public void Unverified_IP_causes_no_condition()
+    {
+        Assert.Null(Update(0, HealthState.Unverified, "NoNodeOnSubnet"));
+        Assert.Null(Update(600, HealthState.Unverified, "NoNodeOnSubnet"));
+    }
+
+    [Fact]
     public void Steps_of_a_new_Service_do_not_add_up_to_a_grace_period()
     {
         Assert.Null(Update(0, HealthState.Down, "NoEndpoints"));

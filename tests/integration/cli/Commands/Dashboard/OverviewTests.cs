@@ -3,6 +3,7 @@ using Clarion.Api;
 using Clarion.CommandLine;
 using Clarion.Commands;
 using Clarion.Commands.Dashboard;
+using Clarion.Commands.Explain;
 using Clarion.Inspection;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
@@ -70,6 +71,22 @@ public sealed class OverviewTests
     }
 
     [Fact]
+    public async Task Unverified_IP_has_a_warning_in_the_overview_and_in_its_explanation()
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        await using var session = CreateSession(api);
+        Assert.Equal(Tone.Good, await GetExplanationToneAsync());
+
+        api.SetReport("n1", "host", VerdictTests.HostInOtherSubnet);
+
+        Assert.Equal("Some IPs are unverified", (await CreateOverviewAsync(api)).Headline);
+        Assert.Equal(Tone.Warning, await GetExplanationToneAsync());
+
+        async Task<Tone> GetExplanationToneAsync() =>
+            DashboardHandler.Summarize(await ExplainCommand.ExplainAsync(session, "shop/web", null, Cancellation)).Tone;
+    }
+
+    [Fact]
     public void Long_table_is_truncated_with_problem_rows_first()
     {
         var rows = Enumerable.Range(0, 60).Select(i => new[] { ((Cell)i).WithTone(i == 59 ? Tone.Bad : Tone.Plain) });
@@ -112,13 +129,18 @@ public sealed class OverviewTests
     private static KubernetesClient Connect(ClientConfiguration configuration) =>
         KubernetesClient.Connect(configuration, TimeProvider.System, NullLoggerFactory.Instance);
 
-    private static async Task<PageContent> CreateOverviewAsync(RecordedApiServer api)
+    private static ClusterSession CreateSession(RecordedApiServer api)
     {
         Assert.True(
             ClientConfiguration.TryLoad(api.KubeconfigPath, null, out var clientConfiguration, out var error), error);
         var time = new ManualTime();
-        await using var session = new ClusterSession(
+        return new ClusterSession(
             Connect(clientConfiguration), null, "default", time, new ProgressLine(NullTerminal, time, ""));
+    }
+
+    private static async Task<PageContent> CreateOverviewAsync(RecordedApiServer api)
+    {
+        await using var session = CreateSession(api);
         var dryRun = new DryRun((await new ClusterSnapshotReader(session).ReadAsync(Cancellation)).ValueOrThrow);
         return Overview.Create(
             dryRun, await SpeakerStates.QueryAsync(session, dryRun, Cancellation),

@@ -94,7 +94,10 @@ public sealed class DiagnosisTests
             """{"nodeSelectors": [{"matchLabels": {"zone": "nowhere"}}]}"""));
         api.SetReport("n1", "layer2", "{}");
         Assert.Equal(
-            ["NoMatchingAdvertisement Service/shop/web", "NoNodeSelected L2Advertisement/all"],
+            [
+                "NoNodeCanAnnounce DaemonSet/speaker", "NoMatchingAdvertisement Service/shop/web",
+                "NoNodeSelected L2Advertisement/all",
+            ],
             await GetWarningsAsync(api));
         var result = JsonNode.Parse((await RecordedCli.RunAsync(api, "explain shop/web -o json")).Output)!;
         Assert.Equal("NoNodeSelected", (string?)result["l2Advertisements"]![0]!["reason"]);
@@ -169,7 +172,7 @@ public sealed class DiagnosisTests
         Assert.Equal(["UnknownAnnotation Service/shop/web"], await GetWarningsAsync(api));
         var run = await RecordedCli.RunAsync(api, "services");
         Assert.Equal(ExitCode.Success, run.ExitCode);
-        Assert.Contains("ok", run.Output, StringComparison.Ordinal);
+        Assert.Contains("no known problem", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -17,6 +17,7 @@ summary:
     notAnnounced: 0
   health:
     announced: 1
+    unverified: 0
     unknown: 0
     degraded: 0
     down: 0

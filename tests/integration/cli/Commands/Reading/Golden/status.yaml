@@ -18,6 +18,7 @@ summary:
     notAnnounced: 2
   health:
     announced: 0
+    unverified: 0
     unknown: 0
     degraded: 1
     down: 2

@@ -1,0 +1,39 @@
+using Clarion.Checks.Evaluation;
+using Clarion.Inspection.Findings;
+
+namespace Clarion.Commands.Check;
+
+/// <summary>
+/// Checks the components and the nodes. It reports the same installation problems as <c>clarion status</c>, which
+/// <c>helm test</c> runs.
+/// </summary>
+internal static class InstallationCheck
+{
+    public static CheckedSubject Run(DryRun dryRun)
+    {
+        var steps = CheckComponents(dryRun);
+        var hasNoNodesToCheck = dryRun.Speakers.Count == 0 && NodeFindings.IsAllocationOnly(dryRun);
+        var result = hasNoNodesToCheck && steps.Exists(step => step.Status == StepStatus.Passed)
+            ? new CheckResult(steps, CheckOutcome.Passed, "Clarion only allocates IPs, so it needs no speakers.")
+            : NodeEvaluator.Evaluate(dryRun.Health, steps);
+        return new CheckedSubject(null, null, result, null, dryRun.Health.ClusterFindings);
+    }
+
+    private static List<StepResult> CheckComponents(DryRun dryRun)
+    {
+        const CheckStep Step = CheckStep.Components;
+        var findings = InstallationFindings.Find(dryRun).Select(finding => dryRun.Snapshot.WithNamespace(finding));
+        var steps = DiagnosticGroup.Create(findings).Select(group => group.Summary)
+            .Select(finding => new StepResult(Step, finding.IsError ? StepStatus.Failed : StepStatus.Notice, finding))
+            .ToList();
+        if (steps.Exists(step => step.Status == StepStatus.Failed))
+            return steps;
+        if (!dryRun.Snapshot.CanComputePlacement)
+            return [new StepResult(Step, StepStatus.Inconclusive, "Some resources cannot be read."), .. steps];
+
+        var message = NodeFindings.IsAllocationOnly(dryRun)
+            ? "A controller is Ready."
+            : "A controller is Ready, and a node can announce IPs.";
+        return [new StepResult(Step, StepStatus.Passed, message), .. steps];
+    }
+}

@@ -1,0 +1,71 @@
+using Clarion.Api.Vocabulary;
+using Clarion.Health;
+using Clarion.Model.Validation;
+using Clarion.Placement.Cluster;
+using Clarion.Placement.Reasons;
+
+namespace Clarion.Inspection.Findings;
+
+/// <summary>Finds out why no node can announce IPs. Unlike the verdict of an IP, this needs no Service.</summary>
+internal static class NodeFindings
+{
+    private const string ExcludedFix =
+        $"Run \"clarion undrain NODE\" to remove the label {Labels.ExcludeFromLoadBalancers}, which kubeadm sets on "
+        + "control-plane nodes, or set the Helm value speaker.ignoreExcludeLB=true.";
+
+    private static readonly ObjectId Speakers = new("DaemonSet", "speaker");
+
+    /// <summary>Returns one error for each cause, or nothing if a node can announce or none has to.</summary>
+    public static IEnumerable<Diagnostic> Find(DryRun dryRun)
+    {
+        if (IsAllocationOnly(dryRun))
+            return [];
+        if (!dryRun.Pods.Any(pod => pod.IsSpeaker))
+            return [Finding.Create(DiagnosticSeverity.Error, FindingReason.NoSpeakers, Speakers, null)];
+
+        // An observed announcement outranks the prediction below.
+        if (dryRun.Health.Addresses.Values.Any(address => address.IsAnnounced))
+            return [];
+        var nodesByObstacle = dryRun.Nodes.Where(node => dryRun.FindSpeaker(node.Name.Value) is not null)
+            .ToLookup(node => FindObstacle(dryRun, node), node => node.Name);
+        return nodesByObstacle.Contains(null)
+            ? []
+            : nodesByObstacle.Select(nodes => Describe(nodes.Key!.Value, [.. nodes]));
+    }
+
+    /// <summary>Returns whether the operator has stated that another program announces every pool.</summary>
+    public static bool IsAllocationOnly(DryRun dryRun) =>
+        dryRun.Configuration is { L2Rules.IsEmpty: true, BgpRules.IsEmpty: true, Pools: { IsEmpty: false } pools }
+        && pools.All(pool => pool.Acknowledged.Contains(nameof(ValidationReason.UnannouncedPool)));
+
+    private static NodeReason? FindObstacle(DryRun dryRun, NodeFacts node) => node switch
+    {
+        { IsNetworkUnavailable: true } => NodeReason.NetworkUnavailable,
+        { IsExcluded: true } => NodeReason.Excluded,
+        { IsOutOfService: true } => NodeReason.OutOfService,
+        { IsCordoned: true } => NodeReason.Cordoned,
+        _ when !node.IsReady || !dryRun.FindSpeaker(node.Name.Value)!.IsReady => NodeReason.SpeakerNotReady,
+        _ when IsUnselected(dryRun, node) => NodeReason.NotSelected,
+        _ => null,
+    };
+
+    /// <summary>Returns whether there are advertisements, and none of them selects the node.</summary>
+    private static bool IsUnselected(DryRun dryRun, NodeFacts node)
+    {
+        var configuration = dryRun.Configuration;
+        return dryRun.Snapshot.CanComputePlacement
+            && configuration.L2Rules.Length + configuration.BgpRules.Length > 0
+            && !configuration.L2Rules.Any(rule => rule.SelectsNode(node.Labels))
+            && !configuration.BgpRules.Any(rule => rule.SelectsNode(node.Labels));
+    }
+
+    private static Diagnostic Describe(NodeReason obstacle, List<NodeName> nodes)
+    {
+        var reason = NodeReasons.Catalog[obstacle];
+        var cause = obstacle == NodeReason.NotSelected ? "No advertisement selects the node." : reason.Sentence;
+        var finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.NoNodeCanAnnounce, Speakers,
+            $"No node can announce IPs. On {NameList.FormatNodes(nodes)}: {cause}");
+        return finding with { Fix = obstacle == NodeReason.Excluded ? ExcludedFix : reason.Remedy };
+    }
+}
