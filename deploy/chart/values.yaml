@@ -165,13 +165,14 @@ speaker:
 # The Gateway API implementation.
 gateway:
   # Install the gateway controller, the proxies and the GatewayClass `clarion`. Requires the Gateway API CRDs.
-  enabled: false
+  # To disable it again, set it to `false`. An upgrade that only omits the value fails.
+  enabled: null
   # The Gateway components already run in `gateway.namespace` and do not belong to this release, for example because
   # they were installed from `clarion-gateway.yaml`. `controller.removeDeadEndpoints` then covers them too.
   external: false
   # Namespace of the gateway controller and the proxies. It must differ from the release's namespace.
   namespace: clarion-gateway
-  # Create `gateway.namespace` with the `restricted` Pod Security Standard, and delete it with the Gateway components.
+  # Create `gateway.namespace` with the `restricted` Pod Security Standard. Helm never deletes the namespace.
   createNamespace: true
   # Number of gateway controller replicas. All replicas serve the proxies, and the leader writes to the API server.
   replicas: 2
@@ -238,7 +239,8 @@ gateway:
 # Ingress support. It runs in the gateway controller and the proxies, so the `gateway` values also apply.
 ingress:
   # Install the gateway controller, the proxies and an IngressClass. The Gateway API CRDs are not required.
-  enabled: false
+  # To disable it again, set it to `false`. An upgrade that only omits the value fails.
+  enabled: null
   # Name of the IngressClass.
   className: clarion
   # Make the class the cluster's default, which serves the Ingresses that name no class.

@@ -7,6 +7,9 @@ metadata:
   labels:
     app: metallb
     pod-security.kubernetes.io/enforce: restricted
+  annotations:
+    # The namespace can contain the user's TrafficPolicies and certificates.
+    helm.sh/resource-policy: keep
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -160,6 +163,20 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses, ingresses]
+    verbs: [get, list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses/status]
+    verbs: [patch]
+  # Record which namespace owns each host.
+  - apiGroups: [clarion-lb.dev]
+    resources: [hostownerships]
+    verbs: [list, watch, create, update, delete]
+  # Save the address record of a class's Service, so that a recreated Service gets the same IP.
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -420,6 +437,7 @@ spec:
           args:
             - gateway-controller
             - --port=9120
+            - --ingress
           env:
             - name: METALLB_NAMESPACE
               valueFrom:

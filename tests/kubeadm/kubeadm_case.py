@@ -83,11 +83,13 @@ class KubeadmTestCase(unittest.TestCase):
         self.nodes = [f"n{index}" for index in range(1, count + 1)]
         self.control_plane = []
         self.key = create_key()
+        self.executable = os.environ["CLARION_EXECUTABLE"]
+        self.archive = os.environ["CLARION_IMAGE"]
 
     def prepare(self, name):
         home = kubeadm.get_home(name)
-        shutil.copy(os.environ["CLARION_EXECUTABLE"], home / "clarion")
-        shutil.copy(os.environ["CLARION_IMAGE"], home / "clarion.tar")
+        shutil.copy(self.executable, home / "clarion")
+        shutil.copy(self.archive, home / "clarion.tar")
         (home / "clarion-vip.key").write_text(self.key)
         shell(name, "".join(guide.get_blocks("Prepare each node")))
 

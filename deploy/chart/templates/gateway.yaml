@@ -12,6 +12,9 @@ metadata:
   labels:
     app: metallb
     pod-security.kubernetes.io/enforce: restricted
+  annotations:
+    # The namespace can contain the user's TrafficPolicies and certificates.
+    helm.sh/resource-policy: keep
 {{- end }}
 {{ include "clarion.emptySecret" (list "clarion-gateway-authority" .Values.gateway.namespace) }}
 {{ include "clarion.emptySecret" (list "clarion-gateway-proxy" .Values.gateway.namespace) }}
@@ -124,6 +127,22 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
+  {{- if .Values.ingress.enabled }}
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses, ingresses]
+    verbs: [get, list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses/status]
+    verbs: [patch]
+  # Record which namespace owns each host.
+  - apiGroups: [clarion-lb.dev]
+    resources: [hostownerships]
+    verbs: [list, watch, create, update, delete]
+  # Save the address record of a class's Service, so that a recreated Service gets the same IP.
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses]
+    verbs: [patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

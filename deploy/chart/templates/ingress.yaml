@@ -3,43 +3,6 @@
 {{- fail "ingress.enabled cannot be combined with gateway.external: the release must own the gateway controller to enable Ingress in it. Replace gateway.external with gateway.enabled." }}
 {{- end }}
 ---
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: metallb-system:ingress
-  labels:
-    app: metallb
-rules:
-  - apiGroups: [networking.k8s.io]
-    resources: [ingressclasses, ingresses]
-    verbs: [get, list, watch]
-  - apiGroups: [networking.k8s.io]
-    resources: [ingresses/status]
-    verbs: [patch]
-  # Record which namespace owns each host.
-  - apiGroups: [clarion-lb.dev]
-    resources: [hostownerships]
-    verbs: [list, watch, create, update, delete]
-  # Save the address record of a class's Service, so that a recreated Service gets the same IP.
-  - apiGroups: [networking.k8s.io]
-    resources: [ingressclasses]
-    verbs: [patch]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: metallb-system:ingress
-  labels:
-    app: metallb
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: metallb-system:ingress
-subjects:
-  - kind: ServiceAccount
-    name: gateway-controller
-    namespace: {{ toYaml .Values.gateway.namespace }}
----
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:

@@ -1,6 +1,6 @@
 {{- $monitor := .Values.prometheus.podMonitor }}
 {{- if $monitor.enabled }}
-{{- range $name := or .Values.gateway.enabled .Values.ingress.enabled | ternary (list "metallb" "gateway-proxy") (list "metallb") }}
+{{- range $name := or .Values.gateway.enabled .Values.ingress.enabled false | ternary (list "metallb" "gateway-proxy") (list "metallb") }}
 {{- /* The proxies serve metrics over plain HTTP without authentication, so Prometheus must not send them a token. */}}
 {{- $isProxy := eq $name "gateway-proxy" }}
 ---

@@ -43,15 +43,24 @@ internal static partial class GeneratedFiles
     public static IReadOnlyDictionary<string, string> RenderManifests(string root)
     {
         var header = CreateHeader(ChartPath);
-        var defaultManifest = Helm.RenderTemplate(root);
+
+        // As with MetalLB, all objects are in one namespace, so that "kubectl apply -n metallb-system" works.
+        var defaultManifest = Helm.RenderTemplate(root, "--set=vip.rbac.enabled=false");
+        var vipManifest = Helm.RenderTemplate(root, "--show-only=templates/vip.yaml");
+
+        // These two manifests differ only in their class, so that applying one never disables the other.
+        string[] proxies = ["--set=ingress.enabled=true", "--show-only=templates/gateway.yaml"];
+        var ingressManifest = Helm.RenderTemplate(root, [.. proxies, "--show-only=templates/ingress.yaml"]);
         var gatewayManifest = Helm.RenderTemplate(
-            root, "--set=gateway.enabled=true", "--show-only=templates/gateway.yaml");
+            root, [.. proxies, "--set=gateway.enabled=true", "--api-versions=gateway.networking.k8s.io/v1"]);
         return new Dictionary<string, string>
         {
             ["deploy/manifests/clarion.yaml"] = header + defaultManifest,
             ["deploy/manifests/clarion-native.yaml"] =
                 header + File.ReadAllText(Path.Combine(root, "deploy/manifests/namespace.yaml")) + defaultManifest,
             ["deploy/manifests/clarion-gateway.yaml"] = header + gatewayManifest,
+            ["deploy/manifests/clarion-ingress.yaml"] = header + ingressManifest,
+            ["deploy/manifests/clarion-vip-rbac.yaml"] = header + vipManifest,
         };
     }
 

@@ -3,7 +3,7 @@ using Clarion.Testing.Clusters;
 namespace Clarion.Tests.E2E.Documents;
 
 /// <summary>
-/// Holds the <c>sh</c> code blocks of the installation, upgrade and uninstallation pages, grouped by section.
+/// Holds the <c>sh</c> code blocks of the pages that customize an installation, grouped by section.
 /// </summary>
 internal sealed class InstallDocument
 {
@@ -13,8 +13,7 @@ internal sealed class InstallDocument
     /// </summary>
     private static readonly string[] Pages =
     [
-        "getting-started/installation.md", "getting-started/first-service.md", "guides/image.md",
-        "guides/custom-namespace.md", "operations/upgrades.md", "guides/uninstall.md",
+        "getting-started/first-service.md", "guides/image.md", "guides/custom-namespace.md",
     ];
 
     private readonly Dictionary<string, List<string>> blocks = [];

@@ -5,15 +5,18 @@ using Clarion.Tests.E2E.Setup;
 
 namespace Clarion.Tests.E2E.Documents;
 
-/// <summary>Runs the documented installation commands unchanged, in a folder with a copy of deploy/.</summary>
+/// <summary>
+/// Runs the commands for a custom image and a custom namespace unchanged, in a folder with a copy of deploy/. The
+/// kubeadm suite runs the installation, upgrade and uninstall pages.
+/// </summary>
 [SecondCluster]
 public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     /// <summary>
-    /// Text that marks a block as skipped because it needs a registry, kind, k3s or kubeadm's kube-proxy.
+    /// Text that marks a block as skipped because it needs a registry, kind or k3s.
     /// InstallCommandTests in the integration suite runs deploy/install with a registry.
     /// </summary>
-    private static readonly string[] SkippedBlockMarkers = ["skopeo copy", "deploy/install", "configmap kube-proxy"];
+    private static readonly string[] SkippedBlockMarkers = ["skopeo copy", "deploy/install"];
 
     private static readonly string CustomImage = $"registry.example/clarion:{Installation.Version}";
 
@@ -21,30 +24,19 @@ public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(f
     private readonly HashSet<string> executedBlocks = [];
 
     [Fact]
-    public async Task Documented_commands_install_upgrade_and_uninstall_with_and_without_keeping_pools()
+    public async Task Documented_commands_install_with_a_custom_image_and_in_a_custom_namespace()
     {
         var document = await InstallDocument.ReadAsync(Cancellation);
-        await RunSection(document, "Install with manifests");
-        await RunSection(document, "Verification");
+        await Clarion.InstallAsync(Cancellation);
         await RunSection(document, "Create an address pool");
         await WaitUntilServiceIsReachable();
         await InstallWithCustomImage(document);
-        await RunSection(document, "Upgrade with manifests");
-        await RunSection(document, "Server-side apply after MetalLB");
-        await WaitForPodsWithImage(Installation.Image);
         await RunOnNode(Assert.Single(document.GetBlocks("Import without a registry")));
-        await ReinstallKeepingPools(document);
 
-        await RunBlock(document.GetBlocks("Uninstall the manifests")[1]);
-        Assert.Equal("", await RunShell("kubectl get crd -o name | grep metallb.io || true"));
-        await RunBlock(Assert.Single(document.GetBlocks("Clean up Services")));
-        Assert.Equal(
-            "", await RunShell(
-                "kubectl get service -n default keeper -o yaml | grep -E 'metallb|clarion|ip: ' || true"));
+        await Clarion.UninstallAsync(Cancellation);
+        await WaitUntilUnannounced(FirstAddress);
         await InstallInCustomNamespace(document);
-        // ChartTests runs the Helm sections.
-        string[] helmSections = ["Install with Helm", "Upgrade with Helm", "Uninstall with Helm"];
-        Assert.DoesNotContain(document.AllBlocks.Except(helmSections.SelectMany(document.GetBlocks)), block =>
+        Assert.DoesNotContain(document.AllBlocks, block =>
             !executedBlocks.Contains(block)
                 && !SkippedBlockMarkers.Any(marker => block.Contains(marker, StringComparison.Ordinal)));
     }
@@ -75,24 +67,6 @@ public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(f
             "registry registry",
             await RunShell("kubectl get sa -n metallb-system controller speaker "
                 + "-o jsonpath='{.items[*].imagePullSecrets[*].name}'"));
-    }
-
-    private async Task ReinstallKeepingPools(InstallDocument document)
-    {
-        await RunBlock(document.GetBlocks("Uninstall the manifests")[0]);
-        await WaitUntilUnannounced(FirstAddress);
-        Assert.Equal("first", await RunShell("kubectl get ipaddresspool -A -o jsonpath={.items[*].metadata.name}"));
-        await WaitForOutput(
-            "",
-            "all=$(kubectl get sa,role,rolebinding,lease,secret,deploy,ds,pod,clusterrole,clusterrolebinding,svc,"
-            + "validatingwebhookconfiguration -A -o name) "
-            + "&& { grep -E 'metallb|clarion|speaker$|/(speaker|controller)(-[a-z0-9]+)*$' <<<\"$all\" || true; }",
-            60);
-        Assert.Equal(FirstAddress, await GetServiceAddress());
-
-        await RunSection(document, "Install with manifests");
-        await RunSection(document, "Verification");
-        await WaitUntilServiceIsReachable();
     }
 
     private async Task InstallInCustomNamespace(InstallDocument document)

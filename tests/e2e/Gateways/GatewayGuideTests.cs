@@ -16,10 +16,6 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     private const int RequestCount = 10_000;
     private const int ClientCount = 10;
 
-    /// <summary>The CRD bundle that the installation guide applies. The test substitutes its local copy.</summary>
-    private const string CrdsUrl =
-        "https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.7.0/standard-install.yaml";
-
     private static readonly string CrdsPath = Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml");
 
     private readonly string certificateFolder = Directory.CreateTempSubdirectory("clarion-certificate-").FullName;
@@ -58,14 +54,12 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     [Fact]
     public async Task Each_tenant_gets_a_separate_Gateway_IP_with_isolated_routes_and_weighted_backends()
     {
-        string[] pages = ["guides/gateway-install.md", "guides/gateway.md"];
-        var blocks = pages.SelectMany(Guide.ReadBlocks).Where(block => block.Language is "yaml" or "sh");
+        await RunShell("kubectl apply -f deploy/manifests/clarion-gateway.yaml");
+        var blocks = Guide.ReadBlocks("guides/gateway.md").Where(block => block.Language is "yaml" or "sh");
         foreach (var (language, text) in blocks)
         {
             if (language == "yaml")
                 await Apply(text);
-            else if (text.Contains(CrdsUrl, StringComparison.Ordinal))
-                await RunShell(text.Replace(CrdsUrl, $"'{CrdsPath}'", StringComparison.Ordinal));
             else if (text.Contains("reason", StringComparison.Ordinal))
                 await WaitForOutput("NotAllowedByListeners", text.Trim());
             else

@@ -1,10 +1,9 @@
-using Clarion.Tests.E2E.Documents;
-
 namespace Clarion.Tests.E2E.Gateways;
 
-/// <summary>The commands from docs/guides/gateway-install.md that uninstall the Gateway components.</summary>
+/// <summary>The commands that remove the Gateway components and their namespace after a test.</summary>
 internal static class GatewayRemoval
 {
-    public static string Commands { get; } =
-        Guide.FindBlock("kubectl delete -f deploy/manifests/clarion-gateway.yaml", "guides/gateway-install.md");
+    public const string Commands =
+        "kubectl delete -n clarion-gateway daemonset/gateway-proxy --cascade=foreground --ignore-not-found\n"
+        + "kubectl delete -f deploy/manifests/clarion-gateway.yaml --ignore-not-found\n";
 }

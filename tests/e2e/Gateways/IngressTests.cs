@@ -9,18 +9,14 @@ namespace Clarion.Tests.E2E.Gateways;
 public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string Host = "shop.example";
-
-    /// <summary>Renders what <c>ingress.enabled</c> adds to the installation that the tests share.</summary>
-    private const string RenderComponents = "helm template clarion deploy/chart -n metallb-system "
-        + "--set ingress.enabled=true --show-only templates/gateway.yaml --show-only templates/ingress.yaml";
+    private const string Manifest = "deploy/manifests/clarion-ingress.yaml";
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-ingress-").FullName;
 
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
-        await RunShell($"{RenderComponents} > {folder}/components.yaml");
-        await RunShell($"kubectl apply -f {folder}/components.yaml");
+        await RunShell($"kubectl apply -f {Manifest}");
         await RunShell($"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={Host} "
             + $"-addext subjectAltName=DNS:{Host} -keyout {folder}/tls.key -out {folder}/tls.crt");
         await RunShell($"kubectl create secret tls shop -n web --cert={folder}/tls.crt --key={folder}/tls.key");
@@ -32,7 +28,7 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         await RunShell("kubectl delete -n web --ignore-not-found ingress/shop secret/shop trafficpolicy/shop");
         await RunShell(
             "kubectl delete -n clarion-gateway daemonset/gateway-proxy --cascade=foreground --ignore-not-found");
-        await RunShell($"kubectl delete --ignore-not-found -f {folder}/components.yaml");
+        await RunShell($"kubectl delete --ignore-not-found -f {Manifest}");
         await RunShell("kubectl delete hostownerships --all");
         ExpectHeldAddresses();
         Directory.Delete(folder, recursive: true);

@@ -94,7 +94,8 @@ internal static class FindingReasons
             "Remove the address from spec.externalIPs, and enable the admission plugin DenyServiceExternalIPs."),
         FindingReason.VipNotReserved => (
             "A pool contains the API server's virtual IP, and the controller cannot list the agents' pods.",
-            "Remove the address from the pool, or add it to the Helm value vip.addresses (controller option --vips)."),
+            "Remove the address from the pool, apply the manifest clarion-vip-rbac.yaml, or add the address to the "
+            + "Helm value vip.addresses (controller option --vips)."),
         FindingReason.InputNotChecked => (
             "A part of the input of clarion migrate could not be read or has an unknown kind.",
             "Review that part by hand, or make it readable and run the command again."),

@@ -302,7 +302,9 @@ public sealed class Informer<T>(
                 return TimeSpan.Zero;
         }
 
-        health.ReportError(error, isExpected: IsOptional && error.Reason == ApiErrorReason.KindNotServed);
+        var lacksOptionalCrd = IsOptional && error.Reason == ApiErrorReason.KindNotServed;
+        var lacksOptionalPermission = ForbiddenBackoff is not null && error.Reason == ApiErrorReason.Forbidden;
+        health.ReportError(error, isExpected: lacksOptionalCrd || lacksOptionalPermission);
         if (error.Reason != ApiErrorReason.TooManyRequests)
             resourceVersion = null;
         var jitter = client.Jitter.Next();

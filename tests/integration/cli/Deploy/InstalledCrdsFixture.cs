@@ -27,6 +27,7 @@ public sealed class InstalledCrdsFixture : IAsyncLifetime
         if (!Server.IsRunning)
             return;
         await Server.RunKubectlAsync("apply", "-k", "deploy/manifests");
+        await Server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-vip-rbac.yaml");
         const string folder = "tests/integration/cli/Deploy/Examples";
         applyOutput = await Server.RunKubectlAsync(
             "apply", "--validate=strict", "-f", $"{folder}/layer2.yaml", "-f", $"{folder}/bgp.yaml");

@@ -21,6 +21,7 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
     [Theory]
     [InlineData("-f deploy/manifests/namespace.yaml -f deploy/manifests/clarion.yaml")]
     [InlineData("-f deploy/manifests/clarion-native.yaml")]
+    [InlineData("-n metallb-system -f deploy/manifests/clarion-native.yaml")]
     [InlineData("-k deploy/manifests")]
     public async Task Every_installation_method_creates_the_same_objects(string applyArguments)
     {
@@ -40,17 +41,21 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
     }
 
     [Fact]
+    public async Task Ingress_manifest_needs_no_Gateway_API_CRDs_and_the_Gateway_manifest_changes_none_of_its_objects()
+    {
+        await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-ingress.yaml");
+        await server.CreateCrdAsync(SecretIsolationTests.GatewayClassCrd);
+        var before = await GetResourceVersionsAsync();
+        await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-gateway.yaml");
+        Assert.Equal(before, await GetResourceVersionsAsync());
+    }
+
+    [Fact]
     public async Task Kustomize_overlay_installs_into_another_namespace()
     {
         await server.RunKubectlAsync("apply", "-k", "deploy/manifests");
         await server.RunKubectlAsync("apply", "-k", "tests/integration/cli/Deploy/Examples/other-namespace");
-        // Kustomize also moves the objects for kube-system, whose names must not collide with the others.
-        string[] moved =
-        [
-            "role.rbac.authorization.k8s.io/clarion-vip-reader",
-            "rolebinding.rbac.authorization.k8s.io/clarion-vip-reader",
-        ];
-        Assert.Equal(NamespacedObjects.Concat(moved).Order(), (await ListObjectsAsync("load-balancer")).Order());
+        Assert.Equal(NamespacedObjects.Order(), (await ListObjectsAsync("load-balancer")).Order());
         Assert.Equal("load-balancer", await server.RunKubectlAsync(
             "get", "validatingwebhookconfiguration/metallb-webhook-configuration", "-o",
             "jsonpath={.webhooks[0].clientConfig.service.namespace}"));

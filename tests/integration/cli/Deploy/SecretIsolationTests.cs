@@ -32,7 +32,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     private const string Manifests = "-f deploy/manifests/clarion-native.yaml -f deploy/manifests/clarion-gateway.yaml";
 
     /// <summary>The manifest contains a GatewayClass, but these tests need no schema.</summary>
-    private const string GatewayClassCrd = """
+    internal const string GatewayClassCrd = """
         {"metadata": {"name": "gatewayclasses.gateway.networking.k8s.io",
            "annotations": {"api-approved.kubernetes.io": "unapproved"}},
          "spec": {"group": "gateway.networking.k8s.io", "scope": "Cluster",

@@ -87,6 +87,8 @@ public sealed class VipReservationTests(ControllerApiServerFixture api) : IClass
 
         await harness.WaitForIpsAsync("web", "10.89.2.1");
         Assert.Contains("VipNotReserved", await GetWarningCodesAsync(harness));
+        // The plain manifests omit this permission, and most clusters do not need it.
+        Assert.DoesNotContain(harness.Logs.Warnings, line => line.Contains("kube-system", StringComparison.Ordinal));
 
         await BindAsync(harness, "namespaces/kube-system/rolebindings", "cluster-admin");
         Assert.DoesNotContain("VipNotReserved", await GetWarningCodesAsync(harness));

@@ -1,0 +1,482 @@
+# Made from deploy/chart by `dotnet run --project deploy/generator`; edit that, not this.
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: clarion-gateway
+  labels:
+    app: metallb
+    pod-security.kubernetes.io/enforce: restricted
+  annotations:
+    # The namespace can contain the user's TrafficPolicies and certificates.
+    helm.sh/resource-policy: keep
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: gateway-controller
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app: metallb
+      component: gateway-controller
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: gateway-controller
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+---
+# The proxies have no RBAC permissions and no API token.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: gateway-proxy
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+automountServiceAccountToken: false
+---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gateway-authority
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gateway-proxy
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+---
+# A controller fills this Secret. It has no data field here, so that applying it again preserves the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: clarion-gateway-viewer
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: metallb-system:gateway-controller
+  labels:
+    app: metallb
+rules:
+  - apiGroups: [gateway.networking.k8s.io]
+    resources:
+      - backendtlspolicies
+      - gatewayclasses
+      - gateways
+      - grpcroutes
+      - httproutes
+      - listenersets
+      - referencegrants
+      - tcproutes
+      - tlsroutes
+      - udproutes
+    verbs: [get, list, watch]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources:
+      - backendtlspolicies/status
+      - gatewayclasses/status
+      - gateways/status
+      - grpcroutes/status
+      - httproutes/status
+      - listenersets/status
+      - tcproutes/status
+      - tlsroutes/status
+      - udproutes/status
+    verbs: [patch]
+  - apiGroups: [clarion-lb.dev]
+    resources: [trafficpolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [clarion-lb.dev]
+    resources: [trafficpolicies/status]
+    verbs: [patch]
+  # Report that these policies have no effect.
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackendtrafficpolicies, xtelemetrypolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackendtrafficpolicies/status, xtelemetrypolicies/status]
+    verbs: [patch]
+  # Fail closed if another product's access control targets a Gateway or route.
+  - apiGroups: [gateway.envoyproxy.io]
+    resources: [backendtrafficpolicies, clienttrafficpolicies, envoyextensionpolicies, securitypolicies]
+    verbs: [list, watch]
+  - apiGroups: [gateway.kgateway.dev]
+    resources: [trafficpolicies]
+    verbs: [list, watch]
+  - apiGroups: [security.istio.io]
+    resources: [authorizationpolicies]
+    verbs: [list, watch]
+  - apiGroups: [kuadrant.io]
+    resources: [authpolicies]
+    verbs: [list, watch]
+  # Report those policies and the problems of Ingresses.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create, patch]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get, list, watch]
+  # Read listener certificates, CA certificates and the objects that TrafficPolicies name.
+  - apiGroups: [""]
+    resources: [configmaps, secrets]
+    verbs: [get, list, watch]
+  - apiGroups: [certificates.k8s.io]
+    resources: [clustertrustbundles]
+    verbs: [get, list, watch]
+  # Manage a Service and its EndpointSlices for each Gateway, in the Gateway's namespace.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [get, list, watch, create, update, delete]
+  # Copy the address record of a Gateway's Service to the Gateway, so that a restored Gateway regains its IPs.
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [gateways]
+    verbs: [patch]
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses, ingresses]
+    verbs: [get, list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses/status]
+    verbs: [patch]
+  # Record which namespace owns each host.
+  - apiGroups: [clarion-lb.dev]
+    resources: [hostownerships]
+    verbs: [list, watch, create, update, delete]
+  # Save the address record of a class's Service, so that a recreated Service gets the same IP.
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses]
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: metallb-system:gateway-controller
+  labels:
+    app: metallb
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: metallb-system:gateway-controller
+subjects:
+  - kind: ServiceAccount
+    name: gateway-controller
+    namespace: clarion-gateway
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: gateway-controller
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get, list, watch]
+  # The certificates for mutual TLS between the gateway controllers and the proxies, and the token for clarion explain.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [clarion-gateway-authority, clarion-gateway-proxy, clarion-gateway-viewer]
+    verbs: [patch]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [create]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [clarion-gateway]
+    verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: gateway-controller
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: gateway-controller
+subjects:
+  - kind: ServiceAccount
+    name: gateway-controller
+    namespace: clarion-gateway
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: gateway-controller
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+spec:
+  selector:
+    app: metallb
+    component: gateway-controller
+  ports:
+    - port: 9443
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: gateway-proxy
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+    component: gateway-proxy
+spec:
+  revisionHistoryLimit: 3
+  # On each node, the new proxy becomes ready before the old proxy stops.
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+  selector:
+    matchLabels:
+      app: metallb
+      component: gateway-proxy
+  template:
+    metadata:
+      labels:
+        app: metallb
+        component: gateway-proxy
+      annotations:
+        prometheus.io/port: "17472"
+        prometheus.io/scheme: http
+        prometheus.io/scrape: "true"
+    spec:
+      serviceAccountName: gateway-proxy
+      automountServiceAccountToken: false
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+                - arm64
+      enableServiceLinks: false
+      nodeSelector:
+        kubernetes.io/os: linux
+      priorityClassName: system-node-critical
+      securityContext:
+        fsGroup: 65534
+        runAsGroup: 65534
+        runAsNonRoot: true
+        runAsUser: 65534
+        seccompProfile:
+          type: RuntimeDefault
+      # Open requests and connections get 5 minutes to drain. An idle proxy exits immediately.
+      terminationGracePeriodSeconds: 310
+      containers:
+        - name: gateway-proxy
+          image: ghcr.io/clarion-lb/clarion:0.1.0
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 64Mi
+          args:
+            - gateway-proxy
+            - --snapshot-file=/run/clarion/snapshot
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 17472
+            periodSeconds: 1
+            # A busy proxy must stay ready. Otherwise an attack would move the load balancer IPs from node to node.
+            timeoutSeconds: 5
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: 17472
+            initialDelaySeconds: 10
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: credentials
+              mountPath: /etc/clarion
+              readOnly: true
+            - name: snapshot
+              mountPath: /run/clarion
+      volumes:
+        # The gateway controller fills this Secret. Because the keys are listed, the kubelet retries the mount until
+        # they exist. Otherwise it would mount the empty Secret and refresh it only a minute later.
+        - name: credentials
+          secret:
+            secretName: clarion-gateway-proxy
+            defaultMode: 0440
+            items:
+              - {key: ca.crt, path: ca.crt}
+              - {key: tls.crt, path: tls.crt}
+              - {key: tls.key, path: tls.key}
+              - {key: viewer-token.sha256, path: viewer-token.sha256}
+        # The snapshot contains private keys, so it is kept in memory like a Secret volume.
+        - name: snapshot
+          emptyDir:
+            medium: Memory
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: gateway-controller
+  namespace: clarion-gateway
+  labels:
+    app: metallb
+    component: gateway-controller
+spec:
+  replicas: 2
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app: metallb
+      component: gateway-controller
+  template:
+    metadata:
+      labels:
+        app: metallb
+        component: gateway-controller
+      annotations:
+        prometheus.io/port: "9120"
+        prometheus.io/scheme: https
+        prometheus.io/scrape: "true"
+    spec:
+      serviceAccountName: gateway-controller
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+                - arm64
+      enableServiceLinks: false
+      nodeSelector:
+        kubernetes.io/os: linux
+      priorityClassName: system-cluster-critical
+      securityContext:
+        fsGroup: 65534
+        runAsGroup: 65534
+        runAsNonRoot: true
+        runAsUser: 65534
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 10
+      # Replicas run on different nodes. They share a node only if no other node accepts them.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          # Tainted, cordoned and unreachable nodes do not count, and neither do the old pods of a rolling update.
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              app: metallb
+              component: gateway-controller
+      # A replica on a failed node is replaced after 30 seconds instead of the default five minutes.
+      tolerations:
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+      containers:
+        - name: gateway-controller
+          image: ghcr.io/clarion-lb/clarion:0.1.0
+          resources:
+            requests:
+              cpu: 100m
+              memory: 64Mi
+          args:
+            - gateway-controller
+            - --port=9120
+            - --ingress
+          env:
+            - name: METALLB_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: METALLB_POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 17472
+            periodSeconds: 1
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: 17472
+            initialDelaySeconds: 10
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata:
+  name: clarion
+  labels:
+    app: metallb
+  annotations:
+    ingressclass.kubernetes.io/is-default-class: "false"
+    ingress.clarion-lb.dev/serve-nginx-class: "false"
+    ingress.clarion-lb.dev/write-nginx-status: "true"
+    ingress.clarion-lb.dev/external-traffic-policy: Local
+    ingress.clarion-lb.dev/host-grace-period: "1h"
+spec:
+  controller: clarion-lb.dev/ingress

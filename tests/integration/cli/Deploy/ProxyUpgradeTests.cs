@@ -1,0 +1,49 @@
+using Clarion.Testing.Processes;
+using Clarion.Tests.Integration.Kubernetes;
+
+namespace Clarion.Tests.Integration.Deploy;
+
+/// <summary>Checks on a real API server that a Helm upgrade removes the proxies only on request.</summary>
+[NeedsApiServer]
+public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<DeployServer>
+{
+    [Fact]
+    public async Task Upgrade_removes_a_class_only_if_its_value_is_false_and_a_rollback_keeps_the_namespace()
+    {
+        await server.CreateCrdAsync(SecretIsolationTests.GatewayClassCrd);
+        await UpgradeAsync("controller.replicas=1");
+        await UpgradeAsync("ingress.enabled=true,gateway.enabled=true");
+
+        await AssertUpgradeFailsAsync("controller.replicas=2", "set gateway.enabled=false");
+        await AssertUpgradeFailsAsync("gateway.enabled=true", "set ingress.enabled=false");
+        Assert.Equal("DaemonSet IngressClass GatewayClass", await ListProxyObjectsAsync());
+
+        await server.RunHelmAsync("rollback", "clarion");
+        Assert.Equal("", await ListProxyObjectsAsync());
+        var ns = await server.GetAsync("/api/v1/namespaces/clarion-gateway");
+        Assert.Equal("Active", (string?)ns["status"]!["phase"]);
+
+        await server.RunHelmAsync("rollback", "clarion");
+        await UpgradeAsync("ingress.enabled=true,gateway.enabled=false");
+        Assert.Equal("DaemonSet IngressClass", await ListProxyObjectsAsync());
+        await UpgradeAsync("ingress.enabled=false");
+        Assert.Equal("", await ListProxyObjectsAsync());
+
+        // Proxies that do not belong to the release do not block its upgrades.
+        await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-ingress.yaml");
+        await UpgradeAsync("controller.replicas=2");
+        Assert.Equal("DaemonSet IngressClass", await ListProxyObjectsAsync());
+    }
+
+    private async Task AssertUpgradeFailsAsync(string values, string message)
+    {
+        var exception = await Assert.ThrowsAsync<CommandFailedException>(() => UpgradeAsync(values));
+        Assert.Contains(message, exception.Message, StringComparison.Ordinal);
+    }
+
+    private Task<string> UpgradeAsync(string values) => server.RunHelmAsync(
+        "upgrade", "--install", "--create-namespace", "clarion", "deploy/chart", $"--set=crds.enabled=false,{values}");
+
+    private Task<string> ListProxyObjectsAsync() => server.RunKubectlAsync(
+        "get", "-n", "clarion-gateway", "daemonsets,ingressclasses,gatewayclasses", "-o", "jsonpath={.items[*].kind}");
+}

@@ -1,0 +1,139 @@
+"""Runs every command of the installation, upgrade and uninstall pages on one node, with Ingress and Gateway API."""
+import json
+
+import builds
+from kubeadm_case import eventually, kubectl
+from lifecycle_case import REGISTRY, LifecycleTestCase
+from testcluster import layout, registry, system
+
+POOL_ADDRESS = r"10\.89\.0\.2\d\d|198\.51\.100\."
+FOREIGN_OBJECTS = ["service/foreign", "ingress/foreign"]
+
+POLICY = """
+apiVersion: clarion-lb.dev/v1alpha1
+kind: TrafficPolicy
+metadata: {name: defaults, namespace: clarion-gateway}
+spec: {sourceRanges: {allow: [0.0.0.0/0]}}
+"""
+
+
+class InstallationTests(LifecycleTestCase):
+    def setUp(self):
+        self.start_nodes(1)
+        self.create_cluster(builds.publish_current())
+
+    def test_script_installs_upgrades_rolls_back_and_uninstalls(self):
+        self.start_registry()
+        self.follow("installation.md#install-with-the-script")
+        eventually(lambda: self.follow("installation.md#verification"))
+        self.apply("sites.yaml")
+        self.follow("gateway-install.md#ingress-with-helm")
+        self.follow("gateway-install.md#gateway-api-crds")
+        self.follow("gateway-install.md#gateway-api-with-helm")
+        self.apply("gateway.yaml")
+        addresses = self.wait_for_sites()
+        pods = self.list_pods()
+
+        self.follow("upgrades.md#upgrade-with-the-install-script")
+        eventually(lambda: self.follow("upgrades.md#verification"))
+        self.follow("upgrades.md#upgrade-with-helm")
+        self.follow("upgrades.md#change-a-value")
+        self.assertLess(pods, self.list_pods())
+        self.follow("upgrades.md#roll-back")
+        eventually(lambda: self.assertEqual(len(pods), len(self.list_pods())))
+        self.assertEqual(addresses, self.wait_for_sites())
+
+        kubectl("apply", "--filename=-", input=POLICY)
+        self.follow("uninstall.md#uninstall-with-helm")
+        self.finish_uninstallation()
+
+    def test_manifests_install_upgrade_and_uninstall(self):
+        self.follow("installation.md#kube-proxy")
+        self.assertIn("strictARP: true", kubectl("get", "-n", "kube-system", "configmap/kube-proxy", "-o", "yaml"))
+        addresses = self.install_manifests()
+        pods = self.list_pods()
+
+        self.follow("upgrades.md#server-side-apply-after-metallb")
+        self.follow("upgrades.md#upgrade-with-manifests")
+        eventually(lambda: self.follow("upgrades.md#verification"))
+        self.assertEqual(pods, self.list_pods())
+        self.assertEqual(addresses, self.wait_for_sites())
+
+        kubectl("apply", "--filename=-", input=POLICY)
+        self.follow("uninstall.md#uninstall-the-manifests")
+        self.finish_uninstallation()
+
+    def test_chart_adopts_an_installation_disables_the_proxies_and_reinstalls(self):
+        addresses = self.install_manifests()
+        pods = self.list_pods()
+        self.follow("installation.md#switch-to-helm")
+        self.assertEqual(pods, self.list_pods())
+
+        self.follow("uninstall.md#disable-the-proxies-with-helm")
+        self.follow("uninstall.md#clean-up-ingresses")
+        self.follow("uninstall.md#clean-up-gateways")
+        eventually(lambda: self.assertEqual("", kubectl("get", "-n", "clarion-gateway", "pods,services")))
+        self.assert_no_status_has_an_address("ingresses,gateways")
+
+        self.follow("uninstall.md#uninstall-with-helm")
+        self.follow("installation.md#install-with-helm")
+        self.follow("gateway-install.md#gateway-api-with-helm")
+        del addresses["ingress/web"]
+        self.assertEqual(addresses, self.wait_for_sites(addresses))
+
+    def install_manifests(self):
+        self.follow("installation.md#install-with-manifests")
+        eventually(lambda: self.follow("installation.md#verification"))
+        self.apply("sites.yaml")
+        self.follow("gateway-install.md#ingress-with-manifests")
+        self.follow("gateway-install.md#verification")
+        self.wait_for_sites(["ingress/web"])
+        self.follow("gateway-install.md#gateway-api-crds")
+        self.follow("gateway-install.md#gateway-api-with-manifests")
+        self.apply("gateway.yaml")
+        return self.wait_for_sites()
+
+    def finish_uninstallation(self):
+        self.create_objects_of_another_controller()
+        foreign_objects = kubectl("get", *FOREIGN_OBJECTS, "--output=yaml")
+        self.follow("uninstall.md#clean-up-ingresses")
+        self.follow("uninstall.md#clean-up-gateways")
+        self.follow("uninstall.md#clean-up-services")
+        self.follow("uninstall.md#verification")
+
+        resources = kubectl("api-resources", "--verbs=list,delete", "--output=name").split()
+        self.assert_no_status_has_an_address(",".join(resources))
+        self.assertEqual("", kubectl("get", "--all-namespaces", "servicel2statuses,servicebgpstatuses,speakerreports"))
+        resources.remove("customresourcedefinitions.apiextensions.k8s.io")
+        resources.remove("namespaces")
+        self.assertEqual("", kubectl("get", "--all-namespaces", ",".join(resources), "--selector=app=metallb"))
+        self.assertEqual(foreign_objects, kubectl("get", *FOREIGN_OBJECTS, "--output=yaml"))
+        kubectl("get", "-n", "metallb-system", "ipaddresspool/lan")
+        kubectl("get", "-n", "clarion-gateway", "trafficpolicy/defaults")
+
+        self.follow("uninstall.md#delete-the-configuration")
+        self.assertNotRegex(kubectl("get", "customresourcedefinitions,namespaces"), "metallb|clarion")
+
+    def assert_no_status_has_an_address(self, resources):
+        for item in json.loads(kubectl("get", "--all-namespaces", resources, "--output=json"))["items"]:
+            name = f"{item['kind']} {item['metadata']['name']}"
+            self.assertNotRegex(json.dumps(item.get("status")), POOL_ADDRESS, name)
+
+    def create_objects_of_another_controller(self):
+        kubectl("create", "service", "loadbalancer", "foreign", "--tcp=80")
+        kubectl("create", "ingress", "foreign", "--class=foreign", "--default-backend=foreign:80")
+        kubectl("patch", *FOREIGN_OBJECTS, "--subresource=status",
+                "--patch", "status: {loadBalancer: {ingress: [{ip: 203.0.113.1}]}}")
+
+    def list_pods(self):
+        return set(kubectl("get", "pods", "--all-namespaces", "--selector=app=metallb", "--output=name").split())
+
+    def start_registry(self):
+        """Starts a registry for the install script, because the cluster's own registry accepts no pushes."""
+        folder = layout.STATE / "writable-registry"
+        settings = {"version": "0.1", "http": {"addr": REGISTRY},
+                    "storage": {"filesystem": {"rootdirectory": str(folder)}}}
+        system.write_file(folder / "config.yaml", json.dumps(settings))
+        system.write_file(registry.HOSTS_FOLDER / REGISTRY / "hosts.toml", f'[host."http://{REGISTRY}"]\n')
+        system.start_process("writable-registry", "client", ["docker-registry", "serve", folder / "config.yaml"])
+        eventually(self.run_as_administrator, f"curl --fail http://{REGISTRY}/v2/")
