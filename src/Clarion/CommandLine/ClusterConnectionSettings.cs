@@ -72,6 +72,10 @@ internal sealed class ClusterConnectionSettings
             configuration.Namespace,
             invocation.Time,
             new ProgressLine(invocation.Terminal, invocation.Time, $"connecting to {configuration.Server.Authority}"));
-        return await run(session);
+        var exitCode = await run(session);
+        if (configuration.IsInCluster
+            && await session.Denied.DescribeForPodAsync(session.Client, CancellationToken.None) is { } note)
+            await invocation.Terminal.Error.WriteLineAsync($"{Invocation.ExecutableName}: {note}");
+        return exitCode;
     }
 }

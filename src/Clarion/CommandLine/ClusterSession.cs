@@ -38,6 +38,8 @@ internal sealed class ClusterSession(
 
     public ProgressLine Progress => progress;
 
+    public DeniedResources Denied { get; } = new();
+
     /// <summary>A cache for commands that list the same resources repeatedly, or null to query the server.</summary>
     public WatchCache? Cache { get; set; }
 
@@ -45,10 +47,16 @@ internal sealed class ClusterSession(
     public ViewerToken? ViewerToken { get; set; }
 
     /// <summary>Lists objects from <see cref="Cache"/> if it is set, and otherwise from the API server.</summary>
-    public Task<ApiResult<ObjectList<T>>> ListAsync<T>(
+    public async Task<ApiResult<ObjectList<T>>> ListAsync<T>(
         ObjectKind<T> kind, ListQuery query, CancellationToken cancellationToken)
-        where T : class, IObject =>
-        Cache?.ListAsync(kind, query, cancellationToken) ?? client.ListAsync(kind, query, cancellationToken);
+        where T : class, IObject
+    {
+        var result = Cache is { } cache
+            ? await cache.ListAsync(kind, query, cancellationToken)
+            : await client.ListAsync(kind, query, cancellationToken);
+        Denied.Record(kind.Kind, kind.Group, result.Error);
+        return result;
+    }
 
     /// <summary>
     /// Returns whether a list request failed because the resource is not installed. The API server checks permissions

@@ -10,6 +10,9 @@ internal sealed record SpeakerStates(Layer2QueryResult Layer2, IReadOnlyList<Bgp
     /// <summary>The state of the virtual IP agents, which the dashboard queries together with the speakers.</summary>
     public VipView Vips { get; init; } = VipView.Empty;
 
+    /// <summary>The failing routes, which the dashboard also queries together with the speakers.</summary>
+    public ProxyFailures Proxies { get; init; } = ProxyFailures.None;
+
     public static async Task<SpeakerStates> QueryAsync(
         ClusterSession session, DryRun dryRun, CancellationToken cancellationToken)
     {

@@ -21,7 +21,7 @@ internal static class StatusCommand
             session,
             async dryRun => Report(
                 dryRun,
-                await new GatewayReader(session, cancellationToken).ReadIfAnyAsync(),
+                await new GatewayReader(session, cancellationToken).ReadWithFailuresAsync(),
                 await new VipReader(session, dryRun).ReadAsync(cancellationToken)),
             cancellationToken));
 
@@ -44,8 +44,12 @@ internal static class StatusCommand
             facts.Add(new Fact("API server VIP", "vips", new Cell("not checked (cannot list kube-system pods)", null)));
         if (gateways.Gateways.Count > 0)
             facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(dryRun, gateways)));
+        else if (!gateways.IsListed("Gateway") || !gateways.IsListed("GatewayClass"))
+            facts.Add(new Fact("Gateways", "gateways", new Cell("not checked", null)));
         if (gateways.IsIngressEnabled)
             facts.Add(new Fact("Ingresses", "ingresses", SummarizeIngresses(gateways)));
+        else if (!gateways.IsListed("IngressClass"))
+            facts.Add(new Fact("Ingresses", "ingresses", new Cell("not checked", null)));
         if (gateways.Objects.TrafficPolicies.Any())
             facts.Add(new Fact("TrafficPolicies", "trafficPolicies", SummarizePolicies(gateways)));
         if (gateways.MissingKinds.Count > 0)

@@ -21,7 +21,7 @@ internal static class WarningsCommand
             session,
             async dryRun => CreateReport(
                 dryRun,
-                await new GatewayReader(session, cancellationToken).ReadIfAnyAsync(),
+                await new GatewayReader(session, cancellationToken).ReadWithFailuresAsync(),
                 await new VipReader(session, dryRun).ReadAsync(cancellationToken)),
             cancellationToken));
 

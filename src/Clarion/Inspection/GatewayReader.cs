@@ -53,16 +53,29 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
 
     /// <summary>
     /// Reads the view for commands that also work without Gateways and Ingresses. If there is no Gateway and no
-    /// IngressClass of Clarion, no other resources are requested.
+    /// IngressClass of Clarion, only the Ingresses are also requested, because their class may have been deleted.
     /// </summary>
     public async Task<GatewayView> ReadIfAnyAsync()
     {
         var classes = ListAsync(Kinds.IngressClass);
         var gateways = await ListAsync(Kinds.Gateway);
         var hasIngressClass = new IngressClassSelector(await classes).Managed.Count > 0;
-        return gateways.Count > 0 || hasIngressClass
-            ? await ReadRelatedObjectsAsync(gateways, await classes, _ => true)
-            : GatewayView.Create(GatewayObjects.Empty, null, GetReadErrors());
+        if (gateways.Count > 0 || hasIngressClass)
+            return await ReadRelatedObjectsAsync(gateways, await classes, _ => true, needsIngresses: true);
+        var ingresses = await ListAsync(Kinds.Ingress);
+        return GatewayView.Create(GatewayObjects.Empty, null, GetReadErrors()) with
+        {
+            AllIngresses = new IngressObjects(await classes, ingresses, GatewayNamespace.Default),
+            ErrorsByKind = errorsByKind.Where(entry => entry.Value.Reason != ApiErrorReason.KindNotServed)
+                .ToDictionary(),
+        };
+    }
+
+    /// <summary>Reads the view of <see cref="ReadIfAnyAsync"/>, and queries the proxies for failing routes.</summary>
+    public async Task<GatewayView> ReadWithFailuresAsync()
+    {
+        var view = await ReadIfAnyAsync();
+        return view.WithFailures(await ProxyFailures.QueryFailingRoutesAsync(session, view, cancellationToken));
     }
 
     /// <summary>Returns whether a gateway controller has a flag, or null if no gateway controller is known.</summary>

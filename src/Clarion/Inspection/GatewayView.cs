@@ -39,6 +39,12 @@ internal sealed record GatewayView(
     /// <summary>The Events of the gateway controller by object, or null if they were not requested.</summary>
     public ILookup<ObjectKey, Event>? Events { get; init; }
 
+    /// <summary>The failures that the proxies report. It is empty unless the command has queried them.</summary>
+    public ProxyFailures Failures { get; private init; } = ProxyFailures.None;
+
+    /// <summary>Whether the pods are known, and no proxy among them is Ready.</summary>
+    public bool LacksProxies => Pods?.Any(pod => pod is { Component: "gateway-proxy", IsReady: true }) == false;
+
     /// <summary>The Ingresses that Clarion serves, sorted by name.</summary>
     public IReadOnlyList<IngressResult> Ingresses { get; } =
         [.. Translation.Ingresses.Served.Values.OrderBy(result => result.Ingress.Metadata.Key)];
@@ -67,6 +73,10 @@ internal sealed record GatewayView(
     public static GatewayView Create(
         GatewayObjects objects, IEnumerable<ComponentPod>? pods, IReadOnlyList<string> readErrors) =>
         new GatewayView(objects, RecordedBudgetVerdicts.Translate(objects), pods?.ToList(), readErrors);
+
+    /// <summary>Returns a copy with the proxies' failures, and with the errors of the failed queries.</summary>
+    public GatewayView WithFailures(ProxyFailures failures) =>
+        this with { Failures = failures, ReadErrors = [.. ReadErrors, .. failures.Errors] };
 
     /// <summary>Returns whether all objects of a kind are known. A kind that is not installed has none.</summary>
     public bool IsListed(string kind) =>

@@ -20,6 +20,16 @@ internal sealed record ProxyFailures(
     /// <summary>The result if no query is necessary.</summary>
     public static ProxyFailures None { get; } = new([], 0, []);
 
+    /// <summary>The proxies' reports about routes that mostly fail, by KIND/NAMESPACE/NAME.</summary>
+    public ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; private init; } = Index([]);
+
+    /// <summary>Queries only <see cref="FailingRoutes"/>. It sends no request if nothing is served.</summary>
+    public static Task<ProxyFailures> QueryFailingRoutesAsync(
+        ClusterSession session, GatewayView view, CancellationToken cancellationToken) =>
+        (view.Gateways.Count == 0 && view.Ingresses.Count == 0) || view.LacksProxies
+            ? Task.FromResult(None)
+            : QueryAsync(session, view.Pods, [], cancellationToken);
+
     /// <summary>Reads the token, and then sends one request to each running proxy.</summary>
     /// <param name="gatewayPods">The pods of the Gateway components, or null if they could not be listed.</param>
     /// <param name="objects">The routes and Gateways whose failures to return, as KIND/NAMESPACE/NAME.</param>
@@ -57,21 +67,34 @@ internal sealed record ProxyFailures(
     private static ProxyFailures Combine(List<ComponentPod> pods, ApiResult<ProxyFailuresView>[] results)
     {
         var failures = new List<ProxyFailureView>();
+        var routes = new List<(string?, FailingRouteView)>();
         var errors = new List<string>();
         foreach (var (pod, result) in pods.Zip(results))
         {
-            if (result.TryGet(out var view, out var error))
-                failures.AddRange(view.Failures ?? []);
-            else if (error.Reason == ApiErrorReason.Forbidden)
-                return CreateNotQueried(error);
-            else
+            if (!result.TryGet(out var view, out var error))
+            {
+                if (error.Reason == ApiErrorReason.Forbidden)
+                    return CreateNotQueried(error);
                 errors.Add($"The proxy on {pod.Node} was not queried for recent failures: {error.Message}");
+                continue;
+            }
+
+            failures.AddRange(view.Failures ?? []);
+            routes.AddRange((view.FailingRoutes ?? []).Select(route => (pod.Node, route)));
+            if (!view.TracksAllRoutes)
+                errors.Add($"The proxy on {pod.Node} does not report the failure rate of every route.");
         }
 
         var byCause = failures.OrderBy(failure => failure.AgeSeconds).GroupBy(failure => failure.Cause)
             .Select(cause => cause.First() with { Count = cause.Sum(failure => failure.Count) });
-        return new ProxyFailures([.. byCause], pods.Count - errors.Count, errors);
+        return new ProxyFailures([.. byCause], results.Count(result => result.IsSuccess), errors)
+        {
+            FailingRoutes = Index(routes),
+        };
     }
+
+    private static ILookup<string, (string? Node, FailingRouteView Route)> Index(
+        List<(string? Node, FailingRouteView Route)> reports) => reports.ToLookup(report => report.Route.Route);
 
     private static ProxyFailures CreateNotQueried(ApiError error) => CreateNotQueried(
         error.Reason == ApiErrorReason.Forbidden

@@ -53,9 +53,9 @@ public sealed partial class GatewayProxy(
 
     public Meter Meter => statistics.Meter;
 
-    /// <summary>The handler that serves the recent failures to <c>clarion explain</c>.</summary>
+    /// <summary>The handler that serves the recent failures to the CLI.</summary>
     public RequestDelegate FailuresHandler =>
-        new FailuresEndpoint(statistics.Failures, credentialsDirectory).HandleAsync;
+        new FailuresEndpoint(statistics, credentialsDirectory).HandleAsync;
 
     public void Dispose() => statistics.Dispose();
 

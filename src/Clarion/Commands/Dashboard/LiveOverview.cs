@@ -26,6 +26,7 @@ internal sealed class LiveOverview : IAsyncDisposable
     private readonly LoopSignal signal;
     private readonly WatchCache cache;
     private DryRun? dryRun;
+    private GatewayView? gateways;
     private SpeakerStates? speakers;
     private volatile PublishedPage? publishedPage;
 
@@ -88,8 +89,10 @@ internal sealed class LiveOverview : IAsyncDisposable
 
     private async Task<SpeakerStates> QuerySpeakersAsync(DryRun current, CancellationToken cancellationToken)
     {
+        var proxies = ProxyFailures.QueryFailingRoutesAsync(session, gateways!, cancellationToken);
         var states = await SpeakerStates.QueryAsync(session, current, cancellationToken);
-        return states with { Vips = await new VipReader(session, current).ReadAsync(cancellationToken) };
+        var vips = await new VipReader(session, current).ReadAsync(cancellationToken);
+        return states with { Vips = vips, Proxies = await proxies };
     }
 
     private async Task<ApiError?> RefreshAsync(CancellationToken cancellationToken)
@@ -101,11 +104,11 @@ internal sealed class LiveOverview : IAsyncDisposable
         // is not cached and is fetched on every refresh.
         if (snapshot.Lease.Error is { IsTransient: true } connectionError)
             return connectionError;
-        var gateways = await new GatewayReader(session, cancellationToken).ReadIfAnyAsync();
+        gateways = await new GatewayReader(session, cancellationToken).ReadIfAnyAsync();
         var events = await ListEventsAsync(cancellationToken);
         dryRun = new DryRun(snapshot);
         speakers ??= await QuerySpeakersAsync(dryRun, cancellationToken);
-        Publish(Overview.Create(dryRun, speakers, gateways, events));
+        Publish(Overview.Create(dryRun, speakers, gateways.WithFailures(speakers.Proxies), events));
         return null;
     }
 

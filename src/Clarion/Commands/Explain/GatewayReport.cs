@@ -87,13 +87,15 @@ internal static class GatewayReport
 
     private static CommandOutcome ReportUnmanaged(GatewayView view, Api.Gateways.Gateway gateway)
     {
+        if (!view.IsListed("GatewayClass"))
+            return CommandOutcome.Failed(view.ErrorsByKind["GatewayClass"]);
         var className = gateway.Spec.GatewayClassName;
         var gatewayClass = view.Objects.Classes.FirstOrDefault(entry => entry.Metadata.Name == className);
         var (reason, remedy) = gatewayClass is not null
             ? ($"GatewayClass \"{className}\" belongs to another controller, {gatewayClass.Spec.ControllerName}.",
                 "To serve the Gateway with Clarion, set spec.gatewayClassName to clarion.")
             : ($"GatewayClass \"{className}\" does not exist.",
-                "Correct spec.gatewayClassName. Clarion's class is clarion.");
+                FindingReasons.Catalog[FindingReason.GatewayClassNotFound].Remedy);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("gateway", [new Fact("Not managed because", "reason", reason)])
@@ -101,6 +103,6 @@ internal static class GatewayReport
                     Title = $"Gateway {gateway.Metadata.Key}",
                 },
                 new TextSection("whatToDo", [remedy]) { Title = "What to do" }),
-            hasProblem: false);
+            hasProblem: gatewayClass is null);
     }
 }

@@ -23,6 +23,7 @@ internal static class IngressReport
         var service = IngressClassReport.FindService(dryRun, classResult);
         var failures = await ProxyFailures.QueryAsync(
             session, view.Pods, [$"{IngressNames.Kind}/{IngressNames.GetName(key)}"], cancellationToken);
+        view = view.WithFailures(failures);
         Diagnostic[] findings =
             [.. IngressClassReport.GetFindings(dryRun, view, classResult), .. GetFindings(view, result)];
         var policy = new EffectivePolicyTable(view);
@@ -44,7 +45,7 @@ internal static class IngressReport
                 {
                     Title = "What to do",
                 },
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors, .. failures.Errors])),
+                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors])),
             hasProblem);
     }
 
@@ -117,7 +118,8 @@ internal static class IngressReport
 
     private static CommandOutcome ReportUnserved(DryRun dryRun, GatewayView view, Ingress ingress)
     {
-        var cause = DescribeUnserved(view, ingress);
+        var cause = MissingClassFindings.FindForIngresses(dryRun, view, [ingress]).FirstOrDefault(item => item.IsError)
+            ?? DescribeUnserved(view, ingress);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("ingress", [new Fact("Not served because", "reason", cause.Message)])

@@ -24,6 +24,7 @@ internal static class RouteReport
         CancellationToken cancellationToken)
     {
         var failures = await QueryFailuresAsync(session, view, kind, route, cancellationToken);
+        view = view.WithFailures(failures);
         Diagnostic[] findings =
         [
             .. GatewayFindings.CheckPods(view),
@@ -59,7 +60,7 @@ internal static class RouteReport
                 EffectivePolicyTable.CreateForRoute(view, kind, route),
                 CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, view, findings, failures)]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection([.. view.ReadErrors, .. failures.Errors])),
+                dryRun.CreateNotCheckedSection(view.ReadErrors)),
             findings.Any(finding => finding.IsError));
     }
 
@@ -146,8 +147,14 @@ internal static class RouteReport
             state = GatewayCommand.SummarizeConditions(status.Conditions, "accepted");
         else if (gateway is null && parent.Kind is null or "Gateway")
             state = ((Cell)"does not exist").WithTone(Tone.Bad);
+        else if (gateway is not null && MissingClassFindings.FindForGateway(view, gateway).Any())
+            state = ((Cell)"its GatewayClass does not exist").WithTone(Tone.Bad);
         else
             state = "managed by another controller";
+        if (state.Tone == Tone.Good && view.LacksProxies)
+            state = ((Cell)"accepted, but no proxy is Ready").WithTone(Tone.Bad);
+        if (state.Tone == Tone.Good && TrafficFindings.CheckRequests(view, kind, route.Metadata).Any())
+            state = ((Cell)"accepted, but most traffic fails").WithTone(Tone.Bad);
 
         return
         [

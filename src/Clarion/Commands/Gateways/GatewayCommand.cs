@@ -43,8 +43,10 @@ internal static class GatewayCommand
                 from row in CreateRows(
                     gateway.Value, $"{set.Metadata.Key}/", set.Spec.Listeners, set.Status.Listeners)
                 select row)
-            .OrderBy(row => row[0].Text, StringComparer.Ordinal);
-        return new TableSection("listeners", Columns, [.. rows]) { IdentityColumnCount = 2 };
+            .OrderBy(row => row[0].Text, StringComparer.Ordinal).ToList();
+        foreach (var row in rows.Where(row => view.LacksProxies && row[^1].Tone == Tone.Good))
+            row[^1] = ((Cell)"no proxy is Ready").WithTone(Tone.Bad);
+        return new TableSection("listeners", Columns, rows) { IdentityColumnCount = 2 };
     }
 
     private static CommandOutcome Report(GatewayView view)

@@ -31,6 +31,7 @@ internal static class Finding
             .. FindInObjects(dryRun).Concat(health.Select(finding => finding.Diagnostic).Distinct())
                 .Concat(vips.Findings)
                 .Concat(UnmanagedServiceFindings.Find(dryRun, gateways))
+                .Concat(MissingClassFindings.Find(dryRun, gateways))
                 .Concat(GatewayFindings.Find(gateways))
                 .Concat(GatewayFindings.CheckDeadEndpointRemoval(dryRun.Snapshot, gateways))
                 .Select(dryRun.Snapshot.WithNamespace)

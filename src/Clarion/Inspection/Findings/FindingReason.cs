@@ -28,6 +28,11 @@ internal enum FindingReason
     IngressDisabled,
     ServiceClassMismatch,
     IngressNotServed,
+    GatewayClassNotFound,
+    IngressClassNotFound,
+    IngressAddressStale,
+    NoProxyReady,
+    RequestsFailing,
     InputNotChecked,
 }
 
@@ -44,7 +49,7 @@ internal static class FindingReasons
             + "another namespace."),
         FindingReason.CrdsMissing => (
             "The metallb.io CustomResourceDefinitions are not installed.",
-            "Apply deploy/manifests/clarion.yaml, which contains the CRDs."),
+            "Install Clarion with its CRDs (docs/getting-started/installation.md)."),
         FindingReason.ControllerNotReady => (
             "No controller is Ready, so Services get no addresses.",
             "Run kubectl -n metallb-system describe deploy,pod -l component=controller, and check the controller log."),
@@ -107,7 +112,8 @@ internal static class FindingReasons
         FindingReason.GatewayPodsNotReady => (
             "Pods of the gateway controller or the proxy are missing or not Ready. Gateways need the controller to "
                 + "apply changes and at least one proxy to serve traffic.",
-            "Apply deploy/manifests/clarion-gateway.yaml, or run kubectl -n clarion-gateway describe pods."),
+            "Run kubectl -n clarion-gateway describe pods. If there are none, reinstall the components "
+                + "(docs/getting-started/installation.md)."),
         FindingReason.GatewayNotReconciled => (
             "The gateway controller has not processed the current generation of the Gateway.",
             "Wait a few seconds. If this persists, run kubectl -n clarion-gateway logs deploy/gateway-controller."),
@@ -126,6 +132,23 @@ internal static class FindingReasons
         FindingReason.IngressNotServed => (
             "The Ingress does not belong to an IngressClass that Clarion serves.",
             "Set spec.ingressClassName to one of Clarion's classes."),
+        FindingReason.GatewayClassNotFound => (
+            "The Gateway's class does not exist, so no controller serves the Gateway or updates its status.",
+            "Correct spec.gatewayClassName, or install the class clarion with the Helm value gateway.enabled=true."),
+        FindingReason.IngressClassNotFound => (
+            "The class of the Ingress does not exist.",
+            "Correct spec.ingressClassName, or install the class clarion with the Helm value ingress.enabled=true."),
+        FindingReason.IngressAddressStale => (
+            "The status of an Ingress that Clarion does not serve shows an IP from a pool, but no Service has that IP.",
+            "Restore the controller that served the class, or set spec.ingressClassName to a class that is served."),
+        FindingReason.NoProxyReady => (
+            "No proxy is Ready, so all traffic fails.",
+            "Run kubectl -n clarion-gateway describe daemonset gateway-proxy."),
+        FindingReason.RequestsFailing => (
+            "On at least one proxy, most of the latest requests got a 5xx status or were aborted, or most TCP "
+                + "connections reached no endpoint.",
+            "Check the backend's targetPort, protocol and log. The finding ends when most requests succeed again, or "
+                + "10 minutes after the last failure."),
         FindingReason.IngressDisabled => (
             "The IngressClass names Clarion's controller, but the gateway controller runs without --ingress.",
             "Set the Helm value ingress.enabled=true, or delete the IngressClass."),

@@ -104,6 +104,8 @@ internal static class GatewayFindings
             .. view.Objects.ListenerSets.Where(set => set.GetParentKey() == gateway.Metadata.Key)
                 .SelectMany(set => FromStatus(
                     set.Metadata.Key.ToObjectId("ListenerSet"), set.Status.Conditions, set.Status.Listeners)),
+            .. TrafficFindings.CheckProxies(view, subject),
+            .. TrafficFindings.CheckRequests(view, "Gateway", gateway.Metadata),
         ];
     }
 
@@ -133,6 +135,7 @@ internal static class GatewayFindings
             .. GetProblemConditions(GetRecordedConditions(view, kind, route))
                 .Select(condition => FromCondition(subject, condition)),
             .. FindBackendsWithoutEndpoints(view, subject),
+            .. TrafficFindings.CheckRequests(view, kind, route.Metadata),
         ];
 
         // The findings of a TrafficPolicy have the cause. Only a stream route is not accepted because of the policy.

@@ -47,6 +47,8 @@ internal static class IngressFindings
         [
             .. GatewayFindings.FromDiagnostics(view, result.Problems),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
+            .. TrafficFindings.CheckProxies(view, subject),
+            .. TrafficFindings.CheckRequests(view, IngressNames.Kind, result.Ingress.Metadata),
             .. isOverBudget ? [] : FindEvent(view, subject, result.Ingress.Metadata, RoutingReason.BudgetExceeded),
             .. view.IsListed("HostOwnership")
                 ? result.Notices

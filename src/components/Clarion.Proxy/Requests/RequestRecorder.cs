@@ -12,6 +12,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     {
         statistics.RecordRequest(exchange.Rule?.Route ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
         RecordFailures(exchange);
+        RecordResult(exchange);
         if (isAccessLogEnabled)
             AccessLog.Write(logger, exchange);
     }
@@ -33,6 +34,30 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         LocalReplyReason.NoBackend => Failure.InvalidBackend,
         var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
     };
+
+    /// <summary>Counts a 5xx status or an aborted response as a failure, unless that status is configured.</summary>
+    private void RecordResult(Exchange exchange)
+    {
+        var status = exchange.Context.Response.StatusCode;
+        // Applications often end a working WebSocket connection with a reset.
+        var failure = exchange.Upgrade is null ? exchange.Failure : null;
+        if (status >= StatusCodes.Status500InternalServerError && exchange.Reason != LocalReplyReason.DirectResponse)
+            failure = exchange.Failure ?? DescribeStatus(exchange, status);
+
+        var routes = statistics.FailingRoutes;
+        if (exchange.Rule is not { } rule)
+        {
+            if (exchange.Failure is { } gatewayFailure)
+                routes.RecordFailure("Gateway", exchange.Downstream.Gateway, gatewayFailure);
+            return;
+        }
+
+        routes.RecordSuccess("Gateway", exchange.Downstream.Gateway);
+        if (failure is { } routeFailure)
+            routes.RecordFailure(FailureKey.GetKind(rule), rule.Route, routeFailure);
+        else
+            routes.RecordSuccess(FailureKey.GetKind(rule), rule.Route);
+    }
 
     /// <summary>
     /// Records the retried attempts of a completed request, and the request itself if it failed or if its status is

@@ -76,8 +76,11 @@ internal sealed partial class StreamProxy(
             var isLastResort = isLastAttempt || endpoints.IsLastResort(endpoint);
             try
             {
-                if (await RelayAsync(clientEnd, upstream, endpoint, isLastResort, settings) is { } failure)
-                    Report(port, rule, endpoint, failure);
+                var (socket, upstreamStream) = await upstream.ConnectAsync(
+                    endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
+                statistics.FailingRoutes.RecordSuccess(GetKind(port, rule), rule.Route);
+                if (await RelayAsync(clientEnd, endpoint, socket, upstreamStream) is { } failure)
+                    LogFailure(port, rule, endpoint, failure);
                 return;
             }
             catch (UpstreamException exception) when (isLastAttempt || !endpoints.HasAlternativeTo(endpoint))
@@ -116,12 +119,14 @@ internal sealed partial class StreamProxy(
     private static partial void LogHandshakeFailed(
         ILogger logger, Exception exception, string client, string gateway, int port);
 
-    private static FailureKey CreateKey(GatewayPort port, StreamRule rule, Failure failure)
+    private static FailureKey CreateKey(GatewayPort port, StreamRule rule, Failure failure) =>
+        new FailureKey(GetKind(port, rule), rule.Route, "", failure.Cause);
+
+    private static string GetKind(GatewayPort port, StreamRule rule)
     {
-        var kind = port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute";
         if (IngressNames.IsIngress(rule.Route))
-            kind = IngressNames.Kind;
-        return new FailureKey(kind, rule.Route, "", failure.Cause);
+            return IngressNames.Kind;
+        return port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute";
     }
 
     private static Failure DescribeMissingEndpoint(StreamRule rule)
@@ -133,12 +138,9 @@ internal sealed partial class StreamProxy(
     }
 
     /// <returns>The failure of the endpoint that ended the connection, or null if there was none.</returns>
-    /// <exception cref="UpstreamException">Connecting to the endpoint failed.</exception>
     private async Task<Failure?> RelayAsync(
-        StreamEnd clientEnd, Upstream upstream, BackendEndpoint endpoint, bool isLastResort, UpstreamRule? settings)
+        StreamEnd clientEnd, BackendEndpoint endpoint, UpstreamSocket socket, Stream stream)
     {
-        var (socket, stream) = await upstream.ConnectAsync(
-            endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
         await using var upstreamEnd = new StreamEnd(socket, stream);
         socket.IsStream = true;
         ClientConnection.Current?.IsEstablished = true;
@@ -156,7 +158,14 @@ internal sealed partial class StreamProxy(
         }
     }
 
-    private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure) =>
+    /// <summary>Reports a connection that reached no endpoint.</summary>
+    private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure)
+    {
+        statistics.FailingRoutes.RecordFailure(GetKind(port, rule), rule.Route, failure);
+        LogFailure(port, rule, endpoint, failure);
+    }
+
+    private void LogFailure(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure) =>
         statistics.Failures.Record(logger, CreateKey(port, rule, failure), endpoint?.Address, failure.Detail);
 
     /// <returns>

@@ -185,7 +185,7 @@ internal readonly record struct FailureKey(string Kind, string Name, string Reas
     public static FailureKey Create(HttpRule rule, string reason, Failure failure) =>
         new FailureKey(GetKind(rule), rule.Route, reason, failure.Cause);
 
-    private static string GetKind(HttpRule rule)
+    public static string GetKind(HttpRule rule)
     {
         if (IngressNames.IsIngress(rule.Route))
             return IngressNames.Kind;

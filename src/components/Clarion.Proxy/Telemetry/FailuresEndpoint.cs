@@ -8,11 +8,11 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
-/// Serves the recent failures to <c>clarion explain</c>. A proxy cannot send a TokenReview, because it has no access to
+/// Serves the recent failures to the CLI. A proxy cannot send a TokenReview, because it has no access to
 /// the API server. It therefore compares the request's token with a hash that it receives with its credentials.
 /// </summary>
 /// <param name="credentialsDirectory">The directory that contains <see cref="ProxyTrust.TokenHashFile"/>.</param>
-internal sealed class FailuresEndpoint(FailureLog failures, string credentialsDirectory)
+internal sealed class FailuresEndpoint(RequestStatistics statistics, string credentialsDirectory)
 {
     public async Task HandleAsync(HttpContext context)
     {
@@ -40,7 +40,11 @@ internal sealed class FailuresEndpoint(FailureLog failures, string credentialsDi
             return;
         }
 
-        var view = failures.GetRecent([.. context.Request.Query[ProxyFailuresView.ObjectParameter]]);
+        var view = statistics.Failures.GetRecent([.. context.Request.Query[ProxyFailuresView.ObjectParameter]]) with
+        {
+            FailingRoutes = statistics.FailingRoutes.Find(),
+            TracksAllRoutes = statistics.FailingRoutes.IsComplete,
+        };
         context.Response.ContentType = "application/json";
         await JsonSerializer.SerializeAsync(
             context.Response.Body, view, ViewJson.Default.ProxyFailuresView, context.RequestAborted);

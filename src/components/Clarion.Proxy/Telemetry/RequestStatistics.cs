@@ -28,6 +28,7 @@ internal sealed class RequestStatistics : IDisposable
     public RequestStatistics(TimeProvider time)
     {
         Failures = new FailureLog(time);
+        FailingRoutes = new FailingRoutes(time);
         Meter = CreateMeter();
         Capacity = new CapacityMetrics(Meter);
         durations = Meter.CreateHistogram(
@@ -41,6 +42,8 @@ internal sealed class RequestStatistics : IDisposable
 
     /// <summary>The failed requests and backend connections, by route and cause.</summary>
     public FailureLog Failures { get; }
+
+    public FailingRoutes FailingRoutes { get; }
 
     public CapacityMetrics Capacity { get; }
 

@@ -1,6 +1,6 @@
 namespace Clarion.Api.Views;
 
-/// <summary>The recent failures that a Gateway proxy serves to <c>clarion explain</c>.</summary>
+/// <summary>The recent failures that a Gateway proxy serves to the CLI.</summary>
 /// <param name="Failures">One entry for each cause, newest first.</param>
 public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures)
 {
@@ -15,7 +15,22 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
 
     /// <summary>The key of the token in <see cref="TokenSecret"/>.</summary>
     public const string TokenEntry = "token";
+
+    /// <summary>The routes whose latest requests mostly failed, whichever objects the query selects.</summary>
+    public IReadOnlyList<FailingRouteView>? FailingRoutes { get; init; }
+
+    /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
+    public bool TracksAllRoutes { get; init; }
 }
+
+/// <summary>A route for which most of the latest requests or connections failed on one proxy.</summary>
+/// <param name="Route">The route, in the format of <see cref="ProxyFailuresView.ObjectParameter"/>.</param>
+/// <param name="Failures">The number of failures among the last <paramref name="Total"/> requests.</param>
+/// <param name="AgeSeconds">The time since the last failure.</param>
+/// <param name="Cause">The cause of the last failure, as in <see cref="ProxyFailureView"/>.</param>
+/// <param name="Detail">A sentence that describes the last failure.</param>
+public sealed record FailingRouteView(
+    string Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail);
 
 /// <summary>The failures of one route that have the same cause.</summary>
 /// <param name="Cause">The cause, as in the <c>cause</c> label of the proxy's metrics.</param>

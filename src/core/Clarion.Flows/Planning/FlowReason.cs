@@ -140,7 +140,7 @@ public static class FlowReasons
     {
         FlowReason.NotEnabled => (
             "A speaker runs without --stable-flows.",
-            "Set the Helm value speaker.stableFlows.enabled=true, or apply the overlay deploy/stable-flows."),
+            "Set the Helm value speaker.stableFlows.enabled=true (docs/guides/stable-flows.md)."),
         FlowReason.NoNetAdmin => (
             "A speaker lacks the NET_ADMIN capability.",
             "Add NET_ADMIN to securityContext.capabilities.add of the speaker container."),

@@ -37,6 +37,7 @@ internal static class InClusterCredentials
         configuration = new ClientConfiguration()
         {
             Server = server,
+            IsInCluster = true,
             Token = BearerToken.FromFile(tokenFile),
             CertificateAuthority = CertificateAuthority.FromFile(caFile),
             Namespace = ReadNamespace(directory) ?? "default",

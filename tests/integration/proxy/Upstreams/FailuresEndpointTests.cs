@@ -25,7 +25,7 @@ public sealed class FailuresEndpointTests : IDisposable
         await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
         await rig.SetEndpointsAsync();
         await rig.AssertFailureAsync(rig.GetAsync(), 503, "NoEndpoints");
-        var endpoint = new FailuresEndpoint(rig.Statistics.Failures, credentials.FullName);
+        var endpoint = new FailuresEndpoint(rig.Statistics, credentials.FullName);
         var port = FreePorts.Take(1)[0];
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var server = new HealthServer(() => null, () => null, rig.Logs)

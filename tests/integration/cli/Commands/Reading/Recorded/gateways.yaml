@@ -142,6 +142,7 @@ items:
   metadata: {name: clarion-gateway-viewer, namespace: metallb-system}
   data: {token: YS10b2tlbg==}
 - kind: ProxyFailuresView
+  tracksAllRoutes: true
   metadata: {name: n1}
   node: n1
   failures:

@@ -121,6 +121,7 @@ items:
   metadata: {name: clarion-gateway-viewer, namespace: edge}
   data: {token: YS10b2tlbg==}
 - kind: ProxyFailuresView
+  tracksAllRoutes: true
   metadata: {name: n1}
   node: n1
   failures:

@@ -1,0 +1,71 @@
+using Clarion.Api.Networking;
+using Clarion.Model.Ingresses;
+
+namespace Clarion.Inspection.Findings;
+
+/// <summary>Finds the Gateways and Ingresses that no controller serves. Their status can still look good.</summary>
+internal static class MissingClassFindings
+{
+    /// <summary>The name of the IngressClass that the chart and the manifests install.</summary>
+    private const string DefaultClassName = "clarion";
+
+    public static IEnumerable<Diagnostic> Find(DryRun dryRun, GatewayView view) =>
+        view.Objects.Gateways.SelectMany(gateway => FindForGateway(view, gateway))
+            .Concat(FindForIngresses(dryRun, view, view.AllIngresses.Ingresses));
+
+    public static IEnumerable<Diagnostic> FindForGateway(GatewayView view, Api.Gateways.Gateway gateway)
+    {
+        var name = gateway.Spec.GatewayClassName;
+        if (!view.IsListed("GatewayClass") || view.Objects.Classes.Any(item => item.Metadata.Name == name))
+            yield break;
+        yield return Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.GatewayClassNotFound, gateway.Metadata.Key.ToObjectId("Gateway"),
+            $"GatewayClass \"{name}\" does not exist, so no controller serves the Gateway or updates its status");
+    }
+
+    /// <summary>
+    /// Checks the Ingresses that Clarion does not serve. Some controllers work without an IngressClass, so a missing
+    /// class is only a notice unless the class or a stale address points to Clarion.
+    /// </summary>
+    public static IEnumerable<Diagnostic> FindForIngresses(
+        DryRun dryRun, GatewayView view, IEnumerable<Ingress> ingresses)
+    {
+        if (!view.IsListed("IngressClass"))
+            yield break;
+        var selector = new IngressClassSelector(view.AllIngresses.Classes);
+        var heldAddresses = dryRun.Snapshot.Services.Items.SelectMany(service => GetIps(service.Status.LoadBalancer))
+            .ToHashSet();
+        foreach (var ingress in ingresses)
+        {
+            var name = selector.GetRequestedName(ingress);
+            if (selector.Find(name) is not null)
+                continue;
+            var subject = ingress.Metadata.Key.ToObjectId("Ingress");
+            var staleAddresses = GetIps(ingress.Status.LoadBalancer).Where(IsStale).ToList();
+            var isClassMissing = !view.AllIngresses.Classes.Any(item => item.Metadata.Name == name);
+            var hasAddress = ingress.Status.LoadBalancer.Ingress is { Count: > 0 };
+            var wasClarions = name == DefaultClassName || staleAddresses.Count > 0;
+            if (isClassMissing && (wasClarions || !hasAddress || ingress.Spec.IngressClassName is not null))
+            {
+                yield return Finding.Create(
+                    wasClarions ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+                    FindingReason.IngressClassNotFound, subject,
+                    name is null
+                        ? "The Ingress names no class, and the cluster has no default IngressClass"
+                        : $"IngressClass \"{name}\" does not exist, so Clarion does not serve the Ingress");
+            }
+            else if (staleAddresses is [var address, ..])
+            {
+                yield return Finding.Create(
+                    DiagnosticSeverity.Error, FindingReason.IngressAddressStale, subject,
+                    $"The Ingress of class \"{name}\" shows the address {address}, which no Service has");
+            }
+        }
+
+        bool IsStale(IpAddress address) => !heldAddresses.Contains(address) && dryRun.FindHost(address) is null
+            && dryRun.Configuration.Pools.Any(pool => pool.Contains(address));
+    }
+
+    private static ImmutableArray<IpAddress> GetIps(Api.Core.LoadBalancerStatus status) =>
+        IpAddress.ParseDistinct((status.Ingress ?? []).Select(entry => entry.Ip ?? ""));
+}

@@ -1,0 +1,34 @@
+using Clarion.Api.Meta;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Inspection.Findings;
+
+/// <summary>Finds the Gateways, routes and Ingresses whose traffic fails, even if their settings are valid.</summary>
+internal static class TrafficFindings
+{
+    /// <summary>Reports a Gateway or an Ingress if no proxy can serve it.</summary>
+    public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) => view.LacksProxies
+        ? [Finding.Create(DiagnosticSeverity.Error, FindingReason.NoProxyReady, subject, null)]
+        : [];
+
+    /// <summary>Reports an object if most of its latest requests failed on at least one proxy.</summary>
+    public static IEnumerable<Diagnostic> CheckRequests(GatewayView view, string kind, ObjectMeta metadata)
+    {
+        var name = kind == IngressNames.Kind ? IngressNames.GetName(metadata.Key) : metadata.Key.ToString();
+        // Failures from before the object's creation belong to a deleted object with the same name.
+        var createdAt = metadata.CreationTimestamp ?? DateTimeOffset.MinValue;
+        var reports = view.Failures.FailingRoutes[$"{kind}/{name}"]
+            .Where(report => view.Objects.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt).ToList();
+        if (reports.Count == 0)
+            yield break;
+
+        var (node, newest) = reports.MinBy(report => report.Route.AgeSeconds);
+        var unit = kind is "TCPRoute" or "TLSRoute" ? "connections" : "requests";
+        var location = reports.Count == 1 ? $"the proxy on {node}" : $"{reports.Count} proxies";
+        var finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.RequestsFailing, metadata.Key.ToObjectId(kind),
+            $"{reports.Sum(report => report.Route.Failures)} of the last {reports.Sum(report => report.Route.Total)} "
+            + $"{unit} through {location} failed ({newest.Cause}). {newest.Detail}");
+        yield return finding with { Cause = $"Most of the latest {unit} failed ({newest.Cause})" };
+    }
+}

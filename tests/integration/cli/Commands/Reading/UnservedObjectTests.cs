@@ -1,0 +1,82 @@
+using System.Text.Json.Nodes;
+using Clarion.CommandLine;
+
+namespace Clarion.Tests.Integration.Commands.Reading;
+
+/// <summary>Tests the findings about valid Gateways, routes and Ingresses that serve no traffic.</summary>
+public sealed class UnservedObjectTests
+{
+    [Theory]
+    [InlineData("gateways", "GatewayClass", "clarion", "GatewayClassNotFound", "Gateway/shop/front")]
+    [InlineData("ingresses", "IngressClass", "clarion", "IngressClassNotFound", "Ingress/shop/www")]
+    [InlineData("gateways", "Pod", "gateway-proxy-1", "NoProxyReady", "Gateway/shop/front")]
+    [InlineData("ingresses", "Pod", "gateway-proxy-1", "NoProxyReady", "Ingress/shop/www")]
+    public async Task Object_is_a_problem_without_its_class_or_the_proxies(
+        string cluster, string removedKind, string removedName, string code, string subject)
+    {
+        await using var api = await RecordedApiServer.StartAsync(cluster);
+        Assert.DoesNotContain($"{code} {subject}", await ListFindingsAsync(api));
+        api.Remove(removedKind, removedName);
+        Assert.Contains($"{code} {subject}", await ListFindingsAsync(api));
+        Assert.Equal(ExitCode.ProblemFound, (await RecordedCli.RunAsync(api, $"explain {subject}")).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("clarion", null, "IngressClassNotFound", true)]
+    [InlineData("internal", "198.18.0.1", "IngressClassNotFound", true)]
+    [InlineData("nginx", "198.18.0.1", "IngressAddressStale", true)]
+    [InlineData("traefik", null, "IngressClassNotFound", false)]
+    [InlineData("nginx", "203.0.113.200", null, false)]
+    [InlineData("null", "203.0.113.200", null, false)]
+    public async Task Ingress_that_another_controller_may_serve_is_not_a_problem(
+        string className, string? address, string? code, bool isProblem)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.Modify("IPAddressPool", "first", pool => pool["spec"]!["addresses"]!.AsArray().Add("198.18.0.1/32"));
+        api.Add("{kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}");
+        api.Add($$"""
+            kind: Ingress
+            metadata: {name: site, namespace: shop}
+            spec: {ingressClassName: {{className}} }
+            status: {loadBalancer: {ingress: [{{(address is null ? "" : $"{{ip: {address}}}")}}]} }
+            """);
+        var finding = (await ListFindingsAsync(api)).Find(item => item.EndsWith("/site", StringComparison.Ordinal));
+        Assert.Equal(code, finding?.Split(' ')[0]);
+        Assert.Equal(isProblem, (await RecordedCli.RunAsync(api, "warnings")).ExitCode == ExitCode.ProblemFound);
+    }
+
+    [Theory]
+    [InlineData("gateways", "gatewayclasses", "Gateways")]
+    [InlineData("ingresses", "ingressclasses", "Ingresses")]
+    public async Task Class_that_cannot_be_read_is_not_reported_as_missing(string cluster, string resource, string fact)
+    {
+        await using var api = await RecordedApiServer.StartAsync(cluster);
+        Assert.DoesNotMatch("ClassNotFound", string.Concat(await ListFindingsAsync(api.Forbid(resource))));
+        Assert.Matches($"{fact} +not checked", (await RecordedCli.RunAsync(api, "status")).Output);
+    }
+
+    [Theory]
+    [InlineData("gateways", "HTTPRoute/shop/www", "")]
+    [InlineData("ingresses", "Ingress/shop/www", " (Ingress)")]
+    public async Task Route_whose_requests_mostly_fail_is_a_problem(string cluster, string subject, string suffix)
+    {
+        await using var api = await RecordedApiServer.StartAsync(cluster);
+        api.Modify("ProxyFailuresView", "n1", view => view["failingRoutes"] = JsonNode.Parse($$"""
+            [{"route": "{{subject}}{{suffix}}", "failures": 15, "total": 16, "ageSeconds": 1,
+              "cause": "ConnectionRefused", "detail": "Cannot connect."}]
+            """));
+        Assert.Contains($"RequestsFailing {subject}", await ListFindingsAsync(api));
+        Assert.Contains(
+            "15 of the last 16 requests through the proxy on n1 failed",
+            (await RecordedCli.RunAsync(api, $"explain {subject}")).Output, StringComparison.Ordinal);
+
+        var denied = await RecordedCli.RunAsync(api.Forbid("pods/proxy"), "warnings");
+        Assert.Contains("The proxies were not queried", denied.Output, StringComparison.Ordinal);
+    }
+
+    private static async Task<List<string>> ListFindingsAsync(RecordedApiServer api)
+    {
+        var run = await RecordedCli.RunAsync(api, "warnings -o json");
+        return [.. JsonNode.Parse(run.Output)!["warnings"]!.AsArray().Select(WarningJson.Summarize)];
+    }
+}

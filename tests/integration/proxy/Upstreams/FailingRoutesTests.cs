@@ -1,0 +1,71 @@
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
+using Clarion.Testing.Waiting;
+
+namespace Clarion.Tests.Integration.Proxy.Upstreams;
+
+/// <summary>Tests when a proxy reports that the requests of a route mostly fail.</summary>
+public sealed class FailingRoutesTests
+{
+    /// <param name="events">F is a failure, a period is a success, and a space is a long pause.</param>
+    [Theory]
+    [InlineData("FF", null)]
+    [InlineData("....................FFF", "3/3")]
+    [InlineData("F..F..F..F..F..F..F", null)]
+    [InlineData("FF.FF.FF.FF.FF.FF.FF", "11/16")]
+    [InlineData("FFFFFFFFFFFFFFFFFFFF........", null)]
+    [InlineData("FFFFF ", null)]
+    [InlineData("FFFFF F", null)]
+    public void Route_is_reported_while_most_of_its_latest_requests_fail(string events, string? expected)
+    {
+        var time = new ManualTime();
+        var routes = new FailingRoutes(time);
+        foreach (var item in events)
+        {
+            if (item == 'F')
+                routes.RecordFailure("HTTPRoute", "a/www", Failure.InvalidBackend);
+            else if (item == '.')
+                routes.RecordSuccess("HTTPRoute", "a/www");
+            else
+                time.Advance(FailingRoutes.Lifetime);
+        }
+
+        Assert.Equal(expected, routes.Find().Select(route => $"{route.Failures}/{route.Total}").SingleOrDefault());
+    }
+
+    [Fact]
+    public void Full_table_is_reported_as_incomplete_until_its_entries_expire()
+    {
+        var time = new ManualTime();
+        var routes = new FailingRoutes(time);
+        for (var i = 0; i <= FailingRoutes.MaxRoutes; i++)
+            routes.RecordFailure("HTTPRoute", $"a/{i}", Failure.InvalidBackend);
+        Assert.False(routes.IsComplete);
+        time.Advance(FailingRoutes.Lifetime);
+        routes.RecordFailure("HTTPRoute", "b/www", Failure.InvalidBackend);
+        Assert.True(routes.IsComplete);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(PortProtocol.Tcp)]
+    public async Task Real_traffic_starts_and_ends_the_report(PortProtocol? streamProtocol)
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1) { StreamProtocol = streamProtocol };
+        rig.Client.DefaultRequestHeaders.ConnectionClose = true;
+        await rig.SetEndpointsAsync();
+        await SendUntilAsync(rig, reportedRoutes: 1);
+        await rig.ServeAsync(connection => connection.RespondAsync("alive"));
+        await SendUntilAsync(rig, reportedRoutes: 0);
+    }
+
+    private static Task<int> SendUntilAsync(UpstreamRig rig, int reportedRoutes) => Eventually.WaitUntilAsync(
+        $"{reportedRoutes} routes are reported", UpstreamRig.WaitTimeout,
+        async _ =>
+        {
+            await Record.ExceptionAsync(rig.GetStringAsync);
+            return rig.Statistics.FailingRoutes.Find().Count;
+        },
+        count => count == reportedRoutes, TestContext.Current.CancellationToken);
+}
