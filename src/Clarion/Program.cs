@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Clarion.Linux.Processes;
 
 namespace Clarion;
@@ -13,12 +14,14 @@ internal static class Program
             return CommandLineApp.RunAsync(root, args, invocation, CancellationToken.None);
         }
 
-        if (args is ["speaker", ..] && SpeakerExecutable.FindPath() is { } path)
-        {
-            var error = CurrentProcess.Replace(path, [Environment.ProcessPath!, .. args]);
-            return Task.FromResult(invocation.Fail(error, ExitCode.ProblemFound));
-        }
+        if (OperatingSystem.IsLinux() && args is ["speaker", ..] && SpeakerExecutable.FindPath() is { } path)
+            return Task.FromResult(invocation.Fail(ReplaceProcess(path, args), ExitCode.ProblemFound));
 
         return CommandLineApp.RunAsync(args, invocation, CancellationToken.None);
     }
+
+    /// <returns>The error. The method does not return if it succeeds.</returns>
+    [SupportedOSPlatform("linux")]
+    private static string ReplaceProcess(string path, string[] args) =>
+        CurrentProcess.Replace(path, [Environment.ProcessPath!, .. args]);
 }

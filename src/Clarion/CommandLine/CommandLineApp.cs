@@ -113,7 +113,12 @@ internal static class CommandLineApp
     private static async Task<int> InvokeAsync(
         ParseResult parsed, Invocation invocation, CancellationToken cancellationToken)
     {
-        var isProxy = parsed.CommandResult.Command is GatewayProxyCommand;
+        var command = parsed.CommandResult.Command;
+        var isComponent = command is ComponentCommand or GatewayProxyCommand or VipCommand;
+        if (!OperatingSystem.IsLinux() && isComponent && parsed.Action is not HelpPageAction)
+            return invocation.Fail($"Command \"{command.Name}\" needs Linux. Run it on a node.", ExitCode.UsageError);
+
+        var isProxy = command is GatewayProxyCommand;
         var configuration = new InvocationConfiguration
         {
             EnableDefaultExceptionHandler = false,

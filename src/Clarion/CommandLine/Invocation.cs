@@ -1,3 +1,5 @@
+using System.Runtime.Versioning;
+
 namespace Clarion.CommandLine;
 
 /// <summary>The environment of one run of the CLI: its standard streams, its clock and its name.</summary>
@@ -7,8 +9,11 @@ internal sealed record Invocation(Terminal Terminal, TimeProvider Time, string P
     /// <summary>The name of the executable when it does not run as a kubectl plugin.</summary>
     public const string ExecutableName = "clarion";
 
-    public static Invocation CreateForCurrentProcess() =>
-        new Invocation(Terminal.CreateForCurrentProcess(), TimeProvider.System, GetProgramName(GetInvokedPath()));
+    public static Invocation CreateForCurrentProcess()
+    {
+        var path = OperatingSystem.IsLinux() ? GetInvokedPath() : Environment.GetCommandLineArgs()[0];
+        return new Invocation(Terminal.CreateForCurrentProcess(), TimeProvider.System, GetProgramName(path));
+    }
 
     /// <summary>Returns the program name for an executable path. kubectl finds plugins by their file name.</summary>
     public static string GetProgramName(string path)
@@ -36,6 +41,7 @@ internal sealed record Invocation(Terminal Terminal, TimeProvider Time, string P
     /// Returns argv[0]. <see cref="Environment.ProcessPath"/> is only the fallback, because it resolves symbolic links
     /// such as kubectl-clarion.
     /// </summary>
+    [SupportedOSPlatform("linux")]
     private static string GetInvokedPath()
     {
         try

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Clarion.Output;
@@ -31,7 +32,12 @@ internal sealed record Terminal(TextReader Input, TextWriter Output, TextWriter 
         var isColorDisabled = Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 };
         // Avoid Console.In, which spends time initializing the terminal for key-by-key input.
         var input = new StreamReader(Console.OpenStandardInput());
-        return new Terminal(input, isTerminal ? Console.Out : OpenRedirectedOutput(), Console.Error)
+        var output = Console.Out;
+        if (!isTerminal && (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()))
+            output = OpenRedirectedOutput();
+        else if (!isTerminal)
+            output = OpenUtf8Output();
+        return new Terminal(input, output, Console.Error)
         {
             IsTerminal = isTerminal && !isDumb,
             ShowsProgress = !Console.IsErrorRedirected && !isDumb,
@@ -46,12 +52,17 @@ internal sealed record Terminal(TextReader Input, TextWriter Output, TextWriter 
     /// whereas Console would ignore the error. A file gets Console, which advances the shared file offset so that later
     /// writers do not overwrite the output.
     /// </summary>
+    [SupportedOSPlatform("linux")]
+    [SupportedOSPlatform("macos")]
     private static TextWriter OpenRedirectedOutput()
     {
         var stream = new FileStream(
             new SafeFileHandle(StandardOutputDescriptor, ownsHandle: false), FileAccess.Write, 0);
         return stream.CanSeek ? Console.Out : new StreamWriter(stream, Console.OutputEncoding) { AutoFlush = true };
     }
+
+    /// <summary>Avoids the console's code page, which would corrupt redirected JSON and YAML on Windows.</summary>
+    private static StreamWriter OpenUtf8Output() => new(Console.OpenStandardOutput()) { AutoFlush = true };
 
     private static int? GetConsoleWidth()
     {

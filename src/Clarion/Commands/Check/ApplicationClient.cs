@@ -18,6 +18,9 @@ internal sealed class ApplicationClient(TimeProvider time)
     /// <summary>The number of response bytes after which reading stops. It exceeds three jumbo frames.</summary>
     private const int MaxResponseBytes = 32 * 1024;
 
+    /// <summary>The request length in bytes if the operating system does not report the segment size.</summary>
+    private const int EthernetMss = 1460;
+
     /// <summary>Sends requests one after another until one fails, and returns the worst result.</summary>
     public async Task<RequestResult> RequestRepeatedlyAsync(
         CheckTarget target, int port, CancellationToken cancellationToken)
@@ -60,7 +63,7 @@ internal sealed class ApplicationClient(TimeProvider time)
         }
 
         var request = ApplicationRequest.Create(
-            target.Protocols[port], target.Address, TcpInfo.Read(socket).SendMss, target.Hostname);
+            target.Protocols[port], target.Address, TcpInfo.Read(socket)?.SendMss ?? EthernetMss, target.Hostname);
         try
         {
             await socket.SendAsync(request, linked.Token);
@@ -72,9 +75,13 @@ internal sealed class ApplicationClient(TimeProvider time)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            var isAcknowledged = TcpInfo.Read(socket).UnacknowledgedSegments == 0;
-            return new RequestResult(
-                port, isAcknowledged ? RequestOutcome.NoResponse : RequestOutcome.Unacknowledged, request.Length);
+            var outcome = TcpInfo.Read(socket)?.UnacknowledgedSegments switch
+            {
+                null => RequestOutcome.TimedOut,
+                0 => RequestOutcome.NoResponse,
+                _ => RequestOutcome.Unacknowledged,
+            };
+            return new RequestResult(port, outcome, request.Length);
         }
     }
 
@@ -99,8 +106,7 @@ internal sealed class ApplicationClient(TimeProvider time)
             length += count;
             if (length == 0)
                 return RequestOutcome.Closed;
-            var info = TcpInfo.Read(socket);
-            if (length >= info.SendMss && info.ReceiveMss >= info.SendMss)
+            if (TcpInfo.Read(socket) is { } info && length >= info.SendMss && info.ReceiveMss >= info.SendMss)
                 return RequestOutcome.FullSizeResponse;
             if (count == 0 || length == buffer.Length || !ApplicationRequest.IsBodyMissing(buffer.AsSpan(0, length)))
                 return RequestOutcome.ShortResponse;

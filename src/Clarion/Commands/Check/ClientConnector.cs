@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
-using Clarion.Linux.Links;
 using Clarion.Speaker.Probing;
 
 namespace Clarion.Commands.Check;
@@ -56,21 +56,26 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
         if (step.Status != StepStatus.Passed
             || requests.Any(request => request.Outcome == RequestOutcome.FullSizeResponse))
             return step;
+        if (!OperatingSystem.IsLinux())
+            return ClientEvaluator.AddPlatformGap(target, step);
 
         // A ping from another source address takes another path, so it shows nothing about the path to the IP.
         var candidates = announcerAddresses.Where(address => FindLocalAddress(address, out _) == source).ToList();
         if (candidates is not [var announcer, ..])
             return ClientEvaluator.EvaluateEcho(target, step, echo: null);
         var packetBytes = results.Min(result => result.PacketBytes);
-        var echo = await new EchoSender(time).SendAsync(announcer, packetBytes, cancellationToken);
-        return ClientEvaluator.EvaluateEcho(target, step, echo);
+        return ClientEvaluator.EvaluateEcho(target, step, await PingAsync(announcer, packetBytes, cancellationToken));
     }
+
+    [SupportedOSPlatform("linux")]
+    private Task<EchoResult> PingAsync(IpAddress node, int packetBytes, CancellationToken cancellationToken) =>
+        new EchoSender(time).SendAsync(node, packetBytes, cancellationToken);
 
     /// <summary>Returns where the CLI runs, such as <c>on node n1</c>, or null if it is outside the cluster.</summary>
     private static async Task<string?> FindClusterLocationAsync(
         ClusterSession session, IEnumerable<Node> nodes, CancellationToken cancellationToken)
     {
-        var localAddresses = KernelAddressTable.Read().Select(entry => entry.Address).ToHashSet();
+        var localAddresses = LocalSubnets.Read().Select(entry => entry.Address).ToHashSet();
         if (nodes.FirstOrDefault(node => CheckInputReader.ReadNodeAddresses(node).Any(localAddresses.Contains))
             is { } localNode)
             return $"on node {localNode.Metadata.Name}";
@@ -129,7 +134,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
             return;
         }
 
-        while (TcpInfo.Read(socket).IsFinUnacknowledged)
+        while (TcpInfo.Read(socket) is { IsFinUnacknowledged: true })
             await Task.Delay(StatePollInterval, time, cancellationToken);
     }
 
@@ -148,7 +153,8 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
                 using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
                 await socket.ConnectAsync(endpoint, linked.Token);
                 hasSynAck = true;
-                var info = TcpInfo.Read(socket);
+                if (TcpInfo.Read(socket) is not { } info)
+                    continue;
                 packetBytes = Math.Min(
                     packetBytes, info.SendMss + info.OptionBytes + TcpSegment.GetOverhead(target.Address.Family));
                 await ConfirmHandshakeAsync(socket, linked.Token);

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Checks.Planning;
-using Clarion.Linux.Links;
 
 namespace Clarion.Commands.Check;
 
@@ -23,7 +22,7 @@ internal sealed class ProxyDetector(IReadOnlyList<IpAddress> nodeAddresses, Time
     public async Task<int?> FindInterceptedPortAsync(CheckTarget target, CancellationToken cancellationToken)
     {
         // If the first hop can be a node, a pod with hostNetwork can accept a connection to a port of the Service.
-        var subnets = KernelAddressTable.Read();
+        var subnets = LocalSubnets.Read();
         var mayReachNode = nodeAddresses.Append(target.Address)
             .Any(address => subnets.Any(entry => entry.Subnet.Contains(address)));
         var ports = mayReachNode ? [GetUnusedPort(target)] : target.TcpPorts;

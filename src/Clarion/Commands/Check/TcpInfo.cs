@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Clarion.Commands.Check;
 
@@ -21,7 +22,11 @@ internal readonly record struct TcpInfo(
     private const int ReceiveMssOffset = 20;
     private const int UnacknowledgedOffset = 24;
 
-    public static TcpInfo Read(Socket socket)
+    /// <summary>Returns the state of a socket, or null on other operating systems than Linux.</summary>
+    public static TcpInfo? Read(Socket socket) => OperatingSystem.IsLinux() ? ReadFromKernel(socket) : null;
+
+    [SupportedOSPlatform("linux")]
+    private static TcpInfo ReadFromKernel(Socket socket)
     {
         Span<byte> info = stackalloc byte[UnacknowledgedOffset + sizeof(int)];
         socket.GetRawSocketOption((int)ProtocolType.Tcp, OptionName, info);

@@ -103,6 +103,14 @@ public static class ClientEvaluator
         return passed with { Gaps = [.. passed.Gaps, gap] };
     }
 
+    /// <summary>Adds what macOS and Windows cannot test to a passed step.</summary>
+    public static StepResult AddPlatformGap(CheckTarget target, StepResult passed)
+    {
+        string[] aspects = ["The MTU toward this machine", "The final ACK of the handshake"];
+        var gaps = aspects.Select(aspect => new CoverageGap(aspect, target.Address.ToString(), "the test needs Linux"));
+        return passed with { Gaps = [.. passed.Gaps, .. gaps] };
+    }
+
     private static StepResult DescribeInterception(CheckTarget target, string clusterLocation) => new(
         CheckStep.Client, StepStatus.Skipped,
         $"The CLI runs {clusterLocation}, where kube-proxy intercepts the connection, so it proves nothing about "
@@ -155,6 +163,9 @@ public static class ClientEvaluator
                 CheckReason.SynPartialLoss),
             RequestOutcome.Unacknowledged => (
                 $"{action}, which was not acknowledged although small packets were.", CheckReason.MtuBlackHole),
+            RequestOutcome.TimedOut => (
+                $"{action}, and got no response. A CLI on Linux can determine whether the MTU is the cause.",
+                CheckReason.ApplicationNoResponse),
             RequestOutcome.BodyMissing => (
                 $"{action}, and received the response headers but not the body.", CheckReason.ApplicationNoResponse),
             _ => ($"{action}, which was acknowledged but got no response.", CheckReason.ApplicationNoResponse),

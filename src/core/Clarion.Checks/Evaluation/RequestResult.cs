@@ -30,6 +30,9 @@ public enum RequestOutcome
     /// <summary>The endpoint's kernel acknowledged the request, but nothing else arrived.</summary>
     NoResponse,
 
+    /// <summary>Nothing arrived, and it is unknown whether the request was acknowledged.</summary>
+    TimedOut,
+
     /// <summary>The request was not acknowledged.</summary>
     Unacknowledged,
 

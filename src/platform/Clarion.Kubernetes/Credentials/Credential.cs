@@ -61,7 +61,7 @@ internal sealed record Credential(string? Token, X509Certificate2? Certificate, 
             throw new FormatException("only one of clientCertificateData and clientKeyData");
         try
         {
-            return X509Certificate2.CreateFromPem(certificate, key);
+            return ClientCertificateLoader.Load(certificate, key);
         }
         catch (CryptographicException exception)
         {

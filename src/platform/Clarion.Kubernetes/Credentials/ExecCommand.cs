@@ -47,7 +47,7 @@ internal sealed record ExecCommand(string Command, IReadOnlyList<string> Argumen
     private static string ReadCommand(KubeconfigEntry exec)
     {
         var command = exec.GetRequiredString("command");
-        return command.Contains('/') ? exec.GetPath("command")! : command;
+        return Path.GetFileName(command) != command ? exec.GetPath("command")! : command;
     }
 
     private static InteractiveMode ReadInteractiveMode(KubeconfigEntry exec, string version) =>

@@ -143,12 +143,13 @@ public sealed class ExecPlugin
     /// </summary>
     private string ResolveExecutable()
     {
-        if (command.Command.Contains('/'))
+        if (Path.IsPathRooted(command.Command))
             return command.Command;
+        string[] extensions = OperatingSystem.IsWindows() ? [".exe", ".cmd", ".bat", ""] : [""];
         foreach (var directory in (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
         {
-            if (Path.IsPathRooted(directory) && Path.Combine(directory, command.Command) is var path
-                && File.Exists(path))
+            var candidates = extensions.Select(extension => Path.Combine(directory, command.Command + extension));
+            if (Path.IsPathRooted(directory) && candidates.FirstOrDefault(File.Exists) is { } path)
                 return path;
         }
 

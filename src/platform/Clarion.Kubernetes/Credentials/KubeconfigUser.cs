@@ -45,7 +45,7 @@ internal static class KubeconfigUser
         {
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(certificate);
-            return (X509Certificate2.CreateFromPem(certificate, key), [.. chain.Skip(1)]);
+            return (ClientCertificateLoader.Load(certificate, key), [.. chain.Skip(1)]);
         }
         catch (CryptographicException exception)
         {
