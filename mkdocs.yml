@@ -137,6 +137,7 @@ nav:
       - Migration report: reference/migration-report.md
       - Metrics: reference/metrics.md
       - Reasons: reference/reasons.md
+      - Compatibility policy: reference/compatibility.md
   - Operations:
       - Troubleshooting: operations/troubleshooting.md
       - Testing load balancer IPs: operations/check.md
