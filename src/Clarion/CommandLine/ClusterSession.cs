@@ -21,7 +21,8 @@ internal sealed class ClusterSession(
     public const string DefaultNamespace = "metallb-system";
 
     private const string NotInstalledMessage =
-        "Clarion is not installed in this cluster. To install it, see docs/getting-started/installation.md.";
+        "Clarion is not installed in this cluster. To install it, see "
+            + "https://clarion-lb.dev/getting-started/installation/.";
 
     private string? clarionNamespace = clarionNamespace;
     private bool isAssumedInstalled;

@@ -12,7 +12,8 @@ internal static partial class Log
     public static partial void Stopped(ILogger logger, string component);
 
     [LoggerMessage(1402, LogLevel.Warning,
-        "Ignoring options that have no effect in Clarion: {Options}. See docs/reference/configuration.md.")]
+        "Ignoring options that have no effect in Clarion: {Options}. See "
+            + "https://clarion-lb.dev/reference/configuration/.")]
     public static partial void OptionsIgnored(ILogger logger, string options);
 
     [LoggerMessage(1403, LogLevel.Critical, "Cannot determine how to reach the API server: {Error}")]

@@ -33,7 +33,8 @@ internal static class PoolsCommand
     ])
     {
         EmptyText = dryRun.Snapshot.Pools.IsLoaded
-            ? "There are no address pools. Create an IPAddressPool: see docs/getting-started/first-service.md."
+            ? "There are no address pools. Create an IPAddressPool: see "
+                + "https://clarion-lb.dev/getting-started/first-service/."
             : null,
     };
 

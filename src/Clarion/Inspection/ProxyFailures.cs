@@ -98,7 +98,7 @@ internal sealed record ProxyFailures(
 
     private static ProxyFailures CreateNotQueried(ApiError error) => CreateNotQueried(
         error.Reason == ApiErrorReason.Forbidden
-            ? $"{error.Message}. See docs/operations/cli.md for the required Role"
+            ? $"{error.Message}. See https://clarion-lb.dev/operations/cli/ for the required Role"
             : error.Message);
 
     private static ProxyFailures CreateNotQueried(string cause) =>

@@ -66,7 +66,7 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
             return
             [
                 $"The speakers were not queried: {forbidden.Message}. "
-                    + "See docs/operations/cli.md for the required Role and its security implications",
+                    + "See https://clarion-lb.dev/operations/cli/ for the required Role and its security implications",
             ];
         }
 

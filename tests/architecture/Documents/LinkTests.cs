@@ -39,6 +39,22 @@ public sealed partial class LinkTests
             .Select(page => $"{page} is not listed. Add it to nav in mkdocs.yml or to docs/decisions/README.md."));
     }
 
+    [Fact]
+    public void Messages_link_to_existing_pages_of_the_site() => Rule.AssertNoViolations(
+        from file in Repository.FindFiles("src", "*.cs").Concat(Repository.FindFiles("deploy/chart", "*"))
+        from link in SiteLink().Matches(ReadFile(file))
+        let page = $"docs/{link.Groups["page"]}.md"
+        let anchor = link.Groups["anchor"].Value
+        where !File.Exists(Repository.GetPath(page)) || (anchor.Length > 0 && !GetAnchors(page).Contains(anchor))
+        select $"{file} links to {link}, which does not exist.");
+
+    [Fact]
+    public void Messages_do_not_refer_to_pages_in_a_clone() => Rule.AssertNoViolations(
+        from file in Repository.FindFiles("src", "*.cs")
+        from line in ReadFile(file).Split('\n', StringSplitOptions.TrimEntries)
+        where !line.StartsWith("//", StringComparison.Ordinal) && PagePath().IsMatch(line)
+        select $"{file} needs a link of the form https://clarion-lb.dev/SECTION/PAGE/ in: {line}");
+
     private static IEnumerable<string> GetDocuments() => Repository.FindFiles("", "*.md");
 
     /// <summary>Returns the relative links of a document, with paths relative to the repository root.</summary>
@@ -65,6 +81,12 @@ public sealed partial class LinkTests
 
     [GeneratedRegex(@"\]\((?<path>[^)\s#:]*)(#(?<anchor>[^)\s]+))?\)")]
     private static partial Regex RelativeLink();
+
+    [GeneratedRegex(@"https://clarion-lb\.dev/(?<page>[\w/-]*\w)/?(#(?<anchor>[\w-]+))?")]
+    private static partial Regex SiteLink();
+
+    [GeneratedRegex(@"\bdocs/\S+\.md")]
+    private static partial Regex PagePath();
 
     [GeneratedRegex("runbook_url: RUNBOOK#(.+)")]
     private static partial Regex RunbookLink();

@@ -107,7 +107,7 @@ internal static class RouteReport
         if (failures.Failures is not [var newest, ..])
             return ServiceReport.GetAdvice(dryRun, findings);
         Cell failureAdvice = $"Traffic failed in the last hour, most recently with the cause {newest.Cause}. "
-            + "See \"Failure causes\" in docs/reference/gateway-api.md.";
+            + "See \"Failure causes\" in https://clarion-lb.dev/reference/gateway-api/.";
         var findingAdvice = findings.Length > 0 ? ServiceReport.GetAdvice(dryRun, findings) : [];
         return [.. findingAdvice, failureAdvice.WithTone(Tone.Warning)];
     }

@@ -54,7 +54,7 @@ internal static class GatewayCommand
         var table = CreateTable(view, view.Gateways) with
         {
             EmptyText = "There are no Gateways of GatewayClass clarion. To create one, see "
-                + "docs/guides/gateway.md.",
+                + "https://clarion-lb.dev/guides/gateway/.",
         };
         return CommandOutcome.FromDocument(new Document(table), table.Rows.Any(row => row[^1].Tone == Tone.Bad));
     }

@@ -39,7 +39,7 @@ internal sealed class ManifestValidator(string clarionNamespace)
         findings.AddRange(objects.Where(manifest => manifest.Kind == Kinds.FrrConfiguration.Kind).Select(
             manifest => manifest.CreateWarning("spec", ValidationReason.SettingIgnored,
                 "Clarion ignores FRRConfigurations and does not install received routes",
-                "See docs/guides/migrate-from-metallb.md.")));
+                "See https://clarion-lb.dev/guides/migrate-from-metallb/.")));
         findings.AddRange(objects.SelectMany(ForeignAnnotationValidator.ValidateGateway));
         var secrets = objects.Where(manifest => manifest is { Kind: "Secret", ApiVersion: "v1" });
         findings.AddRange(ReferenceValidator.Validate([.. validObjects, .. secrets]));

@@ -45,11 +45,12 @@ internal static class FindingReasons
     {
         FindingReason.NotInstalled => (
             "No controller or speaker was found in this namespace.",
-            "Install Clarion (docs/getting-started/installation.md), or pass --clarion-namespace if it runs in "
+            "Install Clarion "
+                + "(https://clarion-lb.dev/getting-started/installation/), or pass --clarion-namespace if it runs in "
             + "another namespace."),
         FindingReason.CrdsMissing => (
             "The metallb.io CustomResourceDefinitions are not installed.",
-            "Install Clarion with its CRDs (docs/getting-started/installation.md)."),
+            "Install Clarion with its CRDs (https://clarion-lb.dev/getting-started/installation/)."),
         FindingReason.ControllerNotReady => (
             "No controller is Ready, so Services get no addresses.",
             "Run kubectl -n metallb-system describe deploy,pod -l component=controller, and check the controller log."),
@@ -73,7 +74,7 @@ internal static class FindingReasons
         FindingReason.CiliumPoolExists => (
             "Cilium has an IP pool, so Cilium and Clarion may both assign IPs to Services without a class.",
             "Set Clarion's Helm value loadBalancerClass and the same spec.loadBalancerClass on its Services, or delete "
-            + "Cilium's pools (docs/guides/migrate-from-cilium.md)."),
+            + "Cilium's pools (https://clarion-lb.dev/guides/migrate-from-cilium/)."),
         FindingReason.StatusOutdated => (
             "The Service's status is out of date.",
             "Wait a few seconds. If this persists, check the controller log."),
@@ -113,7 +114,7 @@ internal static class FindingReasons
             "Pods of the gateway controller or the proxy are missing or not Ready. Gateways need the controller to "
                 + "apply changes and at least one proxy to serve traffic.",
             "Run kubectl -n clarion-gateway describe pods. If there are none, reinstall the components "
-                + "(docs/getting-started/installation.md)."),
+                + "(https://clarion-lb.dev/getting-started/installation/)."),
         FindingReason.GatewayNotReconciled => (
             "The gateway controller has not processed the current generation of the Gateway.",
             "Wait a few seconds. If this persists, run kubectl -n clarion-gateway logs deploy/gateway-controller."),

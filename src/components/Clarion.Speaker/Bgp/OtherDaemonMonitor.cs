@@ -12,7 +12,8 @@ namespace Clarion.Speaker.Bgp;
 internal sealed class OtherDaemonMonitor : IDisposable
 {
     private const string Options = "Give the BGPPeer a sourceAddress or source-interface that the other daemon does "
-        + "not use, or let that daemon advertise the load balancer IPs (docs/guides/bgp-peers.md#other-daemons).";
+        + "not use, or let that daemon advertise the load balancer IPs "
+        + "(https://clarion-lb.dev/guides/bgp-peers/#other-daemons).";
 
     /// <summary>The number of connections that are reported. A single one may be a manual test of the port.</summary>
     private const int ConnectionsBeforeWarning = 2;

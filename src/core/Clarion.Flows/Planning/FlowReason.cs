@@ -140,7 +140,7 @@ public static class FlowReasons
     {
         FlowReason.NotEnabled => (
             "A speaker runs without --stable-flows.",
-            "Set the Helm value speaker.stableFlows.enabled=true (docs/guides/stable-flows.md)."),
+            "Set the Helm value speaker.stableFlows.enabled=true (https://clarion-lb.dev/guides/stable-flows/)."),
         FlowReason.NoNetAdmin => (
             "A speaker lacks the NET_ADMIN capability.",
             "Add NET_ADMIN to securityContext.capabilities.add of the speaker container."),
@@ -149,7 +149,8 @@ public static class FlowReasons
             "Load the nf_tables kernel module and allow the speaker to open netfilter netlink sockets."),
         FlowReason.RulesRejected => (
             "The kernel on a node rejected the flow rules or a tunnel.",
-            "Check that the node has the kernel modules listed in docs/guides/stable-flows.md, that the speaker is not "
+            "Check that the node has the kernel modules listed in "
+                + "https://clarion-lb.dev/guides/stable-flows/, that the speaker is not "
             + "at its memory limit, and that no other program uses an nftables table named clarion or UDP port 7947."),
         FlowReason.StrictConntrack => (
             "A node uses strict connection tracking, so it cannot distinguish packets of another node's flows from "

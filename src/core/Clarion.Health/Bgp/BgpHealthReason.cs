@@ -32,13 +32,15 @@ public static class BgpHealthReasons
     {
         BgpHealthReason.SessionImpaired => (
             "A BGP session is established, but client traffic may fail.",
-            "Apply the change that the message describes, and see docs/operations/troubleshooting.md."),
+            "Apply the change that the message describes, and see https://clarion-lb.dev/operations/troubleshooting/."),
         BgpHealthReason.BgpNodeAnnotationInvalid => (
             "A node has no BGP session, because an annotation that the BGPPeer names is missing or invalid.",
-            "Correct the annotation with kubectl annotate node, and see docs/guides/bgp-peers.md#as-per-node."),
+            "Correct the annotation with kubectl annotate node, and see "
+                + "https://clarion-lb.dev/guides/bgp-peers/#as-per-node."),
         BgpHealthReason.BgpDaemonConflict => (
             "Another BGP daemon connects to the router from the same address as the speaker.",
-            "Use another source address, and see docs/guides/bgp-peers.md#other-daemons for further options."),
+            "Use another source address, and see "
+                + "https://clarion-lb.dev/guides/bgp-peers/#other-daemons for further options."),
         BgpHealthReason.DuplicateBgpSession => (
             "Two BGPPeers make a node connect to the same router from the same address.",
             "Remove one of the BGPPeers, or give them different source addresses."),
@@ -53,7 +55,7 @@ public static class BgpHealthReasons
             "Set clarion-lb.dev/next-hop to an interface name, or use clarion-lb.dev/next-hop-from."),
         BgpHealthReason.BfdNotUp => (
             "BFD is configured but not up, so the router detects a failed node only after the hold time.",
-            "Enable BFD for the nodes on the router, and see docs/guides/bgp-peers.md#bfd."),
+            "Enable BFD for the nodes on the router, and see https://clarion-lb.dev/guides/bgp-peers/#bfd."),
         BgpHealthReason.GracefulRestartNotNegotiated => (
             "The router did not negotiate graceful restart, so it drops the routes when a speaker restarts.",
             "Enable graceful restart on the router."),
@@ -65,7 +67,8 @@ public static class BgpHealthReasons
             "Move the pool out of the subnet, or add an L2Advertisement for it."),
         BgpHealthReason.FrrConfigurationIgnored => (
             "Clarion ignores FRRConfigurations and does not install the routes that peers send.",
-            "Keep FRR-K8s or replace its routes before you remove it, as in docs/guides/migrate-from-metallb.md."),
+            "Keep FRR-K8s or replace its routes before you remove it, as in "
+                + "https://clarion-lb.dev/guides/migrate-from-metallb/."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

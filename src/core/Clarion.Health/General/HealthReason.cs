@@ -84,7 +84,7 @@ public static class HealthReasons
             "Allow ICMP and the gossip port (UDP 7946 by default) between these nodes."),
         HealthReason.SessionDown => (
             "A BGP session is down, so the router receives no routes from the node.",
-            "Run clarion bgp neighbors, and see docs/operations/troubleshooting.md."),
+            "Run clarion bgp neighbors, and see https://clarion-lb.dev/operations/troubleshooting/."),
         HealthReason.RouteNotSent => (
             "No node has sent a route for the IP to a BGP peer.",
             "Check that a BGPPeer and the router both carry the IP's address family: clarion bgp neighbors."),

@@ -33,7 +33,7 @@ internal sealed class SpeakerRules : HealthRules
     {
         var finding = HealthReason.HealthDataMissing.ToFinding(DiagnosticEffect.Unknown, CauseRank.Configuration,
             $"The health of {address.Address} is unknown, because some Kubernetes objects cannot be read");
-        return finding.WithFix("Grant the permissions in docs/concepts/health.md.");
+        return finding.WithFix("Grant the permissions in https://clarion-lb.dev/concepts/health/.");
     }
 
     private static IEnumerable<HealthFinding> CheckNode(ObservedNode node)

@@ -8,7 +8,8 @@ namespace Clarion.Migration.Sources;
 /// <summary>Converts FRR-K8s's FRRConfigurations to BGPPeers, BFDProfiles and BGPAdvertisements.</summary>
 internal sealed class FrrSource : IMigrationSource
 {
-    private const string KeepFrr = "Keep FRR-K8s for this setting; see docs/guides/bgp-peers.md#other-daemons.";
+    private const string KeepFrr = "Keep FRR-K8s for this setting; see "
+        + "https://clarion-lb.dev/guides/bgp-peers/#other-daemons.";
 
     private static readonly string[] BfdFields =
     [
@@ -78,7 +79,8 @@ internal sealed class FrrSource : IMigrationSource
         if (received.GetString("mode") == "all" || received.GetArray("prefixes") is { Count: > 0 })
         {
             report.Lose($"{path}.toReceive", "Clarion does not install the routes that it receives.",
-                "Add static routes to the nodes, or keep FRR-K8s; see docs/guides/bgp-peers.md#other-daemons.");
+                "Add static routes to the nodes, or keep FRR-K8s; see "
+                    + "https://clarion-lb.dev/guides/bgp-peers/#other-daemons.");
         }
 
         if (json.GetArray("addressFamilies").EnumerateStrings().Any(family => family != "unicast"))

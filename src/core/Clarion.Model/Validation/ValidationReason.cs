@@ -139,7 +139,7 @@ public static class ValidationReasons
             + "metallb.io/loadBalancerIPs only."),
         ValidationReason.UnknownAnnotation => (
             "The Service has an unknown annotation, which has no effect.",
-            "Correct the name. docs/reference/annotations.md lists the supported annotations."),
+            "Correct the name. https://clarion-lb.dev/reference/annotations/ lists the supported annotations."),
         ValidationReason.SettingIgnored => (
             "A setting has no effect. The rest of the object is applied.",
             "No action is required. Remove the setting to clear the warning."),
