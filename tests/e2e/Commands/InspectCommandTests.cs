@@ -43,8 +43,10 @@ public sealed class InspectCommandTests(ClusterFixture fixture) : InstalledClust
     [RunsAnywhere]
     public async Task Status_command_in_the_controller_pod_reports_the_resources_that_its_account_cannot_read()
     {
-        var output = await RunShell("kubectl exec -n metallb-system deploy/controller -- clarion status");
+        var output = await RunShell("kubectl exec -n metallb-system deploy/controller -- clarion status 2>&1");
         Assert.Contains("1 total, 1 with an address", output, StringComparison.Ordinal);
-        Assert.Contains("servicel2statuses", output, StringComparison.Ordinal);
+        Assert.Matches("Ingresses +not checked", output);
+        Assert.Matches("permissions of this pod. It cannot see .*IngressClass, ServiceL2Status", output);
+        Assert.DoesNotContain("Cilium", output, StringComparison.Ordinal);
     }
 }

@@ -45,9 +45,8 @@ internal static class FindingReasons
     {
         FindingReason.NotInstalled => (
             "No controller or speaker was found in this namespace.",
-            "Install Clarion "
-                + "(https://clarion-lb.dev/getting-started/installation/), or pass --clarion-namespace if it runs in "
-            + "another namespace."),
+            "Install Clarion (https://clarion-lb.dev/getting-started/installation/), or pass --clarion-namespace if it "
+            + "runs in another namespace."),
         FindingReason.CrdsMissing => (
             "The metallb.io CustomResourceDefinitions are not installed.",
             "Install Clarion with its CRDs (https://clarion-lb.dev/getting-started/installation/)."),
