@@ -45,7 +45,7 @@ public sealed class InspectCommandTests(ClusterFixture fixture) : InstalledClust
     {
         var output = await RunShell("kubectl exec -n metallb-system deploy/controller -- clarion status 2>&1");
         Assert.Contains("1 total, 1 with an address", output, StringComparison.Ordinal);
-        Assert.Matches("Ingresses +not checked", output);
+        Assert.Matches("Ingresses: +not checked", output);
         Assert.Matches("permissions of this pod. It cannot see .*IngressClass, ServiceL2Status", output);
         Assert.DoesNotContain("Cilium", output, StringComparison.Ordinal);
     }

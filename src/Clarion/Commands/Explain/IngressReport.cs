@@ -118,8 +118,9 @@ internal static class IngressReport
 
     private static CommandOutcome ReportUnserved(DryRun dryRun, GatewayView view, Ingress ingress)
     {
-        var cause = MissingClassFindings.FindForIngresses(dryRun, view, [ingress]).FirstOrDefault(item => item.IsError)
-            ?? DescribeUnserved(view, ingress);
+        var cause = DescribeUnserved(view, ingress);
+        if (!cause.IsError)
+            cause = MissingClassFindings.FindForIngresses(dryRun, view, [ingress]).FirstOrDefault() ?? cause;
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("ingress", [new Fact("Not served because", "reason", cause.Message)])

@@ -75,7 +75,8 @@ internal static class RouteReport
                [
                    Cell.FromObjectReference($"{entry.Kind}/{entry.Route.Metadata.Key}"),
                    Cell.FromList(entry.Route.Hostnames),
-                   .. CreateParentRow(view, entry.Kind, entry.Route, parent),
+                   .. AddTrafficState(
+                       view, entry.Kind, entry.Route, CreateParentRow(view, entry.Kind, entry.Route, parent)),
                ],
         ]);
 
@@ -136,6 +137,18 @@ internal static class RouteReport
         var row = CreateParentRow(view, kind, route, parent);
         if (row[^1].Tone == Tone.Good && ParentFindings.Find(view, kind, route, parent).FirstOrDefault() is { } block)
             row[^1] = ((Cell)$"accepted, but its Gateway or listener reports {block.Reason.Code}").WithTone(Tone.Bad);
+        return AddTrafficState(view, kind, route, row);
+    }
+
+    /// <summary>Replaces a good state in a parent's row if the traffic of the route fails.</summary>
+    private static Cell[] AddTrafficState(GatewayView view, string kind, IRoute route, Cell[] row)
+    {
+        if (row[^1].Tone != Tone.Good)
+            return row;
+        if (view.LacksProxies)
+            row[^1] = ((Cell)"accepted, but no proxy is Ready").WithTone(Tone.Bad);
+        else if (TrafficFindings.CheckRequests(view, kind, route.Metadata).Any())
+            row[^1] = ((Cell)"accepted, but most traffic fails").WithTone(Tone.Bad);
         return row;
     }
 
@@ -151,10 +164,6 @@ internal static class RouteReport
             state = ((Cell)"its GatewayClass does not exist").WithTone(Tone.Bad);
         else
             state = "managed by another controller";
-        if (state.Tone == Tone.Good && view.LacksProxies)
-            state = ((Cell)"accepted, but no proxy is Ready").WithTone(Tone.Bad);
-        if (state.Tone == Tone.Good && TrafficFindings.CheckRequests(view, kind, route.Metadata).Any())
-            state = ((Cell)"accepted, but most traffic fails").WithTone(Tone.Bad);
 
         return
         [

@@ -206,12 +206,11 @@ public sealed class IngressCommandTests
     }
 
     [Fact]
-    public async Task Without_a_class_of_Clarion_only_explain_lists_Ingresses()
+    public async Task Without_a_class_of_Clarion_its_Ingresses_are_a_problem()
     {
         await using var api = await StartAsync();
         api.Remove("IngressClass", "clarion");
-        Assert.Equal(ExitCode.Success, (await RecordedCli.RunAsync(api, "status")).ExitCode);
-        Assert.DoesNotContain(api.Requests, request => request.Contains("/ingresses"));
+        Assert.Equal(ExitCode.ProblemFound, (await RecordedCli.RunAsync(api, "status")).ExitCode);
         Assert.Matches(
             @"(?s)""clarion"" does not exist.*Ingress is disabled",
             (await RecordedCli.RunAsync(api, "explain ingress/www")).Output);

@@ -10,7 +10,7 @@ public sealed class NotInstalledTests
         ExitCode.ProblemFound,
         "",
         "clarion: Clarion is not installed in this cluster. To install it, see "
-            + "docs/getting-started/installation.md.\n");
+            + "https://clarion-lb.dev/getting-started/installation/.\n");
 
     [Theory]
     [InlineData("status")]

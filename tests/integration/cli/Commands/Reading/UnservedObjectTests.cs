@@ -52,7 +52,7 @@ public sealed class UnservedObjectTests
     {
         await using var api = await RecordedApiServer.StartAsync(cluster);
         Assert.DoesNotMatch("ClassNotFound", string.Concat(await ListFindingsAsync(api.Forbid(resource))));
-        Assert.Matches($"{fact} +not checked", (await RecordedCli.RunAsync(api, "status")).Output);
+        Assert.Matches($"{fact}: +not checked", (await RecordedCli.RunAsync(api, "status")).Output);
     }
 
     [Theory]

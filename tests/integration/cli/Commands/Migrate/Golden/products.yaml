@@ -184,8 +184,8 @@ Differences in behavior
   - data.range-global: "192.0.2.100-192.0.2.150" overlaps another key, and an address can be in only one pool. Check that the remaining addresses are sufficient.
   - data.allow-share-dev: Clarion does not put new Services on a shared IP automatically. Give the Services the same value in the annotation metallb.io/allow-shared-ip.
   FRRConfiguration/frr-k8s-system/tor (products.yaml:48)
-  - spec.bgp.routers[0].neighbors[0].toReceive: Clarion does not install the routes that it receives. Add static routes to the nodes, or keep FRR-K8s; see docs/guides/bgp-peers.md#other-daemons.
-  - spec.bgp.routers[0].neighbors[0].toAdvertise: Prefix "10.244.0.0/16" contains no whole IPAddressPool, and Clarion advertises only load balancer IPs. Keep FRR-K8s for this setting; see docs/guides/bgp-peers.md#other-daemons.
+  - spec.bgp.routers[0].neighbors[0].toReceive: Clarion does not install the routes that it receives. Add static routes to the nodes, or keep FRR-K8s; see https://clarion-lb.dev/guides/bgp-peers/#other-daemons.
+  - spec.bgp.routers[0].neighbors[0].toAdvertise: Prefix "10.244.0.0/16" contains no whole IPAddressPool, and Clarion advertises only load balancer IPs. Keep FRR-K8s for this setting; see https://clarion-lb.dev/guides/bgp-peers/#other-daemons.
   SecurityPolicy/shop/login (products.yaml:80)
   - spec.cors: Clarion does not apply Envoy Gateway's SecurityPolicy. Use the CORS filter in the HTTPRoute.
   Middleware/shop/gzip (products.yaml:88)

@@ -38,6 +38,6 @@ whatToDo:
 - "HTTPRoute/shop/www: Service shop/old not found. Create the Service or correct the route's backendRefs."
 - "HTTPRoute/shop/www: Service shop/older not found. Create the Service or correct the route's backendRefs."
 - "HTTPRoute/shop/www: Backend Service shop/cart:80 has no ready endpoints. Check the Service's selector and pods with kubectl get endpointslices."
-- Traffic failed in the last hour, most recently with the cause ConnectionRefused. See "Failure causes" in docs/reference/gateway-api.md.
+- Traffic failed in the last hour, most recently with the cause ConnectionRefused. See "Failure causes" in https://clarion-lb.dev/reference/gateway-api/.
 notChecked: []
 exit 1

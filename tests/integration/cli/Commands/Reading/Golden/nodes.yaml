@@ -64,7 +64,7 @@ warnings:
     code: SessionDown
     field: ""
     detail: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
-    fix: Run clarion bgp neighbors, and see docs/operations/troubleshooting.md.
+    fix: Run clarion bgp neighbors, and see https://clarion-lb.dev/operations/troubleshooting/.
     effect: Degraded
     docs: reference/reasons.md#sessiondown
 notChecked:
