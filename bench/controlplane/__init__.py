@@ -1,1 +1,1 @@
-"""Compares clarion vip with keepalived. docs/benchmarks/method.md describes the measurements."""
+"""Compares clarion vip with keepalived."""

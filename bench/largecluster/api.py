@@ -24,7 +24,7 @@ SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 CLUSTER_IPS = "/apis/networking.k8s.io/v1/ipaddresses"
 METALLB = f"/apis/metallb.io/v1beta1/namespaces/{NAMESPACE}"
 L2_STATUSES = f"{METALLB}/servicel2statuses"
-REPORTS = f"/apis/clarion-lb.dev/v1alpha1/namespaces/{NAMESPACE}/speakerreports"
+INGRESSES = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
 
 ETCD_FOLDERS = {
     NODES: "minions",
@@ -33,7 +33,7 @@ ETCD_FOLDERS = {
     SLICES: "endpointslices/default",
     CLUSTER_IPS: "ipaddresses",
     L2_STATUSES: f"metallb.io/servicel2statuses/{NAMESPACE}",
-    REPORTS: f"clarion-lb.dev/speakerreports/{NAMESPACE}",
+    INGRESSES: "ingress/default",
 }
 OBJECTS_PER_TRANSACTION = 50
 TIMEOUT_SECONDS = 300

@@ -4,12 +4,11 @@ import base64
 import concurrent.futures
 import json
 import os
-import shutil
 import subprocess
 import tempfile
 from pathlib import Path
 
-from testcluster import cli, control_plane, layout, network, system
+from testcluster import control_plane, layout, network, system
 from testcluster.system import ClusterError
 
 from . import api, lan, objects
@@ -20,20 +19,20 @@ CONTROLLER = "controller"
 class Cluster:
     """Has the nodes w0, w1 and so on, of which the first have a real speaker, and the Services s0, s1 and so on."""
 
-    def __init__(self, product, options):
+    def __init__(self, product, speaker_count, endpoint_count):
         self.product = product
-        self.options = options
-        self.speaker_count = getattr(options, "speakers", options.nodes)
+        self.speaker_count = speaker_count
+        self.endpoint_count = endpoint_count
         self.speakers = [f"w{index}" for index in range(self.speaker_count)]
         self.node_count = 0
         self.service_count = 0
         self._processes = {}
         self._workloads = {}
+        # The threads keep their connections, so a measurement includes no TLS handshake.
+        self._pool = concurrent.futures.ThreadPoolExecutor(8)
 
     def create(self):
-        layout.LOGS.mkdir(parents=True)
-        network.create([], multicast_snooping=False)
-        control_plane.start_api_server([])
+        start_api_server()
         self.api = api.Api()
         self.client = lan.ArpClient(lan.create(self.speaker_count))
         self._install()
@@ -42,10 +41,8 @@ class Cluster:
         self.api.load(api.PODS, [objects.pod(self._workloads[CONTROLLER], CONTROLLER, "w0", layout.lan_ipv4("cp"))])
 
     def close(self):
+        self._pool.shutdown()
         self.kill(*self._processes)
-        if self.options.logs:
-            shutil.copytree(layout.LOGS, Path(self.options.logs, self.product.name), dirs_exist_ok=True)
-        cli.down(None)
 
     def get_node_ip(self, index):
         return str((lan.FIRST_NODE_IP if index < self.speaker_count else lan.FIRST_SIMULATED_NODE_IP) + index)
@@ -61,7 +58,7 @@ class Cluster:
             for index in indexes))
 
     def create_slice(self, index):
-        return objects.endpoint_slice(index, self.options.endpoints, self.node_count)
+        return objects.endpoint_slice(index, self.endpoint_count, self.node_count)
 
     def create_services(self, count):
         """Creates Services with endpoints through the API server, and returns their indexes."""
@@ -71,8 +68,7 @@ class Cluster:
 
         indexes = range(self.service_count, self.service_count + count)
         self.service_count += count
-        with concurrent.futures.ThreadPoolExecutor(8) as pool:
-            list(pool.map(create, indexes))
+        list(self._pool.map(create, indexes))
         return indexes
 
     def find_ip(self, index):
@@ -110,7 +106,7 @@ class Cluster:
     def kill_all(self):
         """Kills all processes, and deletes the controller's Lease so that the next controller does not wait for it."""
         self.kill(*self._processes)
-        _run_kubectl("delete", "leases", "--all", "--namespace", api.NAMESPACE)
+        run_kubectl("delete", "leases", "--all", "--namespace", api.NAMESPACE)
 
     def get_process_ids(self):
         """Returns the IDs of the running processes by name. Raises ClusterError if one has exited."""
@@ -121,12 +117,12 @@ class Cluster:
         return {name: process.pid for name, process in self._processes.items()}
 
     def _install(self):
-        _run_kubectl("create", "--validate=false", *(f"--filename={path}" for path in self.product.manifests))
-        _run_kubectl("delete", "validatingwebhookconfigurations", "--all")
+        run_kubectl("create", "--validate=false", *(f"--filename={path}" for path in self.product.manifests))
+        run_kubectl("delete", "validatingwebhookconfigurations", "--all")
         for component, resource in ((CONTROLLER, "deployments"), ("speaker", "daemonsets")):
             path = f"/apis/apps/v1/namespaces/{api.NAMESPACE}/{resource}/{component}"
             self._workloads[component] = self.api.get(path)
-            token = _run_kubectl("create", "token", component, "--namespace", api.NAMESPACE, "--duration=24h").strip()
+            token = run_kubectl("create", "token", component, "--namespace", api.NAMESPACE, "--duration=24h").strip()
             control_plane.write_kubeconfig(component, layout.lan_ipv4("cp"), token)
         self.api.create(f"/api/v1/namespaces/{api.NAMESPACE}/secrets",
                         {"metadata": {"name": "memberlist"}, "stringData": {"secretkey": os.urandom(64).hex()}})
@@ -151,6 +147,13 @@ class Cluster:
         return json.loads(text)
 
 
+def start_api_server():
+    """Starts a cluster without nodes."""
+    layout.LOGS.mkdir(parents=True)
+    network.create([], multicast_snooping=False)
+    control_plane.start_api_server([])
+
+
 def _resolve_variable(variable, pod):
     if "valueFrom" not in variable:
         return variable.get("value", "")
@@ -158,6 +161,6 @@ def _resolve_variable(variable, pod):
     return pod[section][field]
 
 
-def _run_kubectl(*arguments):
+def run_kubectl(*arguments):
     return system.run(layout.TOOLS / "kubectl", f"--kubeconfig={layout.ADMIN_KUBECONFIG}",
                       f"--cache-dir={layout.STATE}/kubectl", *arguments)

@@ -6,8 +6,6 @@ from testcluster.system import ClusterError
 
 from . import api, lan, objects
 
-MONITORED_PEERS = 8
-
 
 def get_ips(cluster):
     """Returns the IPs of all Services, in no particular order. Both products assign the lowest free address."""
@@ -20,7 +18,7 @@ def add_announced_services(cluster, total):
     ip = cluster.find_ip(0)
     statuses = cluster.api.get(f"{api.L2_STATUSES}?labelSelector=metallb.io/service-name%3Ds0")["items"]
     if not statuses:
-        raise ClusterError("Service s0 has no ServiceL2Status to copy. Use a longer --limit.")
+        raise ClusterError("Service s0 has no ServiceL2Status to copy. Check the logs of the speakers.")
     node = statuses[0]["metadata"]["labels"]["metallb.io/node"]
 
     def copy_service(index):
@@ -42,26 +40,6 @@ def add_announced_services(cluster, total):
     # The Services come last, so that the API server's repair loop has received their cluster IPs.
     cluster.api.load(api.SERVICES, map(copy_service, indexes))
     cluster.service_count += len(indexes)
-
-
-def add_simulated_speakers(cluster, template):
-    """Gives every node a speaker pod and a report with its share of the IPs. The template is the report of w0."""
-    count = cluster.node_count
-    # The last IP is for the Service with which the start-up is measured.
-    ips = [*get_ips(cluster), str(lan.FIRST_POOL_IP + cluster.service_count)]
-
-    def copy_report(index):
-        report = objects.copy(template, {"w0": f"w{index}", _get_pod_uid("w0"): _get_pod_uid(f"w{index}"),
-                                         cluster.get_node_ip(0): cluster.get_node_ip(index)})
-        report["layer2"]["addresses"] = [
-            {**template["layer2"]["addresses"][0], "address": ip} for ip in ips[index::count]]
-        report["membership"]["peers"] = [
-            {**template["membership"]["peers"][0], "node": f"w{(index + distance) % count}"}
-            for distance in range(1, min(count, MONITORED_PEERS + 1))]
-        return report
-
-    cluster.add_speaker_pods(range(cluster.speaker_count, count))
-    cluster.api.load(api.REPORTS, map(copy_report, range(count)))
 
 
 def _choose_owner(nodes, ip):

@@ -41,8 +41,8 @@ def create(node_count):
     return nodes
 
 
-def set_connected(node, is_connected):
-    _configure("lan", f"link set {node} {'master br0' if is_connected else 'nomaster'}")
+def disconnect(node):
+    _configure("lan", f"link set {node} nomaster")
 
 
 @contextlib.contextmanager

@@ -18,9 +18,13 @@ class Product:
 CLARION = Product(
     "Clarion",
     [REPOSITORY / "deploy/manifests/namespace.yaml", REPOSITORY / "deploy/manifests/clarion.yaml"],
-    dict.fromkeys(["controller", "speaker", "cli"], os.environ["CLARION_EXECUTABLE"]))
+    dict.fromkeys(["controller", "speaker"], os.environ["CLARION_EXECUTABLE"]))
 METALLB = Product(
     "MetalLB",
     [TOOLS / "metallb-native.yaml"],
     {"controller": TOOLS / "metallb-controller", "speaker": TOOLS / "metallb-speaker"})
-PRODUCTS = {"clarion": CLARION, "metallb": METALLB}
+PRODUCTS = [CLARION, METALLB]
+
+
+def add_metallb_version(recorder):
+    recorder.add_version("MetalLB", "grep", "image:", METALLB.manifests[0])

@@ -1,65 +1,59 @@
 """Defines the scenarios. Each runs once per product, in a new cluster."""
 
-import time
+from contextlib import closing
 
-from . import api, growth, steps
-from .cluster import CONTROLLER
+from . import growth, steps
+from .cluster import CONTROLLER, Cluster
+from .products import PRODUCTS, add_metallb_version
 
-SMALL_SERVICE_COUNT = 50
+SETTLE_SECONDS = 10
 
-# Clarion evaluates all Services once more when its start-up grace periods end. That is neither idle usage nor a change.
-SETTLE_SECONDS = 40
+# Clarion evaluates all Services once more when its start-up grace periods end. That is not idle usage.
+START_UP_SETTLE_SECONDS = 40
 
 
-def run_many_nodes(cluster, results):
+def run_many_nodes(recorder):
     """Measures a cluster in which every node has a real speaker."""
-    _start_and_create_services(cluster, results, cluster.options.services)
-    steps.measure_idle(cluster, results)
-    steps.measure_cli(cluster, results)
-    steps.measure_failover(cluster, results)
+    node_count = recorder.choose(20, quick=4)
+    service_count = recorder.choose(500, quick=20)
+    add_metallb_version(recorder)
+    for product in PRODUCTS:
+        with recorder.cluster_scope(product.name), closing(Cluster(product, node_count, endpoint_count=1)) as cluster:
+            _start_with_one_service(cluster)
+            record = _create_stage(recorder, cluster, service_count)
+            steps.measure_burst(cluster, record, service_count)
+            steps.measure_usage(cluster, record, recorder.choose(2 * SETTLE_SECONDS, quick=1))
+            steps.measure_failover(cluster, record)
 
 
-def run_scale(cluster, results):
-    """Measures a few real speakers in a small cluster, and then again with all nodes and Services."""
-    _start_and_create_services(cluster, results, SMALL_SERVICE_COUNT)
-    steps.measure_changes(cluster, results, steps.measure_idle(cluster, results))
-    report = cluster.api.get(f"{api.REPORTS}/w0")
+def run_scale(recorder):
+    """Measures three real speakers in a small cluster, and then at Kubernetes' limits."""
+    small_count = recorder.choose(20, quick=4)
+    large_count = recorder.choose(10_000, quick=100)
+    add_metallb_version(recorder)
+    for product in PRODUCTS:
+        with recorder.cluster_scope(product.name), closing(Cluster(product, 3, endpoint_count=15)) as cluster:
+            _start_with_one_service(cluster)
+            record = _create_stage(recorder, cluster, small_count)
+            steps.measure_allocations(cluster, record, small_count)
+            steps.measure_usage(cluster, record, recorder.choose(SETTLE_SECONDS, quick=1))
 
-    results.log("adding the nodes and the Services")
-    cluster.kill_all()
-    cluster.add_nodes(cluster.options.nodes)
-    growth.add_announced_services(cluster, cluster.options.services)
-    results.stage = f"{cluster.node_count:,} nodes, {cluster.service_count:,} Services"
-    steps.measure_startup(cluster, results, cluster.speakers)
-    time.sleep(SETTLE_SECONDS)
-    steps.measure_changes(cluster, results, steps.measure_idle(cluster, results))
-    steps.measure_cli(cluster, results)
-    steps.measure_failover(cluster, results)
-
-    # MetalLB has no SpeakerReports, and its controller reads no objects of the speakers.
-    if report:
-        _measure_with_simulated_speakers(cluster, results, report)
+            cluster.kill_all()
+            cluster.add_nodes(recorder.choose(5_000, quick=50))
+            growth.add_announced_services(cluster, large_count)
+            record = _create_stage(recorder, cluster, large_count)
+            steps.measure_startup(cluster, record)
+            steps.measure_usage(cluster, record, recorder.choose(START_UP_SETTLE_SECONDS, quick=1))
+            steps.measure_failover(cluster, record)
 
 
-def _start_and_create_services(cluster, results, count):
-    results.stage = f"{cluster.node_count} nodes, no Services"
+def _start_with_one_service(cluster):
+    cluster.create()
     cluster.start(CONTROLLER, *cluster.speakers)
-    steps.measure_idle(cluster, results)
-    results.stage = f"{cluster.node_count} nodes, {count:,} Services"
-    steps.measure_creation(cluster, results, count)
+    steps.warm_up(cluster, SETTLE_SECONDS)
 
 
-def _measure_with_simulated_speakers(cluster, results, report):
-    results.log("adding a speaker pod and a SpeakerReport for every node")
-    cluster.kill_all()
-    growth.add_simulated_speakers(cluster, report)
-    results.stage = f"{cluster.node_count:,} simulated speakers"
-    steps.measure_startup(cluster, results, speakers=[])
-    baseline = steps.measure_idle(cluster, results)
-    steps.measure_cli(cluster, results)
-    steps.measure_changes(cluster, results, baseline)
-
-    results.stage = f"1 real speaker, {cluster.node_count - 1:,} unreachable peers"
-    cluster.kill_all()
-    steps.measure_first_reply(cluster, results, "w0")
-    steps.measure_idle(cluster, results)
+def _create_stage(recorder, cluster, service_count):
+    """Returns a function that records a sample for the given size of the cluster."""
+    size = f"{cluster.node_count:,} nodes, {service_count:,} Services"
+    return lambda name, value, unit="": recorder.add(f"{size}: {name}", cluster.product.name, value, unit)

@@ -27,7 +27,7 @@ public sealed partial class SuiteSelectionTests
     }
 
     [Theory]
-    [InlineData("src/components/Clarion.Speaker/A.cs", "load-balancer cli network e2e bench", "proxy platform unit")]
+    [InlineData("src/components/Clarion.Speaker/A.cs", "load-balancer cli network e2e", "proxy platform unit")]
     [InlineData("src/core/Clarion.Neighbors/A.cs", "unit simulation load-balancer", "proxy platform")]
     [InlineData("src/core/Clarion.Translation/A.cs", "unit proxy cli e2e", "load-balancer platform simulation")]
     [InlineData("src/Clarion/A.cs", "cli browser e2e", "unit load-balancer proxy")]

@@ -72,10 +72,10 @@ def write_file(path, text, mode=0o644):
     temporary.replace(path)
 
 
-def wait_until(description, condition, timeout_seconds):
+def wait_until(description, condition, timeout_seconds, interval_seconds=0.1):
     deadline = time.monotonic() + timeout_seconds
     while not condition():
         if time.monotonic() > deadline:
             raise ClusterError(
                 f"Timed out after {timeout_seconds}s waiting until {description}. See the logs in {layout.LOGS}.")
-        time.sleep(0.1)
+        time.sleep(interval_seconds)

@@ -1,0 +1,1 @@
+"""Runs the scenarios, records their results and publishes them."""

@@ -1,0 +1,23 @@
+"""Lists the published scenarios."""
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Scenario:
+    """The function receives a Recorder. The chart, if any, shows the measurements whose names contain chart_filter."""
+
+    function: str
+    chart_filter: str = ""
+
+
+SCENARIOS = {
+    "layer2": Scenario("failover.scenarios:run_layer2", chart_filter="outage"),
+    "node-failure": Scenario("failover.scenarios:run_node_failure"),
+    "bgp": Scenario("failover.scenarios:run_bgp"),
+    "many-nodes": Scenario("largecluster.scenarios:run_many_nodes"),
+    "scale": Scenario("largecluster.scenarios:run_scale"),
+    "proxy": Scenario("proxies.scenarios:run_proxy", chart_filter="100 bytes: CPU time"),
+    "routes": Scenario("proxies.scenarios:run_routes"),
+    "control-plane-vip": Scenario("controlplane.scenarios:run"),
+}

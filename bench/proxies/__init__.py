@@ -1,0 +1,1 @@
+"""Compares the proxy of Clarion with nginx, HAProxy and Traefik."""

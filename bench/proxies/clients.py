@@ -1,0 +1,74 @@
+"""Sends requests to the running proxy. A load fails unless every response succeeds."""
+
+import contextlib
+import http.client
+import re
+import socket
+import ssl
+import statistics
+
+from testcluster.layout import STATE
+from testcluster.system import ClusterError, run
+
+from .products import BODY_BYTES, CERTIFICATE, HTTP_PORT, HTTPS_PORT, SITE
+
+_HTTP1 = ["--h1", f"--connect-to=127.0.0.1:{HTTP_PORT}"]
+# Offering only h2 makes the load fail instead of falling back to HTTP/1.1.
+_HTTP2 = ["--npn-list=h2", "--tls13-ciphers=TLS_AES_128_GCM_SHA256", f"--connect-to=127.0.0.1:{HTTPS_PORT}"]
+
+# The arguments of h2load for each load.
+LOADS = {
+    "HTTP/1.1, 100 bytes": [*_HTTP1, "--clients=64", f"http://{SITE}/small"],
+    "HTTP/2 over TLS, 100 bytes": [*_HTTP2, "--clients=8", "--max-concurrent-streams=8", f"https://{SITE}/small"],
+    "HTTP/1.1, 1 MB": [*_HTTP1, "--clients=16", f"http://{SITE}/large"],
+}
+LATENCY_REQUESTS_PER_SECOND = 1_000
+LATENCY_CLIENTS = 10
+
+
+def run_load(arguments, seconds):
+    """Returns the number of responses."""
+    output = run("h2load", f"--duration={seconds}", *arguments)
+    succeeded = re.search(r"([1-9]\d*) succeeded, 0 failed, 0 errored", output)
+    if not succeeded or " 0 3xx, 0 4xx, 0 5xx" not in output:
+        raise ClusterError(f"Requests failed, so the result is invalid. Check proxy.log.\n{output}")
+    return int(succeeded[1])
+
+
+def measure_latency(seconds):
+    """Returns percentiles in milliseconds, at a rate that saturates no proxy."""
+    log = STATE / "requests.tsv"
+    run_load([*_HTTP1, f"--clients={LATENCY_CLIENTS}", f"--rps={LATENCY_REQUESTS_PER_SECOND / LATENCY_CLIENTS}",
+              f"--log-file={log}", f"http://{SITE}/small"], seconds)
+    percentiles = statistics.quantiles((int(line.split()[2]) / 1000 for line in log.read_text().splitlines()), n=100)
+    log.unlink()
+    return {"p50": percentiles[49], "p99": percentiles[98]}
+
+
+def run_handshakes(count):
+    """Sends each request on a new connection, without session resumption."""
+    context = ssl.create_default_context(cafile=CERTIFICATE)
+    context.minimum_version = ssl.TLSVersion.TLSv1_3
+    for _ in range(count):
+        with context.wrap_socket(_connect(HTTPS_PORT), server_hostname=SITE) as connection:
+            if not _reaches_backend(connection, SITE):
+                raise ClusterError("An HTTPS request failed, so the result is invalid. Check proxy.log.")
+
+
+def is_served(host):
+    with contextlib.suppress(ConnectionError), _connect(HTTP_PORT) as connection:
+        return _reaches_backend(connection, host)
+    return False
+
+
+def _connect(port):
+    connection = socket.create_connection(("127.0.0.1", port), timeout=30)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return connection
+
+
+def _reaches_backend(connection, host):
+    connection.sendall(f"GET /small HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
+    with http.client.HTTPResponse(connection) as response:
+        response.begin()
+        return len(response.read()) == BODY_BYTES["/small"] and response.status == 200
