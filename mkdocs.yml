@@ -147,9 +147,7 @@ nav:
       - Large clusters: operations/large-clusters.md
       - Security: operations/security.md
       - FAQ: operations/faq.md
-  - Benchmarks:
-      - Results: benchmarks/index.md
-      - Method: benchmarks/method.md
+  - Benchmarks: benchmarks/index.md
   - Contributing:
       - Architecture: architecture.md
       - Development: development.md

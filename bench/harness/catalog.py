@@ -12,7 +12,7 @@ class Scenario:
 
 
 SCENARIOS = {
-    "layer2": Scenario("failover.scenarios:run_layer2", chart_filter="outage"),
+    "layer2": Scenario("failover.scenarios:run_layer2", chart_filter="Power loss: outage"),
     "node-failure": Scenario("failover.scenarios:run_node_failure"),
     "bgp": Scenario("failover.scenarios:run_bgp"),
     "many-nodes": Scenario("largecluster.scenarios:run_many_nodes"),

@@ -76,10 +76,16 @@ def configure_clarion(api):
 
 
 def configure_traefik(api):
-    """Disables the throttling of changes, which would otherwise determine the result."""
+    """Disables throttling, and provides a default certificate so that Traefik does not generate one for each change."""
+    write_file(STATE / "traefik.yaml", f"""
+        tls:
+          stores:
+            default:
+              defaultCertificate: {{certFile: {CERTIFICATE}, keyFile: {KEY}}}\n""")
     _create_ingress_class(api, "traefik.io/ingress-controller")
     return ["env", f"KUBECONFIG={ADMIN_KUBECONFIG}", *_TRAEFIK, "--entryPoints.http.asDefault",
-            "--providers.kubernetesIngress", "--providers.providersThrottleDuration=0s"]
+            "--providers.kubernetesIngress", "--providers.providersThrottleDuration=0s",
+            f"--providers.file.filename={STATE}/traefik.yaml", "--providers.file.watch=false"]
 
 
 def configure_traefik_from_file():
@@ -93,7 +99,7 @@ def configure_traefik_from_file():
               loadBalancer: {{servers: [{{url: "http://{BACKEND_IP}:{BACKEND_PORT}"}}]}}
         tls:
           certificates: [{{certFile: {CERTIFICATE}, keyFile: {KEY}}}]\n""")
-    return [*_TRAEFIK, f"--providers.file.filename={STATE}/traefik.yaml"]
+    return [*_TRAEFIK, f"--providers.file.filename={STATE}/traefik.yaml", "--providers.file.watch=false"]
 
 
 def configure_nginx():

@@ -34,7 +34,7 @@ def run_proxy(recorder):
         api.create(INGRESSES, ingress)
         commands = {"Clarion": products.configure_clarion(api), "nginx": products.configure_nginx(),
                     "HAProxy": products.configure_haproxy(), "Traefik": products.configure_traefik_from_file()}
-        for _ in range(recorder.choose(3, quick=1)):
+        for _ in range(recorder.choose(5, quick=1)):
             for product, command in commands.items():
                 start_process("proxy", products.HOST, ["taskset", "--cpu-list", str(proxy_core), *command])
                 _wait_until_served(products.SITE)
@@ -72,7 +72,7 @@ def _open_cluster(recorder, name):
 
 def _measure_proxy(recorder, product):
     pid = find_process("proxy")
-    seconds = recorder.choose(3, quick=1)
+    seconds = recorder.choose(2, quick=1)
     idle_megabytes = read_private_megabytes(pid)
     loaded_megabytes = 0
     for name, arguments in clients.LOADS.items():

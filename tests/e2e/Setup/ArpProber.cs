@@ -35,25 +35,12 @@ public sealed partial class ArpProber(LabHost host, int interfaceIndex, MacAddre
             MacAddress.FromBytes(mac));
     }
 
-    /// <returns>The <see cref="TimeProvider.System"/> timestamp of the first reply.</returns>
-    public async Task<long> WaitForFirstReplyAsync(IpAddress target, CancellationToken cancellation)
-    {
-        using var replyReceivedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var replies = await CollectRepliesAsync(target, replyReceivedSource.Cancel, replyReceivedSource.Token);
-        cancellation.ThrowIfCancellationRequested();
-        return replies[0].Timestamp;
-    }
-
     /// <summary>Sends requests until cancellation.</summary>
     /// <returns>All replies, in order.</returns>
     public Task<IReadOnlyList<ArpProbeReply>> CollectRepliesAsync(IpAddress target, CancellationToken cancellation) =>
-        CollectRepliesAsync(target, () => { }, cancellation);
+        NamespaceThread.RunAsync<IReadOnlyList<ArpProbeReply>>(host, () => SendRequests(target, cancellation));
 
-    private Task<IReadOnlyList<ArpProbeReply>> CollectRepliesAsync(
-        IpAddress target, Action onReply, CancellationToken cancellation) =>
-        NamespaceThread.RunAsync<IReadOnlyList<ArpProbeReply>>(host, () => SendRequests(target, onReply, cancellation));
-
-    private List<ArpProbeReply> SendRequests(IpAddress target, Action onReply, CancellationToken cancellation)
+    private List<ArpProbeReply> SendRequests(IpAddress target, CancellationToken cancellation)
     {
         // A real client has its own CPU. Raise the priority so that scheduling delays are not measured as an outage.
         _ = Nice(-20);
@@ -76,8 +63,7 @@ public sealed partial class ArpProber(LabHost host, int interfaceIndex, MacAddre
                 if (reply.SenderIp != target || reply.Destination != localMac || !matchesRequest)
                     continue;
                 var requestIndex = (int)(reply.TargetIp.Value - FirstSenderAddress);
-                replies.Add(new ArpProbeReply(requestIndex, reply.SenderMac, TimeProvider.System.GetTimestamp()));
-                onReply();
+                replies.Add(new ArpProbeReply(requestIndex, reply.SenderMac));
             }
         }
 
@@ -100,13 +86,8 @@ public sealed partial class ArpProber(LabHost host, int interfaceIndex, MacAddre
 /// <summary>A reply to an ARP request.</summary>
 /// <param name="RequestIndex">The sequence number of the request.</param>
 /// <param name="Mac">The MAC address of the host that replied.</param>
-/// <param name="Timestamp">The <see cref="TimeProvider.System"/> timestamp at which the reply was received.</param>
-public readonly record struct ArpProbeReply(int RequestIndex, MacAddress Mac, long Timestamp)
+public readonly record struct ArpProbeReply(int RequestIndex, MacAddress Mac)
 {
-    /// <summary>Returns the longest time between two consecutive replies.</summary>
-    public static TimeSpan GetLongestSilence(IReadOnlyList<ArpProbeReply> replies) => replies.Zip(replies.Skip(1))
-        .Max(pair => TimeProvider.System.GetElapsedTime(pair.First.Timestamp, pair.Second.Timestamp));
-
     /// <summary>Returns the highest number of consecutive unanswered requests between two answered ones.</summary>
     public static int GetMaxConsecutiveLosses(IReadOnlyList<ArpProbeReply> replies)
     {

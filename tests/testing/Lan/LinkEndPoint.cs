@@ -11,8 +11,6 @@ public sealed class LinkEndPoint(int interfaceIndex) : EndPoint
 
     private const int AddressLength = 20;
 
-    public static LinkEndPoint AllInterfaces { get; } = new(0);
-
     public override AddressFamily AddressFamily => AddressFamily.Packet;
 
     public override SocketAddress Serialize()

@@ -48,10 +48,7 @@ internal static class TourSteps
     /// <summary>The number of long-lived connections that send requests during a disruption.</summary>
     private const int ConnectionCount = 100;
 
-    /// <summary>
-    /// The target for the first response. It takes 5 s on two idle cores (docs/benchmarks/index.md), and the target
-    /// allows for a busy machine.
-    /// </summary>
+    /// <summary>The target for the first response, which allows for a busy machine.</summary>
     private static readonly TimeSpan FirstResponseTarget = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RemoteClientTarget = TimeSpan.FromSeconds(1);
