@@ -150,6 +150,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The address of the endpoint of the last attempt, or null if no attempt was made.</summary>
     public string? EndpointAddress { get; set; }
 
+    /// <summary>Whether the status and the headers of the response came from an endpoint.</summary>
+    public bool HasEndpointResponse { get; set; }
+
     /// <summary>
     /// The <see cref="LocalReplyReason"/> for a local reply, or null if the response came from an endpoint.
     /// </summary>

@@ -116,6 +116,7 @@ internal sealed class Attempt(Exchange exchange)
         }
 
         Context.Response.Clear();
+        exchange.HasEndpointResponse = false;
         if (body?.Fault is { } fault)
             return fault;
         Failure = failure;

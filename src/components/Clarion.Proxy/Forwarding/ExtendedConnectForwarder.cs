@@ -28,6 +28,7 @@ internal static class ExtendedConnectForwarder
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineSource.Token);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true)
                 return AttemptResult.RetriableStatus;
+            attempt.Exchange.HasEndpointResponse = true;
             if (response.StatusCode != HttpStatusCode.OK)
             {
                 await HttpClientForwarder.CopyResponseAsync(attempt.Exchange, response, deadlineSource.Token, timer);

@@ -40,6 +40,7 @@ internal static class HttpClientForwarder
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && body is not { IsReplayable: false })
                 return AttemptResult.RetriableStatus;
+            attempt.Exchange.HasEndpointResponse = true;
             await CopyResponseAsync(attempt.Exchange, response, deadlineToken, timer);
             return AttemptResult.Completed;
         }

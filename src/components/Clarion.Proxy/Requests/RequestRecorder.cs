@@ -35,27 +35,58 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
     };
 
-    /// <summary>Counts a 5xx status or an aborted response as a failure, unless that status is configured.</summary>
-    private void RecordResult(Exchange exchange)
+    /// <summary>Returns the failure that shows that the route is broken, or null if the request shows none.</summary>
+    private static Failure? FindRouteFailure(Exchange exchange)
     {
-        var status = exchange.Context.Response.StatusCode;
+        if (exchange.Reason is { } reason && !IndicatesBrokenRoute(reason))
+            return null;
         // Applications often end a working WebSocket connection with a reset.
         var failure = exchange.Upgrade is null ? exchange.Failure : null;
-        if (status >= StatusCodes.Status500InternalServerError && exchange.Reason != LocalReplyReason.DirectResponse)
+        var status = exchange.Context.Response.StatusCode;
+        if (status >= StatusCodes.Status500InternalServerError)
             failure = exchange.Failure ?? DescribeStatus(exchange, status);
+        return failure is null || CanBeCausedByClient(exchange, failure) ? null : failure;
+    }
 
+    /// <summary>
+    /// Returns whether a <see cref="LocalReplyReason"/> describes the configuration or a server. All other replies are
+    /// intended, or any client can provoke them, for example by exceeding a limit or by forging <c>CDN-Loop</c>.
+    /// </summary>
+    private static bool IndicatesBrokenRoute(string reason) =>
+        reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
+            or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
+            or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure;
+
+    private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
+    {
+        FailureCause.IncompleteRequestBody => true,
+        // The timeout includes the time that the client takes to send the request and to receive the response.
+        FailureCause.RouteTimeout => exchange.Framing.HasBody || exchange.HasEndpointResponse,
+        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
+            exchange.Framing.HasBody || exchange.Upgrade is not null,
+        _ => false,
+    };
+
+    /// <summary>
+    /// Updates <see cref="FailingRoutes"/>. Only a response from an endpoint is a success, so a redirect, a rejection
+    /// or a client that disconnects early is neither a success nor a failure.
+    /// </summary>
+    private void RecordResult(Exchange exchange)
+    {
         var routes = statistics.FailingRoutes;
+        var failure = FindRouteFailure(exchange);
         if (exchange.Rule is not { } rule)
         {
-            if (exchange.Failure is { } gatewayFailure)
-                routes.RecordFailure("Gateway", exchange.Downstream.Gateway, gatewayFailure);
+            if (failure is not null)
+                routes.RecordFailure("Gateway", exchange.Downstream.Gateway, failure);
             return;
         }
 
         routes.RecordSuccess("Gateway", exchange.Downstream.Gateway);
-        if (failure is { } routeFailure)
-            routes.RecordFailure(FailureKey.GetKind(rule), rule.Route, routeFailure);
-        else
+        if (failure is not null)
+            routes.RecordFailure(FailureKey.GetKind(rule), rule.Route, failure);
+        else if (exchange.HasEndpointResponse && (exchange.Failure is null || exchange.Upgrade is not null))
             routes.RecordSuccess(FailureKey.GetKind(rule), rule.Route);
     }
 

@@ -19,6 +19,9 @@ internal sealed class FailingRoutes(TimeProvider time)
     /// <summary>The limit on tracked routes.</summary>
     public const int MaxRoutes = 10_000;
 
+    /// <summary>The limit on the tracked routes of one namespace, which keeps room for other tenants.</summary>
+    public const int MaxRoutesPerNamespace = 1_000;
+
     /// <summary>How long after its last failure a route is no longer tracked.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
@@ -27,11 +30,13 @@ internal sealed class FailingRoutes(TimeProvider time)
     /// <summary>The tracked routes. Only lookups are allowed without <see cref="gate"/>.</summary>
     private readonly ConcurrentDictionary<(string Kind, string Name), History> histories = new();
 
+    private readonly Dictionary<string, int> countsByNamespace = [];
+
     private volatile int count;
     private long lastCleanupAt = time.GetTimestamp();
     private long? lastOverflowAt;
 
-    /// <summary>Whether no recent failure was dropped because of <see cref="MaxRoutes"/>.</summary>
+    /// <summary>Whether no recent failure was dropped because of a limit on tracked routes.</summary>
     public bool IsComplete
     {
         get
@@ -49,8 +54,8 @@ internal sealed class FailingRoutes(TimeProvider time)
         lock (gate)
         {
             history.Add(isFailure: false);
-            if (history.Failures == 0 && histories.TryRemove(KeyValuePair.Create((kind, name), history)))
-                count--;
+            if (history.Failures == 0)
+                Remove(KeyValuePair.Create((kind, name), history));
         }
     }
 
@@ -63,14 +68,12 @@ internal sealed class FailingRoutes(TimeProvider time)
             if (IsExpired(lastCleanupAt))
                 RemoveExpired();
             var history = histories.GetValueOrDefault((kind, name));
-            if (history is null && count == MaxRoutes)
+            if (history is null && !TryReserve(name))
             {
                 lastOverflowAt = time.GetTimestamp();
                 return;
             }
 
-            if (history is null)
-                count++;
             if (history is null || IsExpired(history.LastFailureAt))
             {
                 history = new History();
@@ -101,6 +104,8 @@ internal sealed class FailingRoutes(TimeProvider time)
         }
     }
 
+    private static string GetNamespace(string name) => name.Split('/')[0];
+
     private bool IsExpired(long timestamp) => time.GetElapsedTime(timestamp) >= Lifetime;
 
     private void RemoveExpired()
@@ -108,9 +113,31 @@ internal sealed class FailingRoutes(TimeProvider time)
         lastCleanupAt = time.GetTimestamp();
         foreach (var entry in histories)
         {
-            if (IsExpired(entry.Value.LastFailureAt) && histories.TryRemove(entry))
-                count--;
+            if (IsExpired(entry.Value.LastFailureAt))
+                Remove(entry);
         }
+    }
+
+    private bool TryReserve(string name)
+    {
+        var ns = GetNamespace(name);
+        var namespaceCount = countsByNamespace.GetValueOrDefault(ns);
+        if (count == MaxRoutes || namespaceCount == MaxRoutesPerNamespace)
+            return false;
+        countsByNamespace[ns] = namespaceCount + 1;
+        count++;
+        return true;
+    }
+
+    private void Remove(KeyValuePair<(string Kind, string Name), History> entry)
+    {
+        if (!histories.TryRemove(entry))
+            return;
+        count--;
+        var ns = GetNamespace(entry.Key.Name);
+        countsByNamespace[ns]--;
+        if (countsByNamespace[ns] == 0)
+            countsByNamespace.Remove(ns);
     }
 
     private sealed class History

@@ -40,11 +40,30 @@ public sealed class FailingRoutesTests
         var time = new ManualTime();
         var routes = new FailingRoutes(time);
         for (var i = 0; i <= FailingRoutes.MaxRoutes; i++)
-            routes.RecordFailure("HTTPRoute", $"a/{i}", Failure.InvalidBackend);
+            routes.RecordFailure("HTTPRoute", $"{i}/www", Failure.InvalidBackend);
         Assert.False(routes.IsComplete);
         time.Advance(FailingRoutes.Lifetime);
         routes.RecordFailure("HTTPRoute", "b/www", Failure.InvalidBackend);
         Assert.True(routes.IsComplete);
+    }
+
+    [Fact]
+    public void One_namespace_cannot_fill_the_table()
+    {
+        var routes = new FailingRoutes(new ManualTime());
+        for (var i = 0; i < FailingRoutes.MaxRoutes; i++)
+            routes.RecordFailure("HTTPRoute", $"a/{i}", Failure.InvalidBackend);
+        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+            routes.RecordFailure("HTTPRoute", "b/www", Failure.InvalidBackend);
+        Assert.Equal("HTTPRoute/b/www", Assert.Single(routes.Find()).Route);
+        Assert.False(routes.IsComplete);
+
+        // A route that recovers makes room for another route of its namespace.
+        for (var i = 0; i < FailingRoutes.HistoryLength; i++)
+            routes.RecordSuccess("HTTPRoute", "a/0");
+        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+            routes.RecordFailure("HTTPRoute", "a/www", Failure.InvalidBackend);
+        Assert.Equal(2, routes.Find().Count);
     }
 
     [Theory]
@@ -53,7 +72,6 @@ public sealed class FailingRoutesTests
     public async Task Real_traffic_starts_and_ends_the_report(PortProtocol? streamProtocol)
     {
         await using var rig = new UpstreamRig(UpstreamProtocol.Http1) { StreamProtocol = streamProtocol };
-        rig.Client.DefaultRequestHeaders.ConnectionClose = true;
         await rig.SetEndpointsAsync();
         await SendUntilAsync(rig, reportedRoutes: 1);
         await rig.ServeAsync(connection => connection.RespondAsync("alive"));
@@ -64,7 +82,10 @@ public sealed class FailingRoutesTests
         $"{reportedRoutes} routes are reported", UpstreamRig.WaitTimeout,
         async _ =>
         {
-            await Record.ExceptionAsync(rig.GetStringAsync);
+            // A TCPRoute counts connections, so each request needs a new one.
+            using var client = rig.CreateClient();
+            await Record.ExceptionAsync(
+                () => client.GetStringAsync(new Uri("/", UriKind.Relative), TestContext.Current.CancellationToken));
             return rig.Statistics.FailingRoutes.Find().Count;
         },
         count => count == reportedRoutes, TestContext.Current.CancellationToken);

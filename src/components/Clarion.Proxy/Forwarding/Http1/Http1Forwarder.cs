@@ -86,6 +86,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 && ProtocolUpgrade.IsExtendedConnect(context))
                 throw new IOException($"The endpoint responded to an upgrade request with status {statusLine.Status}.");
             var framing = ResponseFraming.CopyHeaders(context, connection, statusLine);
+            attempt.Exchange.HasEndpointResponse = true;
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
             hasResponseBody = framing.Length != 0;
