@@ -16,6 +16,18 @@ metadata: {name: defaults, namespace: clarion-gateway}
 spec: {sourceRanges: {allow: [0.0.0.0/0]}}
 """
 
+SECOND_CLASS = """
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: internal}
+spec: {controllerName: clarion-lb.dev/gateway}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: internal}
+spec: {gatewayClassName: internal, listeners: [{name: http, port: 80, protocol: HTTP}]}
+"""
+
 
 class InstallationTests(LifecycleTestCase):
     def setUp(self):
@@ -43,7 +55,8 @@ class InstallationTests(LifecycleTestCase):
         eventually(lambda: self.assertEqual(len(pods), len(self.list_pods())))
         self.assertEqual(addresses, self.wait_for_sites())
 
-        kubectl("apply", "--filename=-", input=POLICY)
+        self.create_objects_of_a_user()
+        self.assert_helm_test_fails_without_proxies()
         self.follow("uninstall.md#uninstall-with-helm")
         self.finish_uninstallation()
 
@@ -59,7 +72,7 @@ class InstallationTests(LifecycleTestCase):
         self.assertEqual(pods, self.list_pods())
         self.assertEqual(addresses, self.wait_for_sites())
 
-        kubectl("apply", "--filename=-", input=POLICY)
+        self.create_objects_of_a_user()
         self.follow("uninstall.md#uninstall-the-manifests")
         self.finish_uninstallation()
 
@@ -93,6 +106,21 @@ class InstallationTests(LifecycleTestCase):
         self.apply("gateway.yaml")
         return self.wait_for_sites()
 
+    def create_objects_of_a_user(self):
+        kubectl("apply", "--filename=-", input=POLICY)
+        kubectl("apply", "--filename=-", input=SECOND_CLASS)
+        eventually(lambda: self.assertRegex(
+            kubectl("get", "gateway/internal", "--output=jsonpath={.status.addresses}"), POOL_ADDRESS))
+
+    def assert_helm_test_fails_without_proxies(self):
+        kubectl("patch", "-n", "clarion-gateway", "daemonset/gateway-proxy",
+                "--patch", "spec: {template: {spec: {nodeSelector: {no-such-label: x}}}}")
+        eventually(lambda: self.assertEqual(
+            "", kubectl("get", "-n", "clarion-gateway", "pods", "--selector=component=gateway-proxy")))
+        with self.assertRaises(system.ClusterError):
+            self.run_as_administrator("helm test clarion -n metallb-system")
+        self.assertIn("0 of 0 proxies ready", kubectl("logs", "-n", "metallb-system", "clarion-status"))
+
     def finish_uninstallation(self):
         self.create_objects_of_another_controller()
         foreign_objects = kubectl("get", *FOREIGN_OBJECTS, "--output=yaml")
@@ -107,6 +135,8 @@ class InstallationTests(LifecycleTestCase):
         resources.remove("customresourcedefinitions.apiextensions.k8s.io")
         resources.remove("namespaces")
         self.assertEqual("", kubectl("get", "--all-namespaces", ",".join(resources), "--selector=app=metallb"))
+        self.assertEqual("", kubectl("get", "--all-namespaces", ",".join(resources), "--selector=component=status"))
+        self.assertEqual("", kubectl("get", "services", "--selector=gateway.networking.k8s.io/gateway-name"))
         self.assertEqual(foreign_objects, kubectl("get", *FOREIGN_OBJECTS, "--output=yaml"))
         kubectl("get", "-n", "metallb-system", "ipaddresspool/lan")
         kubectl("get", "-n", "clarion-gateway", "trafficpolicy/defaults")

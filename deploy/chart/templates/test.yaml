@@ -1,26 +1,100 @@
+{{- /* The account and its permissions exist only while the test runs. The pod remains, so that its log can be read. */}}
+{{- define "clarion.testMetadata" -}}
+labels: {app: metallb, component: status}
+annotations:
+  helm.sh/hook: test
+  helm.sh/hook-weight: "-1"
+  helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+{{- end }}
 # `helm test` runs `clarion status` and fails if it finds a problem. Add --logs to see the problem.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: clarion-status
+  namespace: {{ toYaml .Release.Namespace }}
+  {{- include "clarion.testMetadata" . | nindent 2 }}
+---
+# The rules do not depend on the values, because Ingresses and Gateways remain after their proxies are removed.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: metallb-system:status
+  {{- include "clarion.testMetadata" . | nindent 2 }}
+rules:
+  # A Role cannot grant access to the proxies' pods, because their namespace may not exist.
+  - apiGroups: [""]
+    resources: [events, namespaces, nodes, pods, services]
+    verbs: [list]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingressclasses, ingresses]
+    verbs: [list]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources:
+      - backendtlspolicies
+      - gatewayclasses
+      - gateways
+      - grpcroutes
+      - httproutes
+      - listenersets
+      - referencegrants
+      - tcproutes
+      - tlsroutes
+      - udproutes
+    verbs: [list]
+  - apiGroups: [clarion-lb.dev]
+    resources: [hostownerships, trafficpolicies]
+    verbs: [list]
+  - apiGroups: [cilium.io]
+    resources: [ciliumloadbalancerippools]
+    verbs: [list]
+  # Check whether the controller can reserve the virtual IP of the API server. A review stores nothing.
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: metallb-system:status
+  {{- include "clarion.testMetadata" . | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "metallb-system:status"}
+subjects:
+  - {kind: ServiceAccount, name: clarion-status, namespace: {{ toYaml .Release.Namespace }}}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: clarion-status
   namespace: {{ toYaml .Release.Namespace }}
-  labels: {app: metallb}
-  annotations: {helm.sh/hook: test, helm.sh/hook-weight: "-1", helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded"}
+  {{- include "clarion.testMetadata" . | nindent 2 }}
 rules:
   - apiGroups: [metallb.io]
-    resources: [servicel2statuses]
+    resources: [bfdprofiles, bgpadvertisements, bgppeers, communities, ipaddresspools, l2advertisements, servicel2statuses]
     verbs: [list]
+  - apiGroups: [clarion-lb.dev]
+    resources: [speakerreports]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [config]
+    verbs: [get]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [clarion-controller]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: clarion-status
   namespace: {{ toYaml .Release.Namespace }}
-  labels: {app: metallb}
-  annotations: {helm.sh/hook: test, helm.sh/hook-weight: "-1", helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded"}
+  {{- include "clarion.testMetadata" . | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: clarion-status}
 subjects:
-  - {kind: ServiceAccount, name: controller, namespace: {{ toYaml .Release.Namespace }}}
+  - {kind: ServiceAccount, name: clarion-status, namespace: {{ toYaml .Release.Namespace }}}
 ---
 apiVersion: v1
 kind: Pod
@@ -33,8 +107,7 @@ metadata:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
-  # The controller's account has all other read permissions that `clarion status` needs.
-  serviceAccountName: controller
+  serviceAccountName: clarion-status
   restartPolicy: Never
   # The pod must run even if the controller cannot be scheduled, so that it can report the cause.
   {{- include "clarion.pod" (list . "" (omit .Values.controller "nodeSelector" "affinity")) | nindent 2 }}

@@ -2,6 +2,7 @@ using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
+using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Deploy;
 
@@ -85,6 +86,8 @@ public sealed class DeployServer : IAsyncLifetime
 
     /// <summary>Returns the minor version of the API server, such as 34 for Kubernetes 1.34.</summary>
     public Task<int> GetMinorVersionAsync() => ApiServer.GetMinorVersionAsync(TestContext.Current.CancellationToken);
+
+    internal TemporaryKubeconfig CreateKubeconfig(string token) => TemporaryKubeconfig.Create(ApiServer, token: token);
 
     private string Address => $"https://127.0.0.1:{ApiServer.Port}";
 

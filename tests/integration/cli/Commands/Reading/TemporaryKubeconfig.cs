@@ -8,13 +8,14 @@ internal sealed class TemporaryKubeconfig : IDisposable
     public string Path { get; } = System.IO.Path.GetTempFileName();
 
     /// <summary>
-    /// Creates a kubeconfig for a server. Optionally overrides the port, or uses a credential plugin instead of the
-    /// server's token.
+    /// Creates a kubeconfig for a server. Optionally overrides the port, or uses a credential plugin or another token
+    /// instead of the server's token.
     /// </summary>
-    public static TemporaryKubeconfig Create(TestServer server, int? port = null, string? plugin = null)
+    public static TemporaryKubeconfig Create(
+        TestServer server, int? port = null, string? plugin = null, string? token = null)
     {
         var user = plugin is null
-            ? $"\"token\": \"{server.Token}\""
+            ? $"\"token\": \"{token ?? server.Token}\""
             : $"\"exec\": {{\"apiVersion\": \"client.authentication.k8s.io/v1\", \"interactiveMode\": \"Never\", "
                 + $"\"command\": \"{plugin}\"}}";
         var file = new TemporaryKubeconfig();
