@@ -241,14 +241,15 @@ ingress:
   # Install the gateway controller, the proxies and an IngressClass. The Gateway API CRDs are not required.
   # To disable it again, set it to `false`. An upgrade that only omits the value fails.
   enabled: null
-  # Name of the IngressClass.
-  className: clarion
+  # Name of the IngressClass. If unset, it is `clarion`. An upgrade that only omits another name fails.
+  className: null
   # Make the class the cluster's default, which serves the Ingresses that name no class.
   defaultClass: false
   # The TLS Secret for hosts without a certificate, as `NAMESPACE/NAME`. Without it, their TLS handshakes fail.
   defaultCertificate: ""
   # The TrafficPolicy for all hosts of the class, as `NAMESPACE/NAME`. While it is missing, all requests are rejected.
-  defaultPolicy: ""
+  # To remove it again, set it to `""`. An upgrade that only omits the value fails.
+  defaultPolicy: null
   # The Services that the Ingresses of every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
   authServices: []
   # The hosts that you assign to namespaces, each as `HOST=OWNER` or `HOST=OWNER+GUEST`. Any other host belongs to the
@@ -262,7 +263,8 @@ ingress:
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.
-    enabled: false
+    # To disable it again, set it to `false`. An upgrade that only omits the value fails.
+    enabled: null
     # Write Clarion's IP to the status of those Ingresses. Disable this while ingress-nginx is still running.
     writeStatus: true
   # The load balancer Service of the class.

@@ -6,12 +6,12 @@
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:
-  name: {{ toYaml .Values.ingress.className }}
+  name: {{ .Values.ingress.className | default "clarion" | toYaml }}
   labels:
     app: metallb
   annotations:
     ingressclass.kubernetes.io/is-default-class: {{ .Values.ingress.defaultClass | quote }}
-    ingress.clarion-lb.dev/serve-nginx-class: {{ .Values.ingress.nginx.enabled | quote }}
+    ingress.clarion-lb.dev/serve-nginx-class: {{ .Values.ingress.nginx.enabled | default false | quote }}
     ingress.clarion-lb.dev/write-nginx-status: {{ .Values.ingress.nginx.writeStatus | quote }}
     ingress.clarion-lb.dev/external-traffic-policy: {{ .Values.ingress.service.externalTrafficPolicy }}
     {{- with .Values.ingress.defaultCertificate }}

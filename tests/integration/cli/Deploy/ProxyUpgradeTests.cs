@@ -3,7 +3,7 @@ using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;
 
-/// <summary>Checks on a real API server that a Helm upgrade removes the proxies only on request.</summary>
+/// <summary>Checks on a real API server that a Helm upgrade removes proxies and settings only on request.</summary>
 [NeedsApiServer]
 public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<DeployServer>
 {
@@ -29,10 +29,34 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         await UpgradeAsync("ingress.enabled=false");
         Assert.Equal("", await ListProxyObjectsAsync());
 
+        await AssertClassKeepsItsSettingsAsync();
+
         // Proxies that do not belong to the release do not block its upgrades.
         await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-ingress.yaml");
         await UpgradeAsync("controller.replicas=2");
         Assert.Equal("DaemonSet IngressClass", await ListProxyObjectsAsync());
+    }
+
+    /// <summary>Checks the settings of the classes, and then disables the proxies again.</summary>
+    private async Task AssertClassKeepsItsSettingsAsync()
+    {
+        const string Enabled = "ingress.enabled=true,gateway.enabled=true";
+        const string Name = "ingress.className=edge";
+        const string Policy = "ingress.defaultPolicy=auth/login";
+        const string Nginx = "ingress.nginx.enabled=true";
+        await UpgradeAsync($"{Enabled},{Name},{Policy},{Nginx}");
+        await server.RunKubectlAsync(
+            "patch", "gatewayclass/clarion", "--type=merge", "--patch=spec: {parametersRef: {name: login}}");
+
+        await AssertUpgradeFailsAsync($"{Enabled},{Policy},{Nginx}", "ingress.className is no longer set");
+        await AssertUpgradeFailsAsync($"{Enabled},{Name},{Nginx}", "ingress.defaultPolicy is no longer set");
+        await AssertUpgradeFailsAsync($"{Enabled},{Name},{Policy}", "ingress.nginx.enabled is no longer set");
+
+        await UpgradeAsync($"{Enabled},ingress.className=clarion,ingress.defaultPolicy=,ingress.nginx.enabled=false");
+        // The chart has no value for the parameters of its GatewayClass, so Helm does not change them.
+        Assert.Equal("login", await server.RunKubectlAsync(
+            "get", "gatewayclass/clarion", "-o", "jsonpath={.spec.parametersRef.name}"));
+        await UpgradeAsync("ingress.enabled=false,gateway.enabled=false");
     }
 
     private async Task AssertUpgradeFailsAsync(string values, string message)
