@@ -1,6 +1,7 @@
 # The documentation site. `./test --suite docs` builds it in artifacts/site.
 site_name: Clarion
 site_description: A load balancer for bare-metal Kubernetes clusters, with layer 2, BGP, Ingress and Gateway API support.
+site_url: https://clarion-lb.dev/
 repo_url: https://github.com/clarion-lb/clarion
 edit_uri: edit/main/docs/
 site_dir: artifacts/site
@@ -12,7 +13,7 @@ validation:
   unrecognized_links: warn
   anchors: warn
 
-# decisions/README.md links to the individual records.
+# architecture.md links to the list of decision records.
 not_in_nav: |
   /decisions/*.md
 
@@ -40,6 +41,9 @@ theme:
       toggle:
         icon: material/weather-sunny
         name: Switch to light mode
+
+hooks:
+  - build/release_commands.py
 
 extra_css:
   - stylesheets/extra.css
@@ -154,4 +158,3 @@ nav:
       - Style guide: style-guide.md
       - Security guarantees: security-guarantees.md
       - Failover invariants: invariants.md
-      - Design decisions: decisions/README.md

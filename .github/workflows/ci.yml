@@ -4,11 +4,10 @@ on:
   pull_request:
   push:
     branches: [main]
-  # The weekly run, manual runs and releases use ./test --all.
+  # The weekly run and manual runs use ./test --all.
   schedule:
     - cron: "17 3 * * 1"
   workflow_dispatch:
-  workflow_call:
 
 permissions:
   contents: read
@@ -22,7 +21,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     env:
-      RUN_ALL: ${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+      RUN_ALL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     steps:
       - uses: actions/checkout@v6
         with:

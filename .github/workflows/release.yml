@@ -8,65 +8,81 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    uses: ./.github/workflows/ci.yml
-
+  # This job runs third-party code in the tests, so it has no permission to publish or sign.
   build:
     runs-on: ubuntu-24.04
-    # Linking on the oldest supported distribution keeps the executables' glibc requirement low.
-    container: debian:12
-    timeout-minutes: 60
+    container:
+      # The image takes its libraries from this container, and Debian 13 has OpenSSL 3.5.
+      image: debian:13
+      # The tests create namespaces and run containers.
+      options: --privileged --init
+    timeout-minutes: 240
     steps:
-      - name: Install the build tools
+      - name: Install git and the security updates
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates curl git libicu72 \
-            gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
-          # The image takes its libraries from this container, so apply the security updates.
           apt-get upgrade --yes
-          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          apt-get install --yes --no-install-recommends ca-certificates curl git python3-pip xz-utils
+          git config --system --add safe.directory '*'
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v5
+      # ./test builds the Gateway API conformance suite from source.
+      - uses: actions/setup-go@v6
         with:
-          # The lock files require this exact version. Keep it equal to the one in build/sdk.sh.
-          dotnet-version: 10.0.401
-        env:
-          # A separate folder prevents a newer, preinstalled SDK from being selected.
-          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
-      - name: Build the release
-        run: build/release "${GITHUB_REF_NAME#v}"
+          go-version: stable
+          cache: false
+      - name: Build and test the release
+        run: |
+          tests/tools/packages release
+          build/release "${GITHUB_REF_NAME#v}" build test
       - uses: actions/upload-artifact@v6
         with:
           name: release
           path: artifacts/release
           if-no-files-found: error
+      # The docs suite has built the site.
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: artifacts/site
+          retention-days: 30
 
   publish:
-    needs: [test, build]
+    needs: build
     runs-on: ubuntu-24.04
-    timeout-minutes: 15
+    timeout-minutes: 30
     permissions:
       contents: write
       packages: write
-    env:
-      GH_TOKEN: ${{ github.token }}
-      GH_REPO: ${{ github.repository }}
+      id-token: write
     steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v7
         with:
           name: release
-      - name: Verify the checksums
-        run: sha256sum --check --strict SHA256SUMS
-      # The manifests refer to the image, so publish the image first.
-      - name: Push the image
+          path: artifacts/release
+      - uses: sigstore/cosign-installer@v4.0.0
+        with:
+          # Keep it equal to the version in tests/tools/install.
+          cosign-release: v3.0.4
+      - name: Publish the release
+        env:
+          GH_TOKEN: ${{ github.token }}
         run: |
-          version=${GITHUB_REF_NAME#v}
-          skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          skopeo copy --all "oci-archive:clarion-$version-image.tar" "docker://ghcr.io/clarion-lb/clarion:$version"
-      - name: Create the GitHub release
-        run: |
-          options=()
-          if [[ $GITHUB_REF_NAME == *-* ]]; then options=(--prerelease); fi
-          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md "${options[@]}" ./*
+          cosign login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          build/release "${GITHUB_REF_NAME#v}" push announce
+
+  site:
+    needs: publish
+    # The site describes the latest stable release.
+    if: ${{ !contains(github.ref_name, '-') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/deploy-pages@v4

@@ -83,8 +83,8 @@ class KubeadmTestCase(unittest.TestCase):
         self.nodes = [f"n{index}" for index in range(1, count + 1)]
         self.control_plane = []
         self.key = create_key()
-        self.executable = os.environ["CLARION_EXECUTABLE"]
-        self.archive = os.environ["CLARION_IMAGE"]
+        self.executable = os.environ.get("CLARION_EXECUTABLE")
+        self.archive = os.environ.get("CLARION_IMAGE")
 
     def prepare(self, name):
         home = kubeadm.get_home(name)

@@ -49,10 +49,15 @@ class LifecycleTestCase(KubeadmTestCase):
 
     def run_as_administrator(self, script):
         """Runs a script on the client host, in the build's folder. If it fails, the error has all of its output."""
-        path = f"{self.build.folder}:{kubeadm.TOOLS}:{layout.TOOLS}:{os.environ['PATH']}"
-        system.run(*system.enter_host("client"), "env", f"--chdir={self.build.folder}", f"PATH={path}",
-                   f"HOME={layout.STATE}", f"KUBECONFIG={kubeadm.find_admin_kubeconfig()}",
-                   "timeout", COMMAND_TIMEOUT_SECONDS, "bash", "-e", "-o", "pipefail", "-c", f"exec >&2\n{script}")
+        kubeconfig = kubeadm.find_admin_kubeconfig()
+        self.run_on_client(self.build.folder, f"exec >&2\nexport KUBECONFIG={kubeconfig} PATH=$PWD:$PATH\n{script}")
+
+    def run_on_client(self, folder, script):
+        """Runs a script on the client host with the test tools, and returns its standard output."""
+        path = f"{kubeadm.TOOLS}:{layout.TOOLS}:{os.environ['PATH']}"
+        return system.run(*system.enter_host("client"), "env", f"--chdir={folder}", f"PATH={path}",
+                          f"HOME={layout.STATE}", "timeout", COMMAND_TIMEOUT_SECONDS,
+                          "bash", "-e", "-o", "pipefail", "-c", script)
 
     def apply(self, name):
         kubectl("apply", "--filename", FOLDER / name)

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Release;
 
@@ -9,11 +10,24 @@ public sealed partial class ReleaseTests : IDisposable
 {
     private const string RepositoryUrl = "https://github.com/clarion-lb/clarion";
 
-    /// <summary>The timeout allows for two Native AOT builds on a busy machine.</summary>
-    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(30);
+    /// <summary>The timeout allows for a complete build of the release on a busy machine.</summary>
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(60);
 
     private static readonly string Version = Installation.Version;
     private static readonly string ReleaseFolder = Path.Combine(LabFolder.Repository, "artifacts/release");
+
+    private static readonly string RenderChart =
+        $"{TestTools.Find("helm")} template clarion {ReleaseFolder}/clarion-{Version}.tgz -n metallb-system";
+
+    /// <summary>The output of file(1) for the executable of each platform, as a regular expression.</summary>
+    private static readonly OrderedDictionary<string, string> FileTypes = new()
+    {
+        ["linux/amd64"] = "ELF .*x86-64",
+        ["linux/arm64"] = "ELF .*aarch64",
+        ["darwin/amd64"] = "Mach-O .*x86_64",
+        ["darwin/arm64"] = "Mach-O .*arm64",
+        ["windows/amd64"] = @"PE32\+ .*x86-64",
+    };
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-release-").FullName;
 
@@ -24,10 +38,11 @@ public sealed partial class ReleaseTests : IDisposable
     {
         string[] files =
         [
-            $"clarion-{Version}-image.tar",
-            $"clarion-{Version}-linux-amd64.cdx.json", $"clarion-{Version}-linux-amd64.tar.gz",
-            $"clarion-{Version}-linux-arm64.cdx.json", $"clarion-{Version}-linux-arm64.tar.gz",
-            $"clarion-{Version}.tgz", "clarion-gateway.yaml", "clarion-native.yaml", "clarion.yaml",
+            $"clarion-{Version}-image.tar", $"clarion-{Version}.tgz", "clarion-crds.yaml",
+            "clarion-darwin-amd64.tar.gz", "clarion-darwin-arm64.tar.gz", "clarion-gateway.yaml", "clarion-ingress.yaml",
+            "clarion-linux-amd64.cdx.json", "clarion-linux-amd64.tar.gz",
+            "clarion-linux-arm64.cdx.json", "clarion-linux-arm64.tar.gz",
+            "clarion-native.yaml", "clarion-vip-rbac.yaml", "clarion-windows-amd64.tar.gz", "clarion.yaml",
             "krew.yaml", "kustomization.yaml", "namespace.yaml", "notes.md",
         ];
         Assert.Equal([.. files, "SHA256SUMS"], Directory.GetFiles(ReleaseFolder).Select(Path.GetFileName)
@@ -38,28 +53,66 @@ public sealed partial class ReleaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Packaged_chart_matches_the_chart_in_the_checkout() =>
-        await RunScriptAsync(
-            $"tar -xzf {ReleaseFolder}/clarion-{Version}.tgz && diff -r clarion {LabFolder.Repository}/deploy/chart");
+    public async Task Manifests_and_chart_pin_the_image_and_otherwise_match_the_checkout()
+    {
+        var digest = await RunScriptAsync(
+            $"skopeo inspect --raw oci-archive:{Installation.ImageArchive} | sha256sum | cut -d ' ' -f 1");
+        var images = await RunScriptAsync($$"""
+            tar -xzf {{ReleaseFolder}}/clarion-{{Version}}.tgz
+            diff -r --exclude Chart.yaml clarion {{LabFolder.Repository}}/deploy/chart
+            for manifest in {{LabFolder.Repository}}/deploy/manifests/*.yaml; do
+                sed 's/@sha256:{{digest}}$//' {{ReleaseFolder}}/${manifest##*/} | diff - $manifest
+            done
+            { {{RenderChart}} --set ingress.enabled=true; cat {{ReleaseFolder}}/*.yaml; } | grep -o 'image: ghcr.*' | sort -u
+            """);
+
+        Assert.Equal($"image: ghcr.io/clarion-lb/clarion:{Version}@sha256:{digest}", images);
+    }
+
+    [Theory]
+    [InlineData("image.tag=custom")]
+    [InlineData("image.repository=registry.example/clarion")]
+    public async Task Chart_does_not_pin_another_image(string value) => Assert.DoesNotContain(
+        "@sha256:", await RunScriptAsync($"{RenderChart} --set {value}"), StringComparison.Ordinal);
 
     [Fact]
-    public async Task Krew_archives_contain_the_executable_from_the_image_and_the_license()
+    public async Task Krew_archives_contain_an_executable_for_their_platform_and_the_license()
     {
         var checksums = await File.ReadAllLinesAsync($"{ReleaseFolder}/SHA256SUMS", Cancellation);
         var sources = KrewSource().Matches(await File.ReadAllTextAsync($"{ReleaseFolder}/krew.yaml", Cancellation));
-        Assert.Equal(["amd64", "arm64"], sources.Select(source => source.Groups["arch"].Value));
+        Assert.Equal(FileTypes.Keys, sources.Select(source => $"{source.Groups["os"]}/{source.Groups["arch"]}"));
         using var image = await ImageArchive.OpenAsync(Cancellation);
         foreach (var source in sources.Select(match => match.Groups))
         {
             Assert.Equal($"{RepositoryUrl}/releases/download/v{Version}", source["folder"].Value);
             Assert.Contains($"{source["sum"]}  {source["file"]}", checksums);
-            var imageRoot = await image.UnpackAsync($"linux/{source["arch"]}", Cancellation);
-            await RunScriptAsync($"""
-                mkdir {source["arch"]} && cd {source["arch"]} && tar -xzf {ReleaseFolder}/{source["file"]}
-                cmp {source["bin"]} {imageRoot}/usr/bin/clarion && [ -x {source["bin"]} ]
+            var platform = $"{source["os"]}/{source["arch"]}";
+            var fileType = await RunScriptAsync($"""
+                mkdir -p {platform} && cd {platform} && tar -xzf {ReleaseFolder}/{source["file"]}
                 cmp licenses/clarion/LICENSE {LabFolder.Repository}/LICENSE
+                [ -x {source["bin"]} ]
+                file {source["bin"]}
                 """);
+            Assert.Matches(FileTypes[platform], fileType);
+            if (source["os"].Value == "linux")
+            {
+                var imageRoot = await image.UnpackAsync(platform, Cancellation);
+                await RunScriptAsync($"cmp {platform}/{source["bin"]} {imageRoot}/usr/bin/clarion");
+            }
         }
+    }
+
+    [Theory]
+    [InlineData("amd64")]
+    [InlineData("arm64")]
+    public async Task Linux_executable_requires_the_documented_glibc_version(string architecture)
+    {
+        var newest = await RunScriptAsync($"""
+            tar -xzf {ReleaseFolder}/clarion-linux-{architecture}.tar.gz clarion
+            readelf --version-info clarion | grep -o 'GLIBC_[^ ]*' | sort --version-sort | tail -n 1
+            """);
+
+        Assert.Equal("GLIBC_2.34", newest);
     }
 
     [Fact]
@@ -110,6 +163,7 @@ public sealed partial class ReleaseTests : IDisposable
         (Command.Bash($"set -e\n{script}") with { WorkingDirectory = folder, TimeLimit = BuildTimeout })
         .RunOrThrowAsync(Cancellation);
 
-    [GeneratedRegex(@"arch: (?<arch>\S+)\s+uri: (?<folder>\S+)/(?<file>\S+)\s+sha256: (?<sum>\S+)\s+bin: (?<bin>\S+)")]
+    [GeneratedRegex(@"os: (?<os>\S+)\s+arch: (?<arch>\S+)\s+uri: (?<folder>\S+)/(?<file>\S+)\s+"
+        + @"sha256: (?<sum>\S+)\s+bin: (?<bin>\S+)")]
     private static partial Regex KrewSource();
 }

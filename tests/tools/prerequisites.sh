@@ -70,7 +70,7 @@ find_obstacle() {
         echo "The fault matrix does not run on an external cluster. Unset CLARION_KUBECONFIG."
     elif [ "$1" = e2e ] && uses_external_cluster; then
         return
-    elif [[ $1 =~ ^(network|browser|e2e|faults|comparison|kubeadm)$ ]] && [ "$EUID" != 0 ]; then
+    elif [[ $1 =~ ^(network|browser|e2e|faults|comparison|kubeadm|release)$ ]] && [ "$EUID" != 0 ]; then
         echo "The suite needs root. Run it with sudo."
     elif [ "$1" = kernel ] && ! can_run_guest; then
         echo "The kernel suite needs an x86-64 machine that runs Debian."
@@ -89,7 +89,7 @@ find_missing_prerequisite() {
         echo "Packages are missing. On Debian or Ubuntu, run: sudo tests/tools/packages ${groups[*]}"
     elif [[ $1 =~ ^(e2e|faults|comparison)$ ]] && [ ! -e "$CLARION_TOOLS/kubelet" ] && ! uses_external_cluster; then
         echo "The Kubernetes binaries are missing. Put micromamba on the PATH and run tests/tools/install."
-    elif [ "$1" = kubeadm ] && [ ! -e "$CLARION_TOOLS/kubeadm/kubeadm" ]; then
+    elif [[ $1 =~ ^(kubeadm|release)$ ]] && [ ! -e "$CLARION_TOOLS/kubeadm/kubeadm" ]; then
         echo "kubeadm is missing. Put micromamba on the PATH and run tests/tools/install tests/kubeadm."
     elif [ "$1" = comparison ] && ! has_metallb; then
         echo "MetalLB is missing. Run tests/tools/install tests/comparison with access to quay.io and github.com."

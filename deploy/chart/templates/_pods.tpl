@@ -47,7 +47,10 @@ securityContext:
 {{- define "clarion.container" -}}
 {{- $root := index . 0 }}{{ $values := index . 1 }}
 {{- with $root.Values.image -}}
-image: {{ .repository }}:{{ .tag | default $root.Chart.AppVersion }}
+{{- $image := printf "%s:%s" .repository (.tag | default $root.Chart.AppVersion | toString) -}}
+{{- /* build/release adds the annotation. The digest applies only if the values select the released image. */ -}}
+{{- $released := index $root.Chart.Annotations "clarion-lb.dev/image" | default "" -}}
+image: {{ hasPrefix (print $image "@") $released | ternary $released $image }}
 {{- with .pullPolicy }}
 imagePullPolicy: {{ . }}
 {{- end }}

@@ -1,0 +1,21 @@
+"""Makes the commands on the documentation site use the released chart and manifests, so that they need no clone.
+
+The Markdown files use the paths in the repository, which work for every commit. The site is published only with a
+release. MkDocs loads this file as a hook, and the release suite runs the converted commands.
+"""
+import re
+from pathlib import Path
+
+CHART_FILE = Path(__file__).resolve().parents[1] / "deploy/chart/Chart.yaml"
+VERSION = re.search(r"^version: (.+)$", CHART_FILE.read_text(), re.MULTILINE)[1]
+CHART = f"oci://ghcr.io/clarion-lb/charts/clarion --version {VERSION}"
+DOWNLOADS = f"https://github.com/clarion-lb/clarion/releases/download/v{VERSION}"
+
+
+def convert(text):
+    text = re.sub(r"(helm (?:install|upgrade|template) \w+) deploy/chart(?= )", rf"\1 {CHART}", text)
+    return re.sub(r"-f deploy/(?:manifests|chart)/([\w-]+\.yaml)", rf"-f {DOWNLOADS}/\1", text)
+
+
+def on_page_markdown(markdown, **_):
+    return convert(markdown)
