@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Clarion.Vip;
 
 namespace Clarion.Commands;
@@ -49,6 +50,10 @@ internal sealed class VipStatusCommand : DocumentedCommand
         try
         {
             return (VipReport.Parse(await client.GetByteArrayAsync(url, cancellationToken)), "unexpected response");
+        }
+        catch (JsonException exception)
+        {
+            return (null, $"unexpected response: {exception.Message.TrimEnd('.')}");
         }
         catch (HttpRequestException exception)
         {

@@ -35,4 +35,9 @@ internal static partial class Log
         "Cannot reset the connections to {Address} ({Errno}), so idle clients notice the move late. Use a kernel with "
         + "CONFIG_INET_DIAG_DESTROY")]
     public static partial void ResetFailed(ILogger logger, IpAddress address, Errno errno);
+
+    [LoggerMessage(1709, LogLevel.Warning,
+        "Cannot broadcast hello messages over UDP on {Interface} ({Errno}). Check that the interface is up and has "
+        + "its address, and that the firewall allows UDP port {Port}")]
+    public static partial void HelloFailed(ILogger logger, string @interface, Errno errno, ushort port);
 }

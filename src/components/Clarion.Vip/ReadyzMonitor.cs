@@ -136,9 +136,10 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
     {
         if (options.RequiredPorts.IsEmpty)
             return null;
-        var errno = TcpSocketTable.ReadListeningPorts(out var ports);
-        return errno == Errno.None
-            ? options.RequiredPorts.Except(ports).Select(port => $"required port {port} is closed").FirstOrDefault()
-            : $"cannot list the listening ports: {errno}";
+        var errno = TcpSocketTable.ReadListeningPorts(options.Addresses, out var ports);
+        if (errno != Errno.None)
+            return $"cannot list the listening ports: {errno}";
+        return options.RequiredPorts.Except(ports)
+            .Select(port => $"required port {port} is not open on all addresses or on the VIP").FirstOrDefault();
     }
 }

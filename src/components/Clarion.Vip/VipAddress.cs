@@ -18,7 +18,9 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     private static readonly TimeSpan ProbationPeriod = TimeSpan.FromSeconds(3);
 
     private Instant? freeSince;
-    private Instant renewAt;
+
+    /// <summary>When to renew the address, or null unless this agent has added it.</summary>
+    private Instant? renewAt;
     private TimeSpan appliedLifetime;
     private Instant localCheckAt;
 
@@ -31,7 +33,10 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     /// <summary>The interface to which another program has added the address, or null.</summary>
     public string? ConflictingInterface { get; private set; }
 
-    /// <summary>Whether this node must wait for another program. A tenant's Service must not cause that.</summary>
+    /// <summary>
+    /// Whether this node cannot take the address because another program has added it. kube-proxy's interface does not
+    /// count, because any tenant could then block the VIP with a Service.
+    /// </summary>
     public bool IsBlocked => !IsHeld && ConflictingInterface is not (null or IpvsInterface);
 
     /// <summary>Checks whether another program has added the address to this node, which ARP cannot show.</summary>
@@ -67,7 +72,7 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
         if (IsHeld && now < renewAt && lifetime == appliedLifetime)
             return;
         ThrowIfFailed(LoopbackAddresses.Set(address, lifetime));
-        if (renewAt == Instant.Zero)
+        if (renewAt is null)
             Log.Took(logger, address, explanation);
         IsHeld = true;
         appliedLifetime = lifetime;
@@ -88,7 +93,7 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
         // Local clients can reconnect until the address is removed.
         ResetConnections();
         IsHeld = false;
-        renewAt = Instant.Zero;
+        renewAt = null;
         Log.Released(logger, address, explanation);
     }
 

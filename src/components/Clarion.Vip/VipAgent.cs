@@ -24,12 +24,6 @@ public sealed class VipAgent
     private static readonly IpAddress AllHostsV4 = IpAddress.ParseOrThrow("255.255.255.255");
     private static readonly IpAddress AllHostsV6 = IpAddress.ParseOrThrow("ff02::1");
 
-    private static readonly Layer2Options AnnouncerOptions = new()
-    {
-        LogsConflicts = false,
-        Cluster = new ConflictContext { ProbeInterval = TimeSpan.FromSeconds(10) },
-    };
-
     private readonly VipOptions options;
     private readonly InterfaceSubnet local;
     private readonly TimeProvider time;
@@ -47,6 +41,7 @@ public sealed class VipAgent
     private readonly ConcurrentQueue<MembershipInput> inputs = new();
     private VipNodeSnapshot? sharedSnapshot;
     private bool hasCarrier = true;
+    private Errno lastHelloError;
 
     /// <summary>
     /// When the permission to announce expires. After a pause, the announcer may run before this agent has released
@@ -65,7 +60,7 @@ public sealed class VipAgent
         loop = new SocketLoop("vip", time);
         links = new LinkMonitor(time, loggers.CreateLogger<LinkMonitor>());
         announcer = new Layer2Announcer(
-            links, AnnouncerOptions, time, loggers.CreateLogger<Layer2Announcer>(), _ => loop.Signal())
+            links, CreateAnnouncerOptions(), time, loggers.CreateLogger<Layer2Announcer>(), _ => loop.Signal())
         {
             IsMuted = () => Instant.Now(time).Nanoseconds >= Volatile.Read(ref announceUntilNanoseconds),
         };
@@ -79,7 +74,7 @@ public sealed class VipAgent
         var settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
             + $"--gossip-port {options.GossipPort}";
         var endpoint = new GossipEndpoint(local.Address, options.GossipPort);
-        protocol = new VipProtocol(endpoint, seed, holder.IsHolding, settings);
+        protocol = new VipProtocol(endpoint, seed, holder.IsHolding, settings) { Checks = DescribeChecks() };
     }
 
     /// <summary>Checks the options against this node, without changing anything on it.</summary>
@@ -88,9 +83,11 @@ public sealed class VipAgent
         [NotNullWhen(false)] out string? error)
     {
         InterfaceSubnet local = default;
+        var tableError = VipPreflight.ReadAddresses(out var table);
         error = VipKeyFile.Read(options, out var keys)
-            ?? VipPreflight.FindInterface(options.Addresses, out local)
-            ?? VipPreflight.CheckLoopback(options.Addresses[^1])
+            ?? tableError
+            ?? VipPreflight.FindInterface(table, options.Addresses, out local)
+            ?? VipPreflight.CheckLoopback(table, options.Addresses[^1])
             ?? VipPreflight.CheckPermissionsAndPort(local.Address.Family, options.GossipPort)
             ?? VipPreflight.CheckStatusPort(options.StatusPort);
         agent = error is null ? new VipAgent(options, local, keys, time, loggers) : null;
@@ -127,6 +124,24 @@ public sealed class VipAgent
         }
     }
 
+    /// <summary>Configures conflict detection.</summary>
+    /// <remarks>
+    /// With <c>--ignore-conflicts</c>, a reply from a gateway counts as proxy ARP. The gateways are therefore passed as
+    /// nodes, which conflict detection recognizes by their addresses and does not wait for.
+    /// </remarks>
+    private Layer2Options CreateAnnouncerOptions() => new()
+    {
+        LogsConflicts = false,
+        Cluster = new ConflictContext
+        {
+            ProbeInterval = TimeSpan.FromSeconds(10),
+            GetOtherNodeIps = () => options.IgnoresConflicts ? ReadGateways() : [],
+        },
+    };
+
+    private IEnumerable<IpAddress> ReadGateways() => DefaultGateway.ReadAll()
+        .Where(gateway => gateway.Interface == local.Interface).Select(gateway => gateway.Address);
+
     /// <summary>Stops the ARP and NDP replies while the agent's thread hangs, because its address expires.</summary>
     private async Task RunWatchdogAsync(CancellationToken cancellationToken)
     {
@@ -136,6 +151,13 @@ public sealed class VipAgent
             if (Instant.Now(time) - loop.LastIteration >= VipOwnership.AddressLifetime)
                 holder.Silence();
         }
+    }
+
+    private string DescribeChecks()
+    {
+        var words = options.RequiredPorts.Distinct().Order().Select(port => $"--require-port {port}");
+        var flag = options.IgnoresConflicts ? "--ignore-conflicts" : "--ignore-conflicts=false";
+        return string.Join(' ', words.Prepend(flag));
     }
 
     private void Run(SocketPoller poller, CancellationToken cancellationToken)
@@ -150,6 +172,7 @@ public sealed class VipAgent
         };
         inputs.Enqueue(new MembershipInput.ServedInterfacesChanged(
             local.Address, [new ServedInterface(local.Interface, HasNodeAddress: true)]));
+        string? failure = null;
         try
         {
             do
@@ -159,9 +182,15 @@ public sealed class VipAgent
             }
             while (!cancellationToken.IsCancellationRequested);
         }
+        catch (Exception exception) when (!nodeReader.Current.IsRenumbered)
+        {
+            // A renumbered node returns under another name, so its old name leaves without a problem.
+            failure = exception.Message;
+            throw;
+        }
         finally
         {
-            protocol.Leave();
+            protocol.Leave(failure);
             holder.Apply(protocol.Ownership, protocol.AddressLifetime, Instant.Now(time));
             SendHellos(gossip);
         }
@@ -251,16 +280,25 @@ public sealed class VipAgent
         foreach (var hello in protocol.Hellos.Items)
         {
             gossip.Broadcast(hello, local.Interface);
-
-            // This fails while the interface or its address is missing, which is reported as a problem.
-            if (!DatagramSocket.TryOpen(local.Address, port: 0, maxHops: null, local.Interface, out var opened, out _))
-                continue;
-            using var socket = opened!;
-            socket.EnableBroadcast();
-            var allHosts = local.Address.Family == IpFamily.IPv4 ? AllHostsV4 : AllHostsV6;
-            _ = socket.TrySend(gossip.Encrypt(hello), allHosts, options.GossipPort);
+            var errno = BroadcastDatagram(gossip.Encrypt(hello));
+            if (errno != Errno.None && errno != lastHelloError)
+                Log.HelloFailed(logger, local.Interface, errno, options.GossipPort);
+            lastHelloError = errno;
         }
 
         protocol.Hellos.Clear();
+    }
+
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    private Errno BroadcastDatagram(ReadOnlySpan<byte> datagram)
+    {
+        var isOpen = DatagramSocket.TryOpen(
+            local.Address, port: 0, maxHops: null, local.Interface, out var opened, out var failure);
+        if (!isOpen)
+            return failure.Errno;
+        using var socket = opened!;
+        socket.EnableBroadcast();
+        var allHosts = local.Address.Family == IpFamily.IPv4 ? AllHostsV4 : AllHostsV6;
+        return socket.TrySend(datagram, allHosts, options.GossipPort) ? Errno.None : socket.LastSendError;
     }
 }

@@ -36,13 +36,15 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             }
 
             var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
-            if (options.IgnoresConflicts || outcome?.Conflicts is not [var conflict, ..])
+
+            // The only "nodes" that the announcer knows are the gateways that --ignore-conflicts accepts as proxies.
+            if (outcome?.Conflicts is not [{ IsNode: false } conflict, ..])
                 continue;
             var problem = item.IsHeld
                 ? $"Another host ({conflict.Mac}) also uses {item.Address}, so clients may reach either host."
                 : $"Waiting for {item.Address}, which another host ({conflict.Mac}) is using.";
-            yield return $"{problem} Remove it from that host, or give its agent the same key. If the reply comes "
-                + "from proxy ARP, use --ignore-conflicts.";
+            var hint = options.IgnoresConflicts ? "" : " If the reply comes from proxy ARP, use --ignore-conflicts.";
+            yield return $"{problem} Remove it from that host, or give its agent the same key.{hint}";
         }
     }
 
@@ -68,7 +70,8 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             }
 
             // The announcer probes a new address first. The kernel must not reply for it before that has succeeded.
-            var isNew = !ownership.Status.IsInService && !options.IgnoresConflicts && !item.IsHeld;
+            var waitsForOtherHosts = ownership.IsProbing || !(ownership.Status.IsInService || options.IgnoresConflicts);
+            var isNew = waitsForOtherHosts && !item.IsHeld;
             var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
             if (!isNew || item.ConfirmFree(outcome is { Interfaces.IsEmpty: false }, now))
                 item.Hold(lifetime, ownership.Status.Explanation, now);

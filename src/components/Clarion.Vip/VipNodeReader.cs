@@ -38,14 +38,19 @@ internal sealed class VipNodeReader(
         var wasInSubnet = true;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
+            var tableError = VipPreflight.ReadAddresses(out var table);
+            var isInSubnet = VipPreflight.FindInterface(table, options.Addresses, out _) is null;
+
             // One missing address is tolerated, because a network manager that restarts may add it again.
-            var isInSubnet = VipPreflight.FindInterface(options.Addresses, out var found) is null;
             var snapshot = new VipNodeSnapshot(ReadKeys(out var keyError))
             {
-                IsRenumbered = isInSubnet && !IsLocal(found) && !KernelAddressTable.Read().Any(IsLocal),
-                HasLeftSubnet = !isInSubnet && !wasInSubnet,
+                IsRenumbered = isInSubnet && !table.Any(IsLocal),
+                HasLeftSubnet = tableError is null ? !isInSubnet && !wasInSubnet : current.HasLeftSubnet,
             };
-            wasInSubnet = isInSubnet;
+            if (tableError is null)
+                wasInSubnet = isInSubnet;
+            else
+                snapshot.Problems.Add(tableError);
             if (snapshot.HasLeftSubnet)
                 snapshot.Problems.Add($"{local.Interface} has lost its address in the subnet of the VIP. Restore it.");
             if (keyError is not null)

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Clarion.Linux.Datagrams;
+using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 
 namespace Clarion.Vip;
@@ -9,12 +10,21 @@ internal static class VipPreflight
 {
     private const AddressFlags Transient = AddressFlags.SecondaryOrTemporary | AddressFlags.Deprecated;
 
+    /// <returns>The error, or null on success.</returns>
+    public static string? ReadAddresses(out ImmutableArray<InterfaceSubnet> table)
+    {
+        var errno = KernelAddressTable.Read(out table);
+        return errno == Errno.None
+            ? null
+            : $"Cannot read the addresses of this node ({errno}). Check that the agent can open netlink sockets.";
+    }
+
     /// <param name="local">This node's own address in the subnet of the first VIP.</param>
     /// <returns>The error, or null on success.</returns>
-    public static string? FindInterface(ImmutableArray<IpAddress> addresses, out InterfaceSubnet local)
+    public static string? FindInterface(
+        ImmutableArray<InterfaceSubnet> table, ImmutableArray<IpAddress> addresses, out InterfaceSubnet local)
     {
         local = default;
-        var table = KernelAddressTable.Read();
         foreach (var address in addresses)
         {
             var candidates = table
@@ -39,17 +49,19 @@ internal static class VipPreflight
     }
 
     /// <returns>The error, or null on success.</returns>
-    public static string? CheckLoopback(IpAddress address) =>
-        KernelAddressTable.Read().Any(entry => entry.Address.IsLoopback && entry.Address.Family == address.Family)
+    public static string? CheckLoopback(ImmutableArray<InterfaceSubnet> table, IpAddress address) =>
+        table.Any(entry => entry.Address.IsLoopback && entry.Address.Family == address.Family)
             ? null
             : $"Cannot add {address} to lo, which has no {address.Family} address. Enable {address.Family} on lo.";
 
     /// <returns>The error, or null on success.</returns>
     public static string? CheckPermissionsAndPort(IpFamily family, ushort port)
     {
-        var canPing = PingSocket.TryOpen(family, 0, out var pingSocket, out _);
+        var canPing = PingSocket.TryOpen(family, 0, out var pingSocket, out var pingFailure);
         pingSocket?.Dispose();
-        if (!canPing || !LoopbackAddresses.IsPermitted())
+        if (!canPing)
+            return $"Cannot open an ICMP socket ({pingFailure.Errno}). Run the agent as root, with NET_RAW.";
+        if (!LoopbackAddresses.IsPermitted())
             return "The agent needs the capabilities NET_ADMIN and NET_RAW. Run it as root.";
 
         var isFree = DatagramSocket.TryOpen(family, port, out var socket, out var failure);

@@ -50,11 +50,16 @@ internal static class VipProblems
         _ => null,
     };
 
+    private static string DescribeOptions(VipStatus status) => $"{status.Settings} {status.Checks}".TrimEnd();
+
     private static string? DescribePeer(VipPeer peer, VipStatus local)
     {
         var fix = $"Run \"clarion vip status --node {peer.Node}\" for details.";
+        var hasOtherChecks = peer.Status.Checks is not null && peer.Status.Checks != local.Checks;
         return peer switch
         {
+            { Status: { IsStopped: true, HasProblem: true }, HasUnknownKey: false } =>
+                $"Node {peer.Node} has no agent, because {peer.Status.Explanation}. Check the agent's log.",
             { Status.IsStopped: true, HasUnknownKey: false } => null,
             { HasUnknownKey: true } =>
                 $"The agent on node {peer.Node} encrypts with an unknown key. Give all agents the same key file.",
@@ -62,9 +67,9 @@ internal static class VipProblems
                 $"Node {peer.Node} is unreachable. Repair it, or wait an hour if you have removed it.",
             { IsActive: false } => $"The agent on node {peer.Node} is silent. Check its log and its key.",
             { Status.Health.Level: not ApiServerLevel.Ready and var level } => $"Node {peer.Node} is {level}. {fix}",
-            _ when peer.Status.Settings != local.Settings =>
-                $"The agent on node {peer.Node} has \"{peer.Status.Settings}\" instead of \"{local.Settings}\". Use "
-                + "the same options on all nodes.",
+            _ when peer.Status.Settings != local.Settings || hasOtherChecks =>
+                $"The agent on node {peer.Node} has \"{DescribeOptions(peer.Status)}\" instead of "
+                + $"\"{DescribeOptions(local)}\". Use the same options on all nodes.",
             { Status.HasProblem: true } => $"The agent on node {peer.Node} reports a problem. {fix}",
             _ => null,
         };

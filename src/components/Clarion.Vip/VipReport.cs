@@ -27,18 +27,10 @@ public sealed record VipReport(
     /// <summary>The node that has the VIP, or null unless there is exactly one.</summary>
     public string? Owner => Members.Where(member => member.IsOwner).ToList() is [var owner] ? owner.Node : null;
 
-    /// <summary>Parses a report. Returns null if the text is not a report.</summary>
-    public static VipReport? Parse(ReadOnlySpan<byte> json)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(json, VipJson.Default.VipReport);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    /// <summary>Parses a report. Returns null for the JSON value <c>null</c>.</summary>
+    /// <exception cref="JsonException">The text is not a report.</exception>
+    public static VipReport? Parse(ReadOnlySpan<byte> json) =>
+        JsonSerializer.Deserialize(json, VipJson.Default.VipReport);
 }
 
 /// <summary>An agent in a <see cref="VipReport"/>.</summary>

@@ -27,6 +27,9 @@ public sealed class VipAgentTests : IAsyncDisposable
 
         await lan.PowerOffAsync(first);
         var second = await WaitForServiceAsync(except: first);
+        var (_, metrics) = await second.RunAsync("curl -s --noproxy * 127.0.0.1:7948/metrics");
+        Assert.Contains($"clarion_vip_owner{{address=\"{Vip}\"}} 1", metrics, StringComparison.Ordinal);
+        Assert.Contains($"clarion_vip_members{{address=\"{Vip}\"}} 3", metrics, StringComparison.Ordinal);
 
         await lan.KillAsync(lan.ApiServers[second]);
         await WaitForServiceAsync(except: second);
@@ -134,6 +137,35 @@ public sealed class VipAgentTests : IAsyncDisposable
         await lan.WaitForOwnerAsync();
     }
 
+    [Fact]
+    public async Task The_agent_logs_why_it_cannot_send_hellos()
+    {
+        await lan.ConnectAsync(nodeCount: 1);
+        await lan.Nodes[0].RunShellAsync(
+            "nft 'table inet fault { chain output { type filter hook output priority 0; udp dport 7948 drop; }; }'");
+
+        lan.StartAgent(lan.Nodes[0]);
+
+        await lan.WaitForLogAsync(lan.Nodes[0], "over UDP on eth0 (EPERM)");
+    }
+
+    [Fact]
+    public async Task The_status_command_shows_why_a_response_is_not_a_report()
+    {
+        await lan.ConnectAsync(nodeCount: 1);
+        using var listener = await lan.Hub.OpenSocketAsync(IPAddress.Any);
+        listener.Bind(new IPEndPoint(IPAddress.Any, 7948));
+        listener.Listen();
+
+        var command = lan.Hub.RunAsync($"{SourceTree.Program} vip status");
+        using var connection = await listener.AcceptAsync(Cancellation);
+        await connection.SendAsync("HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n<html>"u8.ToArray(), Cancellation);
+
+        var (code, output) = await command;
+        Assert.Contains("'<' is an invalid start", output, StringComparison.Ordinal);
+        Assert.Equal(3, code);
+    }
+
     [Theory]
     [InlineData("env", "", "--address is missing")]
     [InlineData("env", "--address 10.9.0.100/24", "Invalid value")]
@@ -146,6 +178,7 @@ public sealed class VipAgentTests : IAsyncDisposable
     [InlineData("env", "--address 10.9.0.100 --client-key kubelet.key", "Add --client-certificate")]
     [InlineData("env", "status", "--key-file has no effect")]
     [InlineData("setpriv --bounding-set -net_admin", "--address 10.9.0.100", "NET_ADMIN")]
+    [InlineData("setpriv --bounding-set -net_raw", "--address 10.9.0.100", "EPERM")]
     [InlineData("env", "--address 10.9.0.100", "Cannot read the key file", "/nonexistent")]
     [InlineData("env", "--address 10.9.0.100", "Base64", "/dev/zero")]
     public async Task Invalid_options_are_rejected(string wrapper, string options, string error, string? keyFile = null)

@@ -16,6 +16,7 @@ public sealed class VipSimulationTests
         ["killed agent"] = agent => agent.Kill(),
         ["frozen agent"] = agent => agent.IsFrozen = true,
         ["stopped agent"] = agent => agent.Terminate(),
+        ["failed agent"] = agent => agent.Terminate($"Cannot renew {new string('é', 300)}."),
     };
 
     [Theory]
@@ -25,6 +26,7 @@ public sealed class VipSimulationTests
     [InlineData("killed agent", 8, "is silent")]
     [InlineData("frozen agent", 8, "is silent")]
     [InlineData("stopped agent", 0.1, "was stopped")]
+    [InlineData("failed agent", 0.1, "failed: Cannot renew")]
     public void A_fault_of_the_owner_moves_the_VIP_once_without_a_second_owner(
         string fault, double seconds, string reason)
     {
@@ -140,6 +142,67 @@ public sealed class VipSimulationTests
             network.Run(0.01);
         }
 
+        Assert.False(network.HadTwoOwners);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_wrong_key_moves_nothing_and_is_still_reported_after_an_hour(bool isOwner)
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        var outsider = network.Agents.First(agent => agent.HasAddress == isOwner);
+
+        outsider.Key = 1;
+        network.Run(3_700);
+
+        Assert.False(network.HadTwoOwners);
+        foreach (var members in network.Agents.Select(agent => agent.Protocol.GetMembers(network.Now)))
+        {
+            Assert.Contains(members, member => member.HasUnknownKey);
+            Assert.DoesNotContain(
+                members, member => member.IsServing && member.Node != VipProtocol.GetNodeName(owner.Endpoint.Address));
+        }
+
+        outsider.Key = 0;
+        network.Run(5);
+        Assert.Same(owner, network.Owner);
+        Assert.Single(network.Agents, agent => agent.Protocol.Ownership.Status.IsOwner);
+        Assert.Equal(0, network.Moves);
+    }
+
+    [Fact]
+    public void An_agent_that_waits_for_an_owner_with_an_unknown_key_takes_over_when_that_owner_fails()
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        owner.Key = 1;
+        network.Run(30);
+
+        owner.PowerOff();
+        network.Run(1);
+
+        Assert.NotSame(owner, network.Owner);
+        Assert.False(network.HadTwoOwners);
+    }
+
+    [Fact]
+    public void Forged_datagrams_from_the_address_of_a_killed_owner_do_not_prevent_a_takeover()
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        var forged = network.SentHellos.First(entry => entry.From == owner).Message;
+        owner.Kill();
+        owner.Key = 1;
+
+        for (var second = 0; second < 9; second++)
+        {
+            network.Agents.ForEach(agent => agent.Receive(forged, owner.Endpoint));
+            network.Run(1);
+        }
+
+        Assert.NotSame(owner, network.Owner);
         Assert.False(network.HadTwoOwners);
     }
 

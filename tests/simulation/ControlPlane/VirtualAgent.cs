@@ -1,5 +1,6 @@
 using Clarion.Membership;
 using Clarion.Membership.ControlPlane;
+using Clarion.Membership.Paths;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
 
@@ -32,6 +33,9 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public bool IsFrozen { get; set; }
 
+    /// <summary>Identifies the key. Agents with different keys reject each other's messages.</summary>
+    public int Key { get; set; }
+
     public bool IsRunning => protocol is not null && !IsFrozen;
 
     public bool HasAddress => network.Now < addressExpiresAt;
@@ -50,9 +54,9 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public void Kill() => protocol = null;
 
-    public void Terminate()
+    public void Terminate(string? failure = null)
     {
-        protocol!.Leave();
+        protocol!.Leave(failure);
         Apply(protocol);
         Kill();
     }
@@ -66,7 +70,9 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public void Receive(GossipMessage message, GossipEndpoint from) => inbox.Enqueue(() =>
     {
-        if (!protocol!.TryHandle(message, network.Now))
+        if (network.Agents.Find(agent => agent.Endpoint == from)?.Key != Key)
+            membership.OnDatagramRejected(from.Address, GossipReachability.WrongKey, network.Now);
+        else if (!protocol!.TryHandle(message, network.Now))
             membership.Handle(new MembershipInput.MessageReceived(message, from), network.Now, outbox);
     });
 
@@ -99,7 +105,11 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
     {
         // The kernel can remove an address a second late.
         var lifetime = current.AddressLifetime + TimeSpan.FromSeconds(1);
-        addressExpiresAt = current.Ownership.Status.IsOwner ? network.Now + lifetime : Instant.Zero;
+        var status = current.Ownership.Status;
+        var isWaiting = !status.IsInService && !HasAddress && network.RepliesToProbe(this);
+        addressExpiresAt = status.IsOwner && !isWaiting ? network.Now + lifetime : Instant.Zero;
+        if (HasAddress)
+            current.Ownership.PutInService();
         foreach (var hello in current.Hellos.Items)
             network.Broadcast(this, hello);
         current.Hellos.Clear();

@@ -49,6 +49,11 @@ internal sealed class VirtualControlPlane
     public bool Delivers(VirtualAgent from, VirtualAgent to) =>
         to.IsPoweredOn && to.CanReceive && !Cuts.Contains((from, to)) && Random.NextDouble() >= LossRate;
 
+    /// <summary>Returns whether another node replies to an agent's ARP probe for the VIP.</summary>
+    public bool RepliesToProbe(VirtualAgent from) => Agents.Exists(
+        other => other != from && other is { HasAddress: true, CanReceive: true }
+            && !Cuts.Contains((from, other)) && !Cuts.Contains((other, from)));
+
     public void Isolate(VirtualAgent agent) =>
         Cuts.UnionWith(Agents.SelectMany(other => new[] { (agent, other), (other, agent) }));
 

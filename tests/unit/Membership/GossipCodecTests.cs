@@ -96,6 +96,18 @@ public sealed class GossipCodecTests
     }
 
     [Fact]
+    public void Hello_with_checks_only_appends_to_the_format_of_older_agents()
+    {
+        const string Checks = "--require-port 9345";
+        var older = new GossipMessage.Hello(Sender, 1, 2, new VipStatus { Settings = "--api-port 6443" });
+        var newer = older with { Status = older.Status with { Checks = Checks } };
+
+        Assert.Equal(Write(older), Write(newer)[..^(1 + Checks.Length)]);
+        Assert.True(GossipReader.TryRead(Write(newer), out var decoded, out _));
+        Assert.Equal(newer, decoded);
+    }
+
+    [Fact]
     public void Reader_never_throws_on_truncated_or_corrupted_messages()
     {
         var random = new System.Random(5);

@@ -27,17 +27,17 @@ internal static partial class Log
 
     [LoggerMessage(1325, LogLevel.Warning,
         "Dropping malformed gossip messages (first sender: {From}). This is a bug in Clarion. Please report it with "
-        + "the versions of both speakers")]
+        + "the versions of Clarion on both nodes")]
     public static partial void MalformedMessage(ILogger logger, IpAddress from);
 
     [LoggerMessage(1326, LogLevel.Warning,
-        "The speaker at {From} uses an incompatible gossip protocol version, so its messages are dropped. Finish the "
+        "The node at {From} uses an incompatible gossip protocol version, so its messages are dropped. Finish the "
         + "upgrade so that all nodes run the same version of Clarion")]
     public static partial void IncompatibleVersion(ILogger logger, IpAddress from);
 
     [LoggerMessage(1327, LogLevel.Warning,
-        "Ignoring the speaker at {From} because it uses this speaker's node name {Node}. Set --node-name or "
-        + "METALLB_NODE_NAME to the name of the node that each speaker runs on")]
+        "Ignoring gossip from {From} because it uses this node's name {Node}. For a speaker, set --node-name or "
+        + "METALLB_NODE_NAME to the name of its node. For clarion vip, give each node its own address")]
     public static partial void DuplicateNodeName(ILogger logger, IpAddress from, NodeName node);
 
     [LoggerMessage(1347, LogLevel.Warning, "Cannot open a packet socket for gossip on {Interface}: {Failure}")]

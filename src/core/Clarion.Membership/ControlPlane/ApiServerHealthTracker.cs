@@ -51,7 +51,11 @@ public sealed class ApiServerHealthTracker
 
         previous = result;
         var isStable = result == ReadyzResult.Passed && now - passingSince >= StableAfter;
-        unstableSince = level == ApiServerLevel.Ready && !isStable ? unstableSince ?? now : null;
+        var isReadyButUnstable = level == ApiServerLevel.Ready && !isStable;
+        if (isReadyButUnstable)
+            unstableSince ??= now;
+        else
+            unstableSince = null;
         return new ApiServerHealth(level, isStable);
     }
 }

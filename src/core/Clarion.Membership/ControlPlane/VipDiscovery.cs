@@ -37,7 +37,7 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
     private Instant nextHelloAt;
     private int copiesLeft;
 
-    /// <summary>The other agents that have sent a valid hello within the last hour.</summary>
+    /// <summary>The other agents that sent a valid hello within the last hour, or now use an unknown key.</summary>
     public IReadOnlyCollection<NodeName> Nodes => agents.Keys;
 
     /// <summary>Whether a peer was or may have been an owner before its latest hello. The caller resets it.</summary>
@@ -48,7 +48,7 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
         .. agents.Values.Select(entry => new VipPeer(entry.Hello.Sender, entry.Hello.Status, now - entry.ReceivedAt)
         {
             HasFailed = entry.HasFailed,
-            HasUnknownKey = now - entry.UnknownKeyAt < VipOwnership.HelloTimeout,
+            HasUnknownKey = entry.HasUnknownKey(now),
         }),
     ];
 
@@ -92,7 +92,10 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
                 && (membership.Members.GetValueOrDefault(node) != MemberStatus.Gone || entry.Hello.Status.IsIsolated);
             if (current.Reachability.Any(path => path.Node == node && path.Gossip == GossipReachability.WrongKey))
                 entry.UnknownKeyAt = now;
-            if (now - entry.ReceivedAt >= AgentLifetime)
+
+            // An agent with another key may still own the VIP, so it is remembered for as long as it sends.
+            var isStillRunning = entry.HasUnknownKey(now) && !entry.HasFailed && !entry.Hello.Status.IsStopped;
+            if (now - entry.ReceivedAt >= AgentLifetime && !isStillRunning)
                 agents.Remove(node);
         }
 
@@ -150,5 +153,7 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
 
         /// <summary>When the key was last wrong. After a correction, the next hello can take a second.</summary>
         public Instant? UnknownKeyAt { get; set; }
+
+        public bool HasUnknownKey(Instant now) => now - UnknownKeyAt < VipOwnership.HelloTimeout;
     }
 }

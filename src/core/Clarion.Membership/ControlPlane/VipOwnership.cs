@@ -5,6 +5,7 @@ namespace Clarion.Membership.ControlPlane;
 /// <list type="number">
 /// <item>A node takes the VIP only if it has no owner. The healthiest node goes first, and a Down node never.</item>
 /// <item>An owner releases the VIP if it is Down and another node is not, or Degraded and another is stable.</item>
+/// <item>If an owner's messages cannot be decrypted, its successor waits until no host replies for the VIP.</item>
 /// <item>Of two owners, the one with the better level keeps the VIP, and then the one with the higher epoch.</item>
 /// </list>
 /// </remarks>
@@ -40,8 +41,18 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         Explanation = isOwner ? $"the previous agent on node {self} owned it" : null,
     };
 
+    /// <summary>
+    /// Whether this node has taken the VIP from an owner with an unknown key, and must probe the address before adding
+    /// it. Only a probe shows whether that owner is still running, because any host can forge such messages.
+    /// </summary>
+    public bool IsProbing { get; private set; }
+
     /// <summary>Records that the VIP is announced, so that later owners do not wait for other hosts.</summary>
-    public void PutInService() => Status = Status with { IsInService = true };
+    public void PutInService()
+    {
+        IsProbing = false;
+        Status = Status with { IsInService = true };
+    }
 
     /// <summary>Postpones a takeover, because this node may have missed the hello of an owner.</summary>
     internal void Listen(Instant now) => listeningUntil = now + HelloTimeout;
@@ -52,6 +63,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     {
         if (Status.IsOwner)
             Status = Status with { IsOwner = false, Explanation = explanation };
+        if (IsProbing)
+            PutInService();
     }
 
     /// <param name="isIsolated">Whether no peer or gateway responds. A takeover then gets the lowest epoch.</param>
@@ -66,7 +79,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         }
 
         // An agent that was still waiting for the address must not take it from the group that it joins.
-        var isServed = active.Exists(peer => peer.Status.IsInService && peer.Status.Settings == Status.Settings);
+        var isServed = !IsProbing
+            && active.Exists(peer => peer.Status.IsInService && peer.Status.Settings == Status.Settings);
         if (isServed && !Status.IsInService)
             Release("other agents already serve it");
         Status = Status with
@@ -84,11 +98,21 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         else
             vacantSince ??= now;
 
+        var isThisNodesTurn = now - vacantSince >= CandidateTimeout * active.Count(IsBetterCandidate);
         if (Status.IsOwner)
             ReleaseIfOutranked(active);
-        else if (now - vacantSince >= CandidateTimeout * active.Count(IsBetterCandidate))
+        else if (isThisNodesTurn)
             Take(peers, isIsolated);
+
+        if (IsProbing && !peers.Exists(MayOwnWithUnknownKey))
+            PutInService();
     }
+
+    private static bool MayStillHaveAddress(VipPeer peer) =>
+        peer is { Status.IsOwner: true, HasFailed: false } && peer.Silence < OwnerTimeout;
+
+    private static bool MayOwnWithUnknownKey(VipPeer peer) =>
+        peer is { Status.IsOwner: true, HasFailed: false, HasUnknownKey: true };
 
     private void Take(List<VipPeer> peers, bool isIsolated)
     {
@@ -102,6 +126,9 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         };
         Status = Status with { IsOwner = true, Epoch = isIsolated ? 0 : ++highestEpoch, Explanation = explanation };
         lastOwner = null;
+        IsProbing = Status.IsInService && peers.Exists(MayOwnWithUnknownKey);
+        if (IsProbing)
+            Status = Status with { IsInService = false };
     }
 
     private void ReleaseIfOutranked(List<VipPeer> active)
@@ -117,9 +144,6 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
                 Release($"node {self} is {Status.Health.Level} and another node is {health.Level}");
         }
     }
-
-    private bool MayStillHaveAddress(VipPeer peer) => peer is { Status.IsOwner: true, HasFailed: false }
-        && (peer.Silence < OwnerTimeout || (peer.HasUnknownKey && peer.Node == lastOwner));
 
     private bool IsBetterOwner(VipPeer peer) =>
         (peer.Status.IsInService, peer.Status.Health.Level, peer.Status.Epoch, peer.Node)

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Unicode;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Membership.ControlPlane;
@@ -15,7 +17,10 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     /// <summary>The time between two updates after which this node's view of its peers is outdated.</summary>
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
 
-    /// <summary>It covers a restart of the agent. It is finite, because a partition can hide other agents.</summary>
+    /// <summary>
+    /// The lifetime of a sole member's address, which covers a restart of the agent. The lifetime is finite, because a
+    /// partition can hide other agents.
+    /// </summary>
     private static readonly TimeSpan SoleMemberLifetime = TimeSpan.FromMinutes(1);
 
     /// <summary>The time after which a stopped agent counts as removed, and not as restarting.</summary>
@@ -35,6 +40,13 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     /// <inheritdoc cref="VipStatus.HasProblem"/>
     public bool HasProblem { get; set; }
 
+    /// <inheritdoc cref="VipStatus.Checks"/>
+    public string? Checks
+    {
+        get;
+        init => field = value is null ? null : Truncate(value);
+    }
+
     /// <summary>Whether this agent has listened for long enough to have discovered the other agents.</summary>
     public bool HasListened { get; private set; }
 
@@ -53,7 +65,7 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     /// <summary>Whether no other agent could take over an address that expires.</summary>
     private bool IsSoleMember { get; set; }
 
-    private VipStatus Status => Ownership.Status with { HasProblem = HasProblem };
+    private VipStatus Status => Ownership.Status with { HasProblem = HasProblem, Checks = Checks };
 
     /// <summary>Returns the name of a node. Unlike hostnames, addresses are unique on a link.</summary>
     public static NodeName GetNodeName(IpAddress address) => new(address.ToString());
@@ -122,11 +134,24 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     }
 
     /// <summary>Hands the VIP over before the agent stops. A sole member keeps it for its own successor.</summary>
-    public void Leave()
+    /// <param name="failure">The error that ends the agent, or null if it was stopped deliberately.</param>
+    public void Leave(string? failure = null)
     {
+        var explanation = failure is null
+            ? $"the agent on node {self} was stopped"
+            : Truncate($"the agent on node {self} failed: {failure.TrimEnd('.')}");
         if (!IsSoleMember)
-            Ownership.Release($"the agent on node {self} was stopped");
-        discovery.SendLast(new VipStatus { IsStopped = true, Explanation = Status.Explanation }, Hellos);
+            Ownership.Release(explanation);
+        var status = new VipStatus { IsStopped = true, HasProblem = failure is not null, Explanation = explanation };
+        discovery.SendLast(status, Hellos);
+    }
+
+    /// <summary>Shortens a text to the 255 bytes that a hello message allows, without splitting a character.</summary>
+    private static string Truncate(string text)
+    {
+        Span<byte> buffer = stackalloc byte[byte.MaxValue];
+        Utf8.FromUtf16(text, buffer, out _, out var length);
+        return Encoding.UTF8.GetString(buffer[..length]);
     }
 
     /// <summary>Muting outlasts the isolation until the hello of another owner would have arrived.</summary>

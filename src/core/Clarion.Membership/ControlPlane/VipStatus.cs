@@ -34,7 +34,10 @@ public readonly record struct VipStatus(ApiServerHealth Health)
     /// <summary>Whether this is the last status of an agent that was stopped.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>Whether the agent has a problem that only it can observe, such as an address conflict.</summary>
+    /// <summary>
+    /// Whether the agent has a problem that only it can observe, such as an address conflict. In the status of a
+    /// stopped agent, it means that the agent has failed, and <see cref="Explanation"/> has the cause.
+    /// </summary>
     public bool HasProblem { get; init; }
 
     /// <summary>Whether no peer or gateway responds to the agent, although its messages may still arrive.</summary>
@@ -45,6 +48,12 @@ public readonly record struct VipStatus(ApiServerHealth Health)
 
     /// <summary>The options that must be the same on all nodes, in at most 255 bytes.</summary>
     public string? Settings { get; init; }
+
+    /// <summary>
+    /// The options that add or skip checks, in 1 to 255 bytes, or null if the agent is too old to send them. Unlike
+    /// <see cref="Settings"/>, a difference is only reported.
+    /// </summary>
+    public string? Checks { get; init; }
 }
 
 /// <summary>An agent and its latest status.</summary>

@@ -235,6 +235,8 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteUInt64(Sequence);
             writer.WriteUInt64(Challenge);
             writer.WriteUInt64(Response);
+            if (Status.Checks is not null)
+                writer.WriteText(Status.Checks);
         }
     }
 

@@ -123,6 +123,9 @@ public ref struct GossipReader
         {
             Challenge = reader.ReadUInt64(),
             Response = reader.ReadUInt64(),
+
+            // The hello of an older agent ends before this field.
+            Status = status with { Checks = reader.Length > 0 ? ReadText() : null },
         };
     }
 

@@ -26,7 +26,10 @@ public abstract unsafe class KernelSocket : IDisposable
     private protected KernelSocket(SafeFileHandle handle) => Handle = handle;
 
     /// <summary>Whether the last send failed because the send buffer was full (EAGAIN or ENOBUFS).</summary>
-    public bool IsSendBufferFull { get; private set; }
+    public bool IsSendBufferFull => LastSendError is Errno.EAGAIN or Errno.ENOBUFS;
+
+    /// <summary>The error of the last datagram that was sent to an IP address, or <see cref="Errno.None"/>.</summary>
+    public Errno LastSendError { get; private set; }
 
     internal SafeFileHandle Handle { get; }
 
@@ -103,7 +106,7 @@ public abstract unsafe class KernelSocket : IDisposable
         {
             var isSent = LibC.SendTo(
                 Handle, pointer, (nuint)datagram.Length, LibC.MSG_DONTWAIT, &address, SocketAddress.MaxLength) >= 0;
-            IsSendBufferFull = !isSent && LibC.LastErrno is Errno.EAGAIN or Errno.ENOBUFS;
+            LastSendError = isSent ? Errno.None : LibC.LastErrno;
             return isSent;
         }
     }

@@ -21,25 +21,33 @@ public static class KernelAddressTable
     private const int MaxAttempts = 10;
 
     /// <summary>Returns all interface addresses, or an empty array if they cannot be read.</summary>
-    public static ImmutableArray<InterfaceSubnet> Read()
+    public static ImmutableArray<InterfaceSubnet> Read() => Read(out var addresses) == Errno.None ? addresses : [];
+
+    /// <summary>Lists all interface addresses.</summary>
+    /// <returns>The kernel's last error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno Read(out ImmutableArray<InterfaceSubnet> addresses)
     {
+        addresses = [];
+        var errno = Errno.None;
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
-            if (!NetlinkClient.TryOpen(out var netlink, out _))
-                break;
+            if (!NetlinkClient.TryOpen(out var netlink, out var failure))
+                return failure.Errno;
             using var client = netlink!;
             try
             {
-                if (TryRead(client) is { } addresses)
-                    return addresses;
+                errno = Dump(client, out addresses);
+                if (errno == Errno.None)
+                    break;
             }
-            catch (SocketException)
+            catch (SocketException exception)
             {
                 // The receive buffer overflowed with events. Retry with a new socket.
+                errno = (Errno)exception.NativeErrorCode;
             }
         }
 
-        return [];
+        return errno;
     }
 
     /// <summary>
@@ -54,9 +62,10 @@ public static class KernelAddressTable
         return subnets.IsEmpty || subnets.Any(entry => entry.Subnet.Contains(address));
     }
 
-    /// <returns>The addresses, or <c>null</c> if a dump failed or was interrupted by a change.</returns>
-    private static ImmutableArray<InterfaceSubnet>? TryRead(NetlinkClient netlink)
+    /// <returns>The error if a dump failed or was interrupted by a change, or <see cref="Errno.None"/>.</returns>
+    private static Errno Dump(NetlinkClient netlink, out ImmutableArray<InterfaceSubnet> table)
     {
+        table = [];
         var links = new Dictionary<InterfaceIndex, Link>();
         var errno = netlink.SendRequest(LinkMessage.DumpRequest, message =>
         {
@@ -64,7 +73,7 @@ public static class KernelAddressTable
                 links[link!.Index] = link;
         });
         if (errno != Errno.None)
-            return null;
+            return errno;
         var addresses = ImmutableArray.CreateBuilder<InterfaceSubnet>();
         errno = netlink.SendRequest(
             new NetlinkRequest(NetlinkMessage.RTM_GETADDR, NetlinkMessage.NLM_F_DUMP, new byte[HeaderLength]),
@@ -73,7 +82,9 @@ public static class KernelAddressTable
                 if (message.Type == NetlinkMessage.RTM_NEWADDR && Parse(message.Payload, links) is { } address)
                     addresses.Add(address);
             });
-        return errno == Errno.None ? addresses.DrainToImmutable() : null;
+        if (errno == Errno.None)
+            table = addresses.DrainToImmutable();
+        return errno;
     }
 
     private static InterfaceSubnet? Parse(ReadOnlySpan<byte> payload, Dictionary<InterfaceIndex, Link> links)

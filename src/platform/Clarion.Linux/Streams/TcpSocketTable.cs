@@ -62,14 +62,17 @@ public static class TcpSocketTable
     public static Errno ReadLocal(IpAddress local, out List<TcpSocketEntry> connections) =>
         Read(LocalAddressOffset, local, out connections);
 
-    /// <summary>Lists the ports on which a socket listens.</summary>
+    /// <summary>Lists the ports on which a socket listens on a wildcard address or a given address.</summary>
     /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
-    public static Errno ReadListeningPorts(out HashSet<int> ports)
+    public static Errno ReadListeningPorts(ImmutableArray<IpAddress> addresses, out HashSet<int> ports)
     {
         var found = new HashSet<int>();
         void OnMessage(NetlinkMessage message)
         {
-            if (message.Payload.Length >= MessageLength)
+            if (message.Payload.Length < MessageLength)
+                return;
+            var local = ReadAddress(message.Payload, LocalAddressOffset);
+            if (local.Value == UInt128.Zero || addresses.Contains(local))
                 found.Add(BinaryPrimitives.ReadUInt16BigEndian(message.Payload[LocalPortOffset..]));
         }
 

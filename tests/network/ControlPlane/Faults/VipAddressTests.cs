@@ -57,6 +57,37 @@ public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(sh
     }
 
     [Fact]
+    public async Task An_agent_that_fails_hands_over_with_the_cause_and_is_reported_as_a_problem()
+    {
+        var first = await StartAsync();
+        try
+        {
+            await first.RunShellAsync("sysctl -q net.ipv6.conf.lo.disable_ipv6=1");
+
+            var second = await WaitForServiceAsync(except: first);
+            await WaitForProblemAsync(second, Lan.GetAddress(first), $"Cannot change {Vip6}");
+            await Lan.WaitForLogAsync(second, $"because the agent on node {Lan.GetAddress(first)} failed");
+        }
+        finally
+        {
+            await first.RunShellAsync("sysctl -q net.ipv6.conf.lo.disable_ipv6=0");
+        }
+    }
+
+    [Fact]
+    public async Task A_reply_of_the_gateway_is_no_problem_for_an_agent_that_ignores_conflicts()
+    {
+        var node = Lan.Nodes[0];
+        await Lan.Hub.RunIpAsync($"address add {Vip}/32 dev eth0");
+
+        Lan.StartAgent(node, $"--address {Vip} --ignore-conflicts");
+
+        await WaitForHealthyStatusAsync(node, node);
+        await ObserveAsync(5);
+        await AssertStatusCommandAsync(node, exitCode: 0);
+    }
+
+    [Fact]
     public async Task A_Service_with_the_VIP_in_IPVS_mode_is_reported_and_does_not_prevent_a_failover()
     {
         var first = await StartAsync();

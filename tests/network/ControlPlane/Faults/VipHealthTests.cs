@@ -85,7 +85,7 @@ public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(sha
     }
 
     [Fact]
-    public async Task A_closed_required_port_moves_the_VIP()
+    public async Task A_required_port_that_is_open_only_on_another_address_moves_the_VIP()
     {
         using var listener1 = await ListenAsync(Lan.Nodes[0]);
         using var listener2 = await ListenAsync(Lan.Nodes[1]);
@@ -96,11 +96,24 @@ public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(sha
         await AssertMovesAsync(1, async () =>
         {
             listeners[Lan.Nodes.IndexOf(first)].Close();
+            using var localOnly = await ListenAsync(first, IPAddress.Loopback);
             await WaitForServiceAsync(except: first);
-            await WaitForProblemAsync(first, "9345");
+            await WaitForProblemAsync(first, "Down", "9345");
+            localOnly.Close();
             using var reopened = await ListenAsync(first);
             await WaitForRecoveryAsync();
         });
+    }
+
+    [Theory]
+    [InlineData("--require-port 6443")]
+    [InlineData("--ignore-conflicts")]
+    public async Task An_option_that_only_one_agent_has_is_reported(string option)
+    {
+        Lan.StartAgent(Lan.Nodes[0]);
+        Lan.StartAgent(Lan.Nodes[1], $"{ControlPlaneLan.DualStack} {option}");
+
+        await WaitForProblemAsync(Lan.Nodes[0], Lan.GetAddress(Lan.Nodes[1]), option);
     }
 
     [Fact]
@@ -145,10 +158,10 @@ public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(sha
         }
     }
 
-    private static async Task<Socket> ListenAsync(LabNode node)
+    private static async Task<Socket> ListenAsync(LabNode node, IPAddress? address = null)
     {
         var socket = await node.OpenSocketAsync(IPAddress.Any);
-        socket.Bind(new IPEndPoint(IPAddress.Any, 9345));
+        socket.Bind(new IPEndPoint(address ?? IPAddress.Any, 9345));
         socket.Listen();
         return socket;
     }

@@ -44,6 +44,20 @@ public sealed class VipKeyTests(SharedControlPlane shared) : VipFaultTest(shared
     }
 
     [Fact]
+    public async Task Two_owners_with_different_keys_report_each_other_although_they_ignore_conflicts()
+    {
+        var nodes = Lan.Nodes[..2];
+        foreach (var node in nodes)
+        {
+            var keyFile = await WriteKeysAsync(node, ControlPlaneLan.CreateKey());
+            Lan.StartAgent(node, $"--address {Vip} --ignore-conflicts", keyFile);
+        }
+
+        await WaitForProblemAsync(nodes[0], Lan.GetMac(nodes[1]));
+        await WaitForProblemAsync(nodes[1], Lan.GetMac(nodes[0]));
+    }
+
+    [Fact]
     public async Task A_key_rotation_and_a_damaged_key_file_move_nothing()
     {
         var oldKey = ControlPlaneLan.CreateKey();
