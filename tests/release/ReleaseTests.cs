@@ -39,7 +39,8 @@ public sealed partial class ReleaseTests : IDisposable
         string[] files =
         [
             $"clarion-{Version}-image.tar", $"clarion-{Version}.tgz", "clarion-crds.yaml",
-            "clarion-darwin-amd64.tar.gz", "clarion-darwin-arm64.tar.gz", "clarion-gateway.yaml", "clarion-ingress.yaml",
+            "clarion-darwin-amd64.tar.gz", "clarion-darwin-arm64.tar.gz",
+            "clarion-gateway.yaml", "clarion-ingress.yaml",
             "clarion-linux-amd64.cdx.json", "clarion-linux-amd64.tar.gz",
             "clarion-linux-arm64.cdx.json", "clarion-linux-arm64.tar.gz",
             "clarion-native.yaml", "clarion-vip-rbac.yaml", "clarion-windows-amd64.tar.gz", "clarion.yaml",
@@ -63,7 +64,8 @@ public sealed partial class ReleaseTests : IDisposable
             for manifest in {{LabFolder.Repository}}/deploy/manifests/*.yaml; do
                 sed 's/@sha256:{{digest}}$//' {{ReleaseFolder}}/${manifest##*/} | diff - $manifest
             done
-            { {{RenderChart}} --set ingress.enabled=true; cat {{ReleaseFolder}}/*.yaml; } | grep -o 'image: ghcr.*' | sort -u
+            {{RenderChart}} --set ingress.enabled=true >rendered.yaml
+            grep -ho 'image: ghcr.*' rendered.yaml {{ReleaseFolder}}/*.yaml | sort -u
             """);
 
         Assert.Equal($"image: ghcr.io/clarion-lb/clarion:{Version}@sha256:{digest}", images);

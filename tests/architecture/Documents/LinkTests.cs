@@ -34,7 +34,8 @@ public sealed partial class LinkTests
     {
         var navigation = NavigationEntry().Matches(ReadFile("mkdocs.yml")).Select(match => $"docs/{match.Groups[1]}");
         var decisions = GetLinks("docs/decisions/README.md").Select(link => link.Path)
-            .Where(path => path.StartsWith("docs/decisions/", StringComparison.Ordinal));
+            .Where(path => path.StartsWith("docs/decisions/", StringComparison.Ordinal))
+            .Append("docs/decisions/README.md");
         Rule.AssertNoViolations(Repository.FindFiles("docs", "*.md").Except(navigation).Except(decisions)
             .Select(page => $"{page} is not listed. Add it to nav in mkdocs.yml or to docs/decisions/README.md."));
     }
