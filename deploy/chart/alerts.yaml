@@ -50,7 +50,9 @@ addressConflict:
     runbook_url: RUNBOOK#ip-address-conflict
 speakerGone:
   alert: ClarionSpeakerGone
-  expr: clarion_members{status=~"SpeakerGone|SpeakerUnheard"} > 0
+  # A speaker that shut down gracefully and does not restart keeps the status Leaving.
+  expr: clarion_members{status=~"SpeakerGone|SpeakerUnheard|Leaving"} > 0
+  for: 1m
   annotations:
     description: "A node responds to pings, but its speaker is unreachable from {{ $labels.pod }}. Run `clarion nodes` for details."
     runbook_url: RUNBOOK#clarion-pod-is-not-ready

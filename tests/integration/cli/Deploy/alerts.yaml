@@ -32,6 +32,9 @@ tests:
       - {series: 'clarion_members{pod="speaker-1", status="Present"}', values: 2x9 1x20}
       - {series: 'clarion_members{pod="speaker-1", status="SpeakerGone"}', values: _x10 1x20}
       - {series: 'clarion_members{pod="speaker-2", status="Unheard"}', values: _x10 2x20}
+      # A speaker that leaves triggers an alert only if it does not return.
+      - {series: 'clarion_members{pod="speaker-3", status="Leaving"}', values: _x10 1x20}
+      - {series: 'clarion_members{pod="speaker-4", status="Leaving"}', values: _x16 1 stale}
       - {series: 'clarion_gossip_lateness_seconds{pod="speaker-1"}', values: 0.02x30}
       - {series: 'clarion_gossip_lateness_seconds{pod="speaker-2"}', values: 0.02x9 0.9x20}
       - {series: 'clarion_controller_leader{pod="controller-1"}', values: 1x9 0x20}
@@ -74,6 +77,7 @@ tests:
           - {value: 1, labels: '{alertname="ClarionAddressAnnouncedTwice", ip="192.0.2.2"}'}
           - {value: 1, labels: '{alertname="ClarionAddressConflict", pod="speaker-2", ip="192.0.2.4"}'}
           - {value: 1, labels: '{alertname="ClarionSpeakerGone", pod="speaker-1"}'}
+          - {value: 1, labels: '{alertname="ClarionSpeakerGone", pod="speaker-3"}'}
           - {value: 1, labels: '{alertname="ClarionNodesUnheard", pod="speaker-2"}'}
           - {value: 1, labels: '{alertname="ClarionSpeakerLate", pod="speaker-2"}'}
           - {value: 1, labels: '{alertname="ClarionNoController"}'}
