@@ -3,6 +3,7 @@
 {{- range $name := or .Values.gateway.enabled .Values.ingress.enabled false | ternary (list "metallb" "gateway-proxy") (list "metallb") }}
 {{- /* The proxies serve metrics over plain HTTP without authentication, so Prometheus must not send them a token. */}}
 {{- $isProxy := eq $name "gateway-proxy" }}
+{{- $port := $isProxy | ternary 17472 $.Values.prometheus.metricsPort }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -35,7 +36,12 @@ spec:
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_ip]
           targetLabel: __address__
-          replacement: "$1:{{ $isProxy | ternary 17472 $.Values.prometheus.metricsPort }}"
+          replacement: "$1:{{ $port }}"
+        # An IPv6 address needs brackets.
+        - sourceLabels: [__meta_kubernetes_pod_ip]
+          regex: (.*:.*)
+          targetLabel: __address__
+          replacement: "[$1]:{{ $port }}"
         {{- with $monitor.relabelings }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
