@@ -300,7 +300,7 @@ spec:
         runAsUser: 65534
         seccompProfile:
           type: RuntimeDefault
-      # Open requests and connections get 5 minutes to drain. An idle proxy exits immediately.
+      # Open requests and connections get 5 minutes to drain. An idle proxy exits after 3 s.
       terminationGracePeriodSeconds: 310
       containers:
         - name: gateway-proxy

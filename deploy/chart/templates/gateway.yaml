@@ -363,7 +363,7 @@ spec:
       serviceAccountName: gateway-proxy
       automountServiceAccountToken: false
       {{- include "clarion.pod" (list . "system-node-critical" .Values.gateway.proxy) | nindent 6 }}
-      # Open requests and connections get 5 minutes to drain. An idle proxy exits immediately.
+      # Open requests and connections get 5 minutes to drain. An idle proxy exits after 3 s.
       terminationGracePeriodSeconds: 310
       {{- with .Values.gateway.proxy.tolerations }}
       tolerations:

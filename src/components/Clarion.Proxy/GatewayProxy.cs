@@ -29,15 +29,7 @@ public sealed partial class GatewayProxy(
     TimeProvider time,
     ILogger logger) : IDisposable
 {
-    /// <summary>
-    /// How long the proxy keeps accepting connections during shutdown. Nodes keep sending new connections until
-    /// kube-proxy updates its rules, and kube-proxy syncs once per second.
-    /// </summary>
-    private static readonly TimeSpan ShutdownDelay = TimeSpan.FromSeconds(3);
-
-    /// <summary>
-    /// The grace period for requests, WebSockets and connections that are still open after <see cref="ShutdownDelay"/>.
-    /// </summary>
+    /// <summary>The grace period for requests, WebSockets and connections, from the start of the shutdown.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(5);
 
     private readonly RequestStatistics statistics = new(time);
@@ -45,7 +37,7 @@ public sealed partial class GatewayProxy(
     private bool hasSnapshot;
 
     /// <summary>The maximum duration of a graceful shutdown.</summary>
-    public static TimeSpan TerminationTimeout => ShutdownDelay + DrainTimeout + TimeSpan.FromSeconds(2);
+    public static TimeSpan TerminationTimeout => DrainTimeout + TimeSpan.FromSeconds(5);
 
     /// <summary>The reason why the proxy is not ready, or null if it is ready.</summary>
     public string? NotReadyReason =>
@@ -70,9 +62,8 @@ public sealed partial class GatewayProxy(
         await Supervisor.RunAsync(
             "snapshots", token => client.RunAsync(change => OnMessageAsync(server, client, change), token), time,
             logger, cancellationToken);
-        server.BeginDrain();
-        await Task.Delay(ShutdownDelay, time, CancellationToken.None);
         using var drainSource = new CancellationTokenSource(DrainTimeout, time);
+        await server.DrainAsync();
         await server.StopAsync(drainSource.Token);
     }
 

@@ -24,6 +24,14 @@ namespace Clarion.Proxy;
 internal sealed class ProxyServer : IAsyncDisposable
 {
     /// <summary>
+    /// The time without a new TCP connection that ends <see cref="DrainAsync"/>. kube-proxy syncs once per second.
+    /// </summary>
+    public static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(3);
+
+    /// <summary>The time after which <see cref="DrainAsync"/> ends although connections still arrive.</summary>
+    public static readonly TimeSpan MaxDrainDelay = TimeSpan.FromSeconds(60);
+
+    /// <summary>
     /// The default size limit for request headers. It is generous, because some sites use large cookies.
     /// </summary>
     private const int DefaultMaxHeaderBytes = 64 * 1024;
@@ -46,6 +54,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly ConcurrentDictionary<int, HttpServer> servers = new();
 
     private ServedSnapshot currentSnapshot;
+    private volatile bool hasNewConnection;
 
     /// <param name="statistics">The metrics to update.</param>
     /// <param name="isAccessLogEnabled">Whether to log every request.</param>
@@ -130,9 +139,24 @@ internal sealed class ProxyServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts draining: the proxy still accepts connections, but closes HTTP/1.1 connections after each response.
+    /// Closes HTTP/1.1 connections after each response from now on, and waits until the nodes no longer send new
+    /// connections to this proxy. The proxy keeps accepting them.
     /// </summary>
-    public void BeginDrain() => proxy.IsDraining = true;
+    /// <remarks>
+    /// A gateway controller must first update the EndpointSlices. That can take long in an upgrade, which replaces the
+    /// controllers at the same time as the proxies.
+    /// </remarks>
+    public async Task DrainAsync()
+    {
+        proxy.IsDraining = true;
+        var startedAt = time.GetTimestamp();
+        do
+        {
+            hasNewConnection = false;
+            await Task.Delay(QuietPeriod, time);
+        }
+        while (hasNewConnection && time.GetElapsedTime(startedAt) < MaxDrainDelay);
+    }
 
     /// <summary>Stops accepting connections, and waits for open requests and connections to finish.</summary>
     /// <param name="cancellationToken">Ends the wait and aborts the remaining requests when canceled.</param>
@@ -175,7 +199,13 @@ internal sealed class ProxyServer : IAsyncDisposable
     // File descriptors can run out below the connection limit, because one HTTP/2 connection can need many upstream
     // connections. The listener then evicts idle connections.
     private PortListener OpenTcpPort(int port) =>
-        new PortListener(port, client => dispatcher.DispatchAsync(client, port), Capacity.Connections);
+        new PortListener(port, client => OnAcceptedAsync(client, port), Capacity.Connections);
+
+    private Task OnAcceptedAsync(Socket client, int port)
+    {
+        hasNewConnection = true;
+        return dispatcher.DispatchAsync(client, port);
+    }
 
     internal ServedSnapshot GetSnapshot() => Volatile.Read(ref currentSnapshot);
 

@@ -222,7 +222,7 @@ public sealed class ProxyTests : ManualTimeProxyTest
         await stream.WriteAsync(
             "POST / HTTP/1.1\r\nHost: a.example\r\nContent-Length: 4\r\n\r\nbo"u8.ToArray(), Cancellation);
         await requestReceived.Task.WaitAsync(TimeSpan.FromSeconds(60), Cancellation);
-        Proxy.BeginDrain();
+        _ = Proxy.DrainAsync();
         Assert.True((await GetAsync("/")).Headers.ConnectionClose);
         var stopTask = Proxy.StopAsync(Cancellation);
         await stream.WriteAsync("dy"u8.ToArray(), Cancellation);
