@@ -106,8 +106,17 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
     private async Task<(ReadyzResult Result, string Detail)> CheckAsync(
         HttpClient client, CancellationToken cancellationToken)
     {
-        if (CheckRequiredPorts() is { } portError)
-            return (ReadyzResult.ConnectionRefused, portError);
+        var readyz = await RequestReadyzAsync(client, cancellationToken);
+
+        // A closed port must not make the node Down. The VIP would have no owner if the port closed on all nodes.
+        if (readyz.Result != ReadyzResult.ConnectionRefused && CheckRequiredPorts() is { } portError)
+            return (ReadyzResult.Failed, portError);
+        return readyz;
+    }
+
+    private async Task<(ReadyzResult Result, string Detail)> RequestReadyzAsync(
+        HttpClient client, CancellationToken cancellationToken)
+    {
         try
         {
             using var response = await client.GetAsync(url, cancellationToken);

@@ -110,6 +110,9 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     private void ThrowIfFailed(Errno errno)
     {
         if (errno != Errno.None)
-            throw new IOException($"Cannot change {address} on lo ({errno}). Check that lo supports {address.Family}.");
+        {
+            throw new IOException($"Cannot change {address} on lo ({errno}). Check that lo supports {address.Family} "
+                + "and that the agent can open netlink sockets.");
+        }
     }
 }

@@ -87,6 +87,7 @@ public sealed class VipAgent
         error = VipKeyFile.Read(options, out var keys)
             ?? tableError
             ?? VipPreflight.FindInterface(table, options.Addresses, out local)
+            ?? VipPreflight.CheckGateways(options.Addresses)
             ?? VipPreflight.CheckLoopback(table, options.Addresses[^1])
             ?? VipPreflight.CheckPermissionsAndPort(local.Address.Family, options.GossipPort)
             ?? VipPreflight.CheckStatusPort(options.StatusPort);

@@ -49,6 +49,12 @@ internal static class VipPreflight
     }
 
     /// <returns>The error, or null on success.</returns>
+    public static string? CheckGateways(ImmutableArray<IpAddress> addresses) => DefaultGateway.ReadAll()
+        .Where(gateway => addresses.Contains(gateway.Address))
+        .Select(gateway => $"{gateway.Address} is this node's default gateway. Set --address to an unused address.")
+        .FirstOrDefault();
+
+    /// <returns>The error, or null on success.</returns>
     public static string? CheckLoopback(ImmutableArray<InterfaceSubnet> table, IpAddress address) =>
         table.Any(entry => entry.Address.IsLoopback && entry.Address.Family == address.Family)
             ? null

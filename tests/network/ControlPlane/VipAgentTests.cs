@@ -171,6 +171,8 @@ public sealed class VipAgentTests : IAsyncDisposable
     [InlineData("env", "--address 10.9.0.100/24", "Invalid value")]
     [InlineData("env", "--address 10.9.0.100 --address 10.9.0.101", "one address per IP family")]
     [InlineData("env", "--address 10.9.0.1", "own address")]
+    [InlineData("env", "--address 10.9.0.254", "default gateway")]
+    [InlineData("env", "--address 10.9.0.100 --address 2001:db8::254", "default gateway")]
     [InlineData("env", "--address 10.9.0.255", "first or last address")]
     [InlineData("env", "--address 10.8.0.100", "No Ethernet interface")]
     [InlineData("env", "--address 10.9.0.100 --require-port 70000", "for --require-port")]

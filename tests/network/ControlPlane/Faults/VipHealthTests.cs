@@ -98,11 +98,23 @@ public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(sha
             listeners[Lan.Nodes.IndexOf(first)].Close();
             using var localOnly = await ListenAsync(first, IPAddress.Loopback);
             await WaitForServiceAsync(except: first);
-            await WaitForProblemAsync(first, "Down", "9345");
+            await WaitForProblemAsync(first, "Degraded", "9345");
             localOnly.Close();
             using var reopened = await ListenAsync(first);
             await WaitForRecoveryAsync();
         });
+    }
+
+    [Fact]
+    public async Task The_VIP_has_an_owner_while_a_required_port_is_closed_on_all_nodes()
+    {
+        foreach (var node in Lan.Nodes)
+            Lan.StartAgent(node, $"{ControlPlaneLan.DualStack} --require-port 9345");
+
+        var owner = await Lan.WaitForOwnerAsync();
+
+        await Lan.WaitForKubectlAsync(ControlPlaneLan.Vip);
+        await WaitForProblemAsync(owner, "Degraded", "9345");
     }
 
     [Theory]
