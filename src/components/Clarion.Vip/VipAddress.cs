@@ -1,6 +1,7 @@
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Linux.Streams;
+using Clarion.Membership.ControlPlane;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Vip;
@@ -80,29 +81,30 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     }
 
     /// <summary>Resets the clients, whose idle watches would hang otherwise, and removes the address.</summary>
+    /// <returns>The connections that only the next owner can reset.</returns>
     /// <exception cref="IOException">The kernel did not remove the address.</exception>
-    public void Release(string? explanation)
+    public List<VipConnection> Release(string? explanation)
     {
         freeSince = null;
         if (!IsHeld)
-            return;
+            return [];
 
         ResetConnections();
         ThrowIfFailed(LoopbackAddresses.Remove(address));
 
-        // Local clients can reconnect until the address is removed.
+        // Clients reconnect until the address is removed. Without the address, a reset reaches only local clients.
+        // If the connections cannot be listed, the reset fails too and logs the cause.
+        _ = VipNodeReader.ReadConnections(address, out var remaining);
         ResetConnections();
         IsHeld = false;
         renewAt = null;
         Log.Released(logger, address, explanation);
+        return remaining;
     }
 
     private void ResetConnections()
     {
-        // The second pass resets the clients that reconnected to this node during the first.
         var errno = TcpSocketTable.ResetConnections(address);
-        if (errno == Errno.None)
-            errno = TcpSocketTable.ResetConnections(address);
         if (errno != Errno.None)
             Log.ResetFailed(logger, address, errno);
     }

@@ -192,8 +192,7 @@ public sealed class VipAgent
         finally
         {
             protocol.Leave(failure);
-            holder.Apply(protocol.Ownership, protocol.AddressLifetime, Instant.Now(time));
-            SendHellos(gossip);
+            ApplyOwnership(gossip, Instant.Now(time));
         }
     }
 
@@ -229,8 +228,7 @@ public sealed class VipAgent
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
         var mayAnnounce = protocol.Ownership.Status.IsOwner && !protocol.IsMuted;
         Volatile.Write(ref announceUntilNanoseconds, mayAnnounce ? (now + protocol.AddressLifetime).Nanoseconds : 0);
-        holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
-        SendHellos(gossip);
+        ApplyOwnership(gossip, now);
 
         if (protocol.ConsumeDispute())
             announcer.Reannounce(options.Addresses);
@@ -244,6 +242,14 @@ public sealed class VipAgent
         }
     }
 
+    private void ApplyOwnership(GossipLoop gossip, Instant now)
+    {
+        var abandoned = holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
+        if (abandoned.Count > 0)
+            SendClients(gossip, abandoned, now);
+        SendHellos(gossip);
+    }
+
     /// <summary>Resets the clients of the previous owner, and sends each new list of clients to the peers.</summary>
     private void ShareClients(GossipLoop gossip, Instant now)
     {
@@ -253,8 +259,13 @@ public sealed class VipAgent
         if (ReferenceEquals(nodeReader.Current, sharedSnapshot))
             return;
         sharedSnapshot = nodeReader.Current;
+        SendClients(gossip, sharedSnapshot.Connections, now);
+    }
+
+    private void SendClients(GossipLoop gossip, List<VipConnection> connections, Instant now)
+    {
         var peers = protocol.GetPeerEndpoints(now);
-        foreach (var message in protocol.Clients.CreateMessages(sharedSnapshot.Connections))
+        foreach (var message in protocol.Clients.CreateMessages(connections))
             peers.ForEach(peer => gossip.SendMessage(message, peer, now));
     }
 

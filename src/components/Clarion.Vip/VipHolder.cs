@@ -56,15 +56,17 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
     }
 
     /// <param name="lifetime">The time after which the kernel removes an address that is not renewed.</param>
+    /// <returns>The connections to released addresses that only the next owner can reset.</returns>
     /// <exception cref="IOException">The kernel rejected a change.</exception>
-    public void Apply(VipOwnership ownership, TimeSpan lifetime, Instant now)
+    public List<VipConnection> Apply(VipOwnership ownership, TimeSpan lifetime, Instant now)
     {
+        var abandoned = new List<VipConnection>();
         var previous = announced;
         foreach (var item in addresses)
         {
             if (!ownership.Status.IsOwner || item.IsBlocked)
             {
-                item.Release(ownership.Status.Explanation);
+                abandoned.AddRange(item.Release(ownership.Status.Explanation));
                 announced = announced.Remove(item.Address);
                 continue;
             }
@@ -86,5 +88,6 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             announcer.Announce(announced);
         if (IsHolding)
             ownership.PutInService();
+        return abandoned;
     }
 }

@@ -61,17 +61,26 @@ internal sealed class VipNodeReader(
         }
     }
 
-    private static void AddConnections(IpAddress address, VipNodeSnapshot snapshot)
+    /// <summary>Lists the connections of remote clients to an address on this node.</summary>
+    /// <returns>The kernel's error, or <see cref="Errno.None"/> on success.</returns>
+    public static Errno ReadConnections(IpAddress address, out List<VipConnection> connections)
     {
         var errno = TcpSocketTable.ReadLocal(address, out var entries);
+        connections = entries.FindAll(entry => entry.Remote != address)
+            .ConvertAll(entry => new VipConnection(entry.Remote, (ushort)entry.RemotePort, (ushort)entry.LocalPort));
+        return errno;
+    }
+
+    private static void AddConnections(IpAddress address, VipNodeSnapshot snapshot)
+    {
+        var errno = ReadConnections(address, out var connections);
         if (errno != Errno.None)
         {
             snapshot.Problems.Add($"Cannot list the connections to {address} ({errno}), so idle clients notice a move "
                 + "late. Load the kernel module tcp_diag.");
         }
 
-        snapshot.Connections.AddRange(entries.Where(entry => entry.Remote != address)
-            .Select(entry => new VipConnection(entry.Remote, (ushort)entry.RemotePort, (ushort)entry.LocalPort)));
+        snapshot.Connections.AddRange(connections);
     }
 
     private ImmutableArray<byte[]> ReadKeys(out string? error)

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.ControlPlane.Faults;
@@ -85,6 +87,29 @@ public sealed class VipClientResetTests(SharedControlPlane shared) : VipFaultTes
     }
 
     [Fact]
+    public async Task A_handover_resets_clients_that_reconnect_to_the_old_owner_at_once()
+    {
+        const int ClientCount = 300;
+        var first = await StartAsync();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        var clients = Task.WhenAll(Enumerable.Range(0, ClientCount).Select(_ => StayConnectedAsync(stop.Token)));
+        try
+        {
+            await WaitForConnectionsAsync(first, ClientCount);
+
+            await Lan.Agents[first].TerminateAsync();
+
+            await WaitForConnectionsAsync(await Lan.WaitForOwnerAsync(except: first), ClientCount);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await clients.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    [Fact]
     public async Task An_unplugged_owner_has_its_remote_and_local_clients_reset()
     {
         var first = await StartAsync();
@@ -126,6 +151,35 @@ public sealed class VipClientResetTests(SharedControlPlane shared) : VipFaultTes
 
         // The source address of a local client is the VIP, so only an agent on its node can reset it.
         await local.WaitForResetAsync();
+    }
+
+    private static Task WaitForConnectionsAsync(LabNode node, int count)
+    {
+        async Task<int> CountAsync() =>
+            (await node.RunAsync($"ss -Htn state established src {Vip}")).Output.Split(Vip).Length - 1;
+
+        return Wait.UntilAsync(
+            async () => await CountAsync() == count,
+            async () => $"{node.Name} has {await CountAsync()} of {count} connections.");
+    }
+
+    /// <summary>Keeps an idle connection open, and reconnects as soon as it ends, as client-go does.</summary>
+    private async Task StayConnectedAsync(CancellationToken cancellation)
+    {
+        var address = IPAddress.Parse(Vip);
+        while (!cancellation.IsCancellationRequested)
+        {
+            using var socket = await Lan.Hub.OpenSocketAsync(address);
+            try
+            {
+                await socket.ConnectAsync(address, 6443, cancellation);
+                await socket.ReceiveAsync(new byte[1], cancellation);
+            }
+            catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionReset)
+            {
+                // An agent has reset the connection.
+            }
+        }
     }
 
     private async Task<LabNode> AddClientBehindNatAsync(LabNode router)
