@@ -188,6 +188,23 @@ public sealed class VipSimulationTests
     }
 
     [Fact]
+    public void An_agent_with_the_old_key_keeps_waiting_after_a_handover_between_agents_with_the_new_key()
+    {
+        var network = new VirtualControlPlane();
+        var owner = network.Owner;
+        var successor = network.Agents.First(agent => agent != owner);
+        owner.Key = 1;
+        successor.Key = 1;
+        network.Run(30);
+
+        owner.Terminate();
+        network.Run(30);
+
+        Assert.Single(network.Agents, agent => agent.HasAddress);
+        Assert.False(network.HadTwoOwners);
+    }
+
+    [Fact]
     public void Forged_datagrams_from_the_address_of_a_killed_owner_do_not_prevent_a_takeover()
     {
         var network = new VirtualControlPlane();

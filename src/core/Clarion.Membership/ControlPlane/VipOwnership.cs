@@ -5,7 +5,7 @@ namespace Clarion.Membership.ControlPlane;
 /// <list type="number">
 /// <item>A node takes the VIP only if it has no owner. The healthiest node goes first, and a Down node never.</item>
 /// <item>An owner releases the VIP if it is Down and another node is not, or Degraded and another is stable.</item>
-/// <item>If an owner's messages cannot be decrypted, its successor waits until no host replies for the VIP.</item>
+/// <item>If a peer's messages cannot be decrypted, a new owner waits until no host replies for the VIP.</item>
 /// <item>Of two owners, the one with the better level keeps the VIP, and then the one with the higher epoch.</item>
 /// </list>
 /// </remarks>
@@ -42,8 +42,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     };
 
     /// <summary>
-    /// Whether this node has taken the VIP from an owner with an unknown key, and must probe the address before adding
-    /// it. Only a probe shows whether that owner is still running, because any host can forge such messages.
+    /// Whether this node has taken the VIP while a peer has an unknown key, and must probe the address before adding
+    /// it. Only a probe shows whether that peer has the address, because any host can forge such messages.
     /// </summary>
     public bool IsProbing { get; private set; }
 
@@ -111,8 +111,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     private static bool MayStillHaveAddress(VipPeer peer) =>
         peer is { Status.IsOwner: true, HasFailed: false } && peer.Silence < OwnerTimeout;
 
-    private static bool MayOwnWithUnknownKey(VipPeer peer) =>
-        peer is { Status.IsOwner: true, HasFailed: false, HasUnknownKey: true };
+    /// <summary>Ignores the peer's last readable status, because the peer may have taken the VIP since then.</summary>
+    private static bool MayOwnWithUnknownKey(VipPeer peer) => peer is { HasFailed: false, HasUnknownKey: true };
 
     private void Take(List<VipPeer> peers, bool isIsolated)
     {
