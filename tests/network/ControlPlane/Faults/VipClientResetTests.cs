@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Tests.Network.Topology;
@@ -166,10 +167,16 @@ public sealed class VipClientResetTests(SharedControlPlane shared) : VipFaultTes
     /// <summary>Keeps an idle connection open, and reconnects as soon as it ends, as client-go does.</summary>
     private async Task StayConnectedAsync(CancellationToken cancellation)
     {
+        // Opening a socket in another namespace takes longer than a handover, so spare sockets are opened first.
         var address = IPAddress.Parse(Vip);
-        while (!cancellation.IsCancellationRequested)
+        var spares = new ConcurrentQueue<Socket>();
+        for (var index = 0; index < 4; index++)
+            spares.Enqueue(await Lan.Hub.OpenSocketAsync(address));
+
+        await using var cleanup = cancellation.Register(() => spares.ToList().ForEach(spare => spare.Dispose()));
+        while (true)
         {
-            using var socket = await Lan.Hub.OpenSocketAsync(address);
+            using var socket = spares.TryDequeue(out var next) ? next : await Lan.Hub.OpenSocketAsync(address);
             try
             {
                 await socket.ConnectAsync(address, 6443, cancellation);
