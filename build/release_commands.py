@@ -1,4 +1,4 @@
-"""Makes the commands on the documentation site use the released chart and manifests, so that they need no clone.
+"""Makes the commands on the documentation site use the released chart and manifests instead of those in a clone.
 
 The Markdown files use the paths in the repository, which work for every commit. The site is published only with a
 release. MkDocs loads this file as a hook, and the release suite runs the converted commands.
@@ -14,6 +14,7 @@ DOWNLOADS = f"https://github.com/clarion-lb/clarion/releases/download/v{VERSION}
 
 def convert(text):
     text = re.sub(r"(helm (?:install|upgrade|template) \w+) deploy/chart(?= )", rf"\1 {CHART}", text)
+    text = re.sub(r"(sed '[^']*') deploy/manifests/(\S+)", rf"curl -fsSL {DOWNLOADS}/\2 | \1", text)
     return re.sub(r"-f deploy/(?:manifests|chart)/([\w-]+\.yaml)", rf"-f {DOWNLOADS}/\1", text)
 
 

@@ -15,7 +15,7 @@ jobs:
       # The image takes its libraries from this container, and Debian 13 has OpenSSL 3.5.
       image: debian:13
       # The tests create namespaces and run containers.
-      options: --privileged --init
+      options: --privileged --init --cgroupns=host
     timeout-minutes: 240
     steps:
       - name: Install git and the security updates

@@ -51,7 +51,7 @@ def start():
     system.write_file(FOLDER / "hosts", f"127.0.0.1 localhost\n{ADDRESS} ghcr.io github.com\n")
     system.run("mount", "--bind", FOLDER / "hosts", "/etc/hosts")
     system.write_file(registry.HOSTS_FOLDER / "ghcr.io/hosts.toml",
-                      f'server = "https://{ADDRESS}"\nca = "{CERTIFICATE}"\n')
+                      f'[host."https://{ADDRESS}"]\nca = "{CERTIFICATE}"\n')
 
     settings = {"version": "0.1", "http": {"addr": "127.0.0.1:5000", "relativeurls": True},
                 "storage": {"filesystem": {"rootdirectory": str(FOLDER / "registry")}}}
