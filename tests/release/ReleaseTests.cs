@@ -111,7 +111,7 @@ public sealed partial class ReleaseTests : IDisposable
     {
         var newest = await RunScriptAsync($"""
             tar -xzf {ReleaseFolder}/clarion-linux-{architecture}.tar.gz clarion
-            readelf --version-info clarion | grep -o 'GLIBC_[^ ]*' | sort --version-sort | tail -n 1
+            readelf --version-info clarion | grep -o 'GLIBC_[0-9A-Z_.]*' | sort --version-sort | tail -n 1
             """);
 
         Assert.Equal("GLIBC_2.34", newest);
